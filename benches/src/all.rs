@@ -34,7 +34,7 @@ const ROWS: &[&str] = &[
 const WITHOUT_GOAL: [&str; 3] = ["shelf", "comeback", "login"];
 
 /// Whether a part accepts an option.
-fn takes(part: &str, option: &str) -> bool {
+fn accepts_option(part: &str, option: &str) -> bool {
     let bench = crate::Arguments::command();
     let mut options = bench
         .find_subcommand(part)
@@ -50,9 +50,11 @@ fn parts(second: Option<&Path>) -> impl Iterator<Item = Vec<&OsStr>> {
         let part = row.split(' ').next()?;
         let mut arguments: Vec<&OsStr> = row.split(' ').map(OsStr::new).collect();
         match second {
-            Some(dir) if takes(part, "beside") => arguments.extend([OsStr::new("--beside"), dir.as_os_str()]),
+            Some(dir) if accepts_option(part, "beside") => arguments.extend([OsStr::new("--beside"), dir.as_os_str()]),
             Some(_) => return None,
-            None if takes(part, "floor") && !WITHOUT_GOAL.contains(&part) => arguments.push(OsStr::new("--floor")),
+            None if accepts_option(part, "floor") && !WITHOUT_GOAL.contains(&part) => {
+                arguments.push(OsStr::new("--floor"))
+            }
             None => {}
         }
         Some(arguments)
@@ -94,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn measurements_in_turns_compare_builds() {
+    fn second_build_is_passed_to_parts_that_compare_builds() {
         let second = Some(Path::new("older"));
         let compared = parts_with(second, "--beside");
         assert_eq!(
@@ -106,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn one_run_has_the_floors_of_the_goals() {
+    fn run_includes_a_floor_for_each_goal() {
         let floors = parts_with(None, "--floor");
         for part in ["delivery", "append", "mixed", "mailbox", "idle-groups"] {
             assert!(floors.contains(&OsStr::new(part)), "{part}");

@@ -21,11 +21,11 @@ use crate::limits::{
     ACCOUNTS, BACKUP_CHANGED_SHARE, BACKUP_FILL_STEP, BACKUP_MESSAGE_BYTES, CONNECTIONS, FILL_WITHIN,
     GROW_MESSAGES_PER_LOOK, REBUILD_CLIENTS, REBUILD_LOOK_EVERY, REBUILD_WATCH, RESTART_MESSAGES_MAX,
 };
-use crate::lmtp::{self, Recipients, Work};
-use crate::message::{self, Stock};
-use crate::report::{short, table};
+use crate::lmtp::{self, Recipients, Workload};
+use crate::message::{self, MessageGenerator};
+use crate::report::{format_number, table};
 use crate::senders::p99_ms;
-use crate::server::{Server, succeed};
+use crate::server::{Server, run_checked};
 use crate::statistics::ratio;
 use crate::turns::{self, Kind};
 use crate::{disk, imap};
@@ -42,13 +42,13 @@ pub(crate) struct Options {
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let place = turns::place(dir)?;
+    let place = turns::server_temp_dir(dir)?;
     let [maildir, repository, archive] = ["maildir", "restic", "archive"].map(|name| place.path().join(name));
     let restic = |arguments: &[&str]| {
         let mut command = Command::new("restic");
         command.current_dir(place.path()).env("RESTIC_PASSWORD", "bench");
         command.args(["--repo", "restic", "--cache-dir", "restic-cache", "--quiet"]);
-        succeed(command.args(arguments).stdin(Stdio::null())).map(drop)
+        run_checked(command.args(arguments).stdin(Stdio::null())).map(drop)
     };
     restic(&["init"]).context("install it with .ci/packages bench")?;
     fs::create_dir(&archive)?;
@@ -64,13 +64,13 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         mail.add(&server, messages)?;
         server.settle()?;
         server.restart(true)?;
-        disk::drop_from_memory(&mail.maildir)?;
-        let (_, before_ms) = mail.watch(&server, || {
+        disk::evict_from_page_cache(&mail.maildir)?;
+        let (_, before_ms) = mail.measure_under_load(&server, || {
             sleep(REBUILD_WATCH);
             Ok(())
         })?;
-        let theirs = mail.watch(&server, || restic(&["backup", "maildir"]))?;
-        let ours = mail.watch(&server, || server.ask(&["backup", "run", "--to", to]).map(drop))?;
+        let theirs = mail.measure_under_load(&server, || restic(&["backup", "maildir"]))?;
+        let ours = mail.measure_under_load(&server, || server.run_tool(&["backup", "run", "--to", to]).map(drop))?;
         let runs = [("restic", theirs, &repository), ("Holdfast", ours, &archive)];
         for ((name, (took, p99_ms), dir), size) in runs.into_iter().zip(&mut sizes) {
             let before = std::mem::replace(size, octets_below(dir)?);
@@ -83,7 +83,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
                 ratio(p99_ms, before_ms),
             ];
             let row = [round.to_owned(), messages.to_string(), name.to_owned()];
-            rows.push(row.into_iter().chain(figures.map(short)).collect());
+            rows.push(row.into_iter().chain(figures.map(format_number)).collect());
         }
     }
     let found = mail.runtime.block_on(imap::count_inboxes(&server))?;
@@ -93,7 +93,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         mail.acknowledged
     );
     let started = Instant::now();
-    server.ask(&["backup", "check", to, "--key"])?;
+    server.run_tool(&["backup", "check", to, "--key"])?;
     println!("### Backups of messages of {BACKUP_MESSAGE_BYTES} octets\n");
     let header = [
         "backup",
@@ -108,7 +108,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     println!("{}\n", table(header.map(str::to_owned).to_vec(), rows.into_iter()));
     println!(
         "`backup check --key` took {} s.\n",
-        short(started.elapsed().as_secs_f64())
+        format_number(started.elapsed().as_secs_f64())
     );
     server.stop()
 }
@@ -116,7 +116,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
 /// The same messages in a cluster and in a Maildir.
 struct Mail {
     runtime: Runtime,
-    stock: Arc<Stock>,
+    stock: Arc<MessageGenerator>,
     numbers: Arc<AtomicU64>,
     acknowledged: u64,
     maildir: PathBuf,
@@ -131,7 +131,7 @@ impl Mail {
         }
         Ok(Self {
             runtime: turns::runtime()?,
-            stock: Arc::new(Stock::of(message::Kind::Distinct, BACKUP_MESSAGE_BYTES)),
+            stock: Arc::new(MessageGenerator::of(message::Kind::Distinct, BACKUP_MESSAGE_BYTES)),
             numbers: Arc::default(),
             acknowledged: 0,
             maildir,
@@ -140,16 +140,16 @@ impl Mail {
     }
 
     fn deliver(&mut self, to: &[SocketAddr], connections: usize, messages_max: u64) -> anyhow::Result<Vec<f64>> {
-        let work = Work {
+        let work = Workload {
             connections,
             recipients: Recipients::Accounts(1),
             stock: self.stock.clone(),
-            wanted: FILL_WITHIN,
+            duration: FILL_WITHIN,
             messages_max,
         };
         let load = self.runtime.block_on(lmtp::deliver(to, &work, &self.numbers))?;
         self.acknowledged += load.operations as u64;
-        Ok(load.waits)
+        Ok(load.latencies)
     }
 
     /// Delivers `messages` more messages, and fills the Maildir up to the cluster's count.
@@ -172,7 +172,11 @@ impl Mail {
     }
 
     /// Delivers at a steady rate while `work` runs. Returns the duration of `work` and the p99 latency in milliseconds.
-    fn watch(&mut self, server: &Server, work: impl FnOnce() -> anyhow::Result<()>) -> anyhow::Result<(Duration, f64)> {
+    fn measure_under_load(
+        &mut self,
+        server: &Server,
+        work: impl FnOnce() -> anyhow::Result<()>,
+    ) -> anyhow::Result<(Duration, f64)> {
         let (ends, addresses) = (AtomicBool::new(false), server.lmtp.clone());
         thread::scope(|scope| {
             let clients = scope.spawn(|| {

@@ -18,7 +18,7 @@ const TICKS_PER_SECOND: u64 = 100;
 struct Process {
     parent: u32,
     /// CPU time of children that have exited and been reaped.
-    ended_ticks: u64,
+    reaped_child_ticks: u64,
 }
 
 /// Returns the CPU time of these processes and their descendants, including reaped ones. It is monotonic while the roots live,
@@ -27,7 +27,7 @@ pub(crate) fn of_trees(roots: &[u32]) -> anyhow::Result<Duration> {
     let processes = trees(roots)?;
     let used = processes.iter();
     Ok(used
-        .map(|(pid, process)| of_process(*pid) + of_ticks(process.ended_ticks))
+        .map(|(pid, process)| of_process(*pid) + of_ticks(process.reaped_child_ticks))
         .sum())
 }
 
@@ -74,7 +74,7 @@ fn parse_stat(line: &str) -> Option<Process> {
     let ticks = fields.get(13..15)?.iter().map(|field| field.parse::<u64>());
     Some(Process {
         parent: fields.get(1)?.parse().ok()?,
-        ended_ticks: ticks.sum::<Result<_, _>>().ok()?,
+        reaped_child_ticks: ticks.sum::<Result<_, _>>().ok()?,
     })
 }
 
@@ -121,26 +121,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_name_of_a_process_may_hold_anything() {
+    fn stat_parser_accepts_any_process_name() {
         let line = "7 (a) b (c) S 3 7 7 0 -1 4194560 1 2 3 4 10 20 30 40 20 0 5 0 99";
         assert_eq!(
             parse_stat(line),
             Some(Process {
                 parent: 3,
-                ended_ticks: 70
+                reaped_child_ticks: 70
             })
         );
         assert_eq!(parse_stat("7 (a) S 3 7"), None);
     }
 
     #[test]
-    fn waiting_is_not_work() {
+    fn busy_ticks_exclude_idle_and_iowait() {
         assert_eq!(busy_ticks("cpu  10 1 5 1000 500 2 3 4 0 0\ncpu0 1\n"), Some(25));
         assert_eq!(busy_ticks("intr 5\n"), None);
     }
 
     #[test]
-    fn a_tree_counts_its_children() {
+    fn tree_cpu_time_includes_children() {
         let own = of_trees(&[std::process::id()]).unwrap();
         let started = std::time::Instant::now();
         let mut child = std::process::Command::new("sh")

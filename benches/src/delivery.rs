@@ -6,9 +6,9 @@ use std::sync::Arc;
 use anyhow::ensure;
 
 use crate::limits::{CONNECTIONS, MESSAGE_BYTES};
-use crate::lmtp::{self, Recipients, Work};
-use crate::message::Stock;
-use crate::report::{Findings, Shown};
+use crate::lmtp::{self, Recipients, Workload};
+use crate::message::MessageGenerator;
+use crate::report::{Results, SpeedFormat};
 use crate::turns::{self, Bench, Cell};
 
 #[derive(clap::Args)]
@@ -27,19 +27,19 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let (cells, works) = cells(options);
     ensure!(!cells.is_empty(), "nothing is left to measure");
     let bench = Bench::start(dir, &options.turns)?;
-    let mut findings = Findings {
+    let mut findings = Results {
         title: "Delivery over LMTP",
-        heads: vec!["size", "connections"],
+        headings: vec!["size", "connections"],
         cells,
         unit: "msg",
-        shown: Shown::Rate,
+        shown: SpeedFormat::Rate,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
     let (numbers, mut acknowledged) = (Arc::default(), vec![0; bench.servers.len()]);
-    bench.all_turns(&mut findings, options.turns.each.wanted(), |which, wanted| {
-        let work = Work {
-            wanted,
+    bench.all_turns(&mut findings, options.turns.each.turn_duration(), |which, wanted| {
+        let work = Workload {
+            duration: wanted,
             ..works[which.cell].clone()
         };
         let turn = bench.turn(which, async |server| lmtp::deliver(&server.lmtp, &work, &numbers).await)?;
@@ -51,10 +51,10 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     bench.stop()
 }
 
-fn cells(options: &Options) -> (Vec<Cell>, Vec<Work>) {
+fn cells(options: &Options) -> (Vec<Cell>, Vec<Workload>) {
     let (mut cells, mut works) = (Vec::new(), Vec::new());
     for size in MESSAGE_BYTES {
-        let stock = Arc::new(Stock::new(size));
+        let stock = Arc::new(MessageGenerator::new(size));
         for connections in CONNECTIONS {
             let is_wanted = options.size.is_none_or(|only| only == size)
                 && options.connections.is_none_or(|only| only == connections);
@@ -68,11 +68,11 @@ fn cells(options: &Options) -> (Vec<Cell>, Vec<Work>) {
                     keys: keys.to_vec(),
                     goal,
                 });
-                works.push(Work {
+                works.push(Workload {
                     connections,
                     recipients: Recipients::Accounts(1),
                     stock: stock.clone(),
-                    wanted: options.turns.each.wanted(),
+                    duration: options.turns.each.turn_duration(),
                     messages_max: u64::MAX,
                 });
             }

@@ -62,7 +62,7 @@ pub(crate) fn written_per_second(dir: &Path, octets: u64) -> anyhow::Result<f64>
 ///
 /// # Errors
 /// When a file cannot be read, or the largest one remains cached.
-pub(crate) fn drop_from_memory(dir: &Path) -> anyhow::Result<()> {
+pub(crate) fn evict_from_page_cache(dir: &Path) -> anyhow::Result<()> {
     if is_in_memory(dir)? {
         return Ok(());
     }
@@ -78,7 +78,7 @@ pub(crate) fn drop_from_memory(dir: &Path) -> anyhow::Result<()> {
                 left.push(path);
             } else if kind.is_file() {
                 let file = File::open(&path).with_context(|| format!("open {}", path.display()))?;
-                forget(&file)?;
+                evict_file(&file)?;
                 let size = entry.metadata()?.len();
                 largest = largest.max(Some((size, path)));
             }
@@ -90,7 +90,7 @@ pub(crate) fn drop_from_memory(dir: &Path) -> anyhow::Result<()> {
     }
 }
 
-fn forget(file: &File) -> anyhow::Result<()> {
+fn evict_file(file: &File) -> anyhow::Result<()> {
     posix_fadvise(file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED).context("drop a file from memory")
 }
 
@@ -107,5 +107,5 @@ fn ensure_on_disk(path: &Path) -> anyhow::Result<()> {
         "{} stays in memory: this file system cannot be measured cold",
         path.display()
     );
-    forget(&file)
+    evict_file(&file)
 }

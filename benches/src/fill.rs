@@ -6,9 +6,9 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use anyhow::{Context, ensure};
 use tokio::task::JoinSet;
 
-use crate::imap::{Client, How};
+use crate::imap::{Client, ConnectMode};
 use crate::limits::{FILL_BATCH, FILL_CLIENTS};
-use crate::message::{Kind, Stock};
+use crate::message::{Kind, MessageGenerator};
 use crate::server::Server;
 
 /// The desired contents of a mailbox: messages of one size, every other one with `\Seen`.
@@ -30,7 +30,7 @@ pub(crate) async fn fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()
 }
 
 async fn try_fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
-    let mut first = Client::connect(server.imap[0], &How::Plain).await?;
+    let mut first = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
     first.log_in(mailbox.account).await?;
     let is_multi = first.offers("MULTIAPPEND").await?;
     // Either take the mailbox lock once for many messages, or keep many messages in flight.
@@ -40,7 +40,7 @@ async fn try_fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
         mailbox.messages.div_ceil(FILL_BATCH).min(FILL_CLIENTS)
     };
     let (stock, done) = (
-        Arc::new(Stock::of(mailbox.kind, mailbox.size)),
+        Arc::new(MessageGenerator::of(mailbox.kind, mailbox.size)),
         Arc::new(AtomicUsize::new(0)),
     );
     let mut tasks = JoinSet::new();
@@ -48,7 +48,7 @@ async fn try_fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
         let address = server.imap[client % server.imap.len()];
         let (stock, done) = (stock.clone(), done.clone());
         tasks.spawn(async move {
-            let mut client = Client::connect(address, &How::Plain).await?;
+            let mut client = Client::connect(address, &ConnectMode::Plain).await?;
             client.log_in(mailbox.account).await?;
             loop {
                 let from = done.fetch_add(FILL_BATCH, Ordering::Relaxed);

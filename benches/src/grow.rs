@@ -16,9 +16,9 @@ use crate::limits::{
     GROUPS, GROW_FILL_BYTES, GROW_FULL_PERCENT, GROW_MESSAGES_PER_LOOK, GROW_ROW_EVERY, REBUILD_LOOK_EVERY,
     REBUILD_WITHIN,
 };
-use crate::report::{short, table};
+use crate::report::{format_number, table};
 use crate::senders::{Senders, p99_ms};
-use crate::server::{Build, Halt, Server, Shape};
+use crate::server::{Build, Halt, Server, Topology};
 use crate::small_disk::SmallDisk;
 use crate::statistics::ratio;
 use crate::turns;
@@ -34,18 +34,18 @@ pub(crate) struct Options {
 }
 
 /// The cluster, its disks and its clients. They are dropped in this order.
-struct Site {
+struct Testbed {
     server: Server,
     disks: Vec<SmallDisk>,
     senders: Senders,
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let place = turns::place(dir)?;
-    let mut site = Site::nearly_full(place.path(), options)?;
-    let mut before = site.watch()?;
+    let place = turns::server_temp_dir(dir)?;
+    let mut site = Testbed::nearly_full(place.path(), options)?;
+    let mut before = site.measure_latencies()?;
     let before_ms = p99_ms(&mut before);
-    let row = |site: &Site, time: String, waits: &mut [f64]| {
+    let row = |site: &Testbed, time: String, waits: &mut [f64]| {
         let (shares, p99) = (site.replicas()?, p99_ms(waits));
         let fills = site
             .disks
@@ -57,19 +57,19 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
             time,
             list(&shares),
             list(&fills),
-            short(p99),
-            short(ratio(p99, before_ms)),
+            format_number(p99),
+            format_number(ratio(p99, before_ms)),
         ])
     };
     let mut rows = vec![row(&site, "before".to_owned(), &mut before)?];
 
     site.server.add_node()?;
     eprintln!("{}: a node is added", site.server.name);
-    site.server.ask(&["rebalance"])?;
+    site.server.run_tool(&["rebalance"])?;
     let (started, mut meanwhile) = (Instant::now(), Vec::new());
-    while site.server.ask(&["plan", "show"])?["state"] == "running" {
+    while site.server.run_tool(&["plan", "show"])?["state"] == "running" {
         ensure!(started.elapsed() < REBUILD_WITHIN, "the rebalance does not end");
-        let mut waits = site.watch()?;
+        let mut waits = site.measure_latencies()?;
         rows.push(row(&site, started.elapsed().as_secs().to_string(), &mut waits)?);
         meanwhile.extend(waits);
     }
@@ -92,15 +92,15 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         .iter()
         .all(|one| shares.iter().all(|other| one.abs_diff(*other) <= 1));
     ensure!(is_even, "the shelves are not even");
-    site.senders.ensure_all_there(&site.server)?;
+    site.senders.ensure_no_mail_lost(&site.server)?;
     site.server.stop()
 }
 
-impl Site {
+impl Testbed {
     fn nearly_full(place: &Path, options: &Options) -> anyhow::Result<Self> {
         let (home, shape) = (
             place.join("holdfast"),
-            Shape {
+            Topology {
                 nodes: 3,
                 shelves: 1,
                 groups: GROUPS,
@@ -134,12 +134,12 @@ impl Site {
     }
 
     /// Delivers at a steady rate for one row of the table. Returns the latencies in seconds.
-    fn watch(&mut self) -> anyhow::Result<Vec<f64>> {
+    fn measure_latencies(&mut self) -> anyhow::Result<Vec<f64>> {
         let (started, mut waits) = (Instant::now(), Vec::new());
         while started.elapsed() < GROW_ROW_EVERY {
             let look = Instant::now();
             waits.extend(self.senders.send(&self.server, GROW_MESSAGES_PER_LOOK)?);
-            self.server.ask(&["status"])?;
+            self.server.run_tool(&["status"])?;
             sleep(REBUILD_LOOK_EVERY.saturating_sub(look.elapsed()));
         }
         Ok(waits)
@@ -147,7 +147,7 @@ impl Site {
 
     /// Returns the number of complete replicas on each shelf.
     fn replicas(&self) -> anyhow::Result<Vec<u64>> {
-        let plan = self.server.ask(&["plan", "show"])?;
+        let plan = self.server.run_tool(&["plan", "show"])?;
         let mut shelves: Vec<&Value> = plan["shelves"].as_array().into_iter().flatten().collect();
         shelves.sort_by_key(|shelf| shelf["shelf"].as_str());
         let counts: Option<_> = shelves.iter().map(|shelf| shelf["replicas"].as_u64()).collect();

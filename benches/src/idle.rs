@@ -18,15 +18,15 @@ use tokio::runtime::Runtime;
 use tokio::task::JoinSet;
 
 use crate::fill::{self, Mailbox};
-use crate::imap::{self, Client, How};
+use crate::imap::{self, Client, ConnectMode};
 use crate::limits::{
     ACCOUNTS, DESCRIPTORS, IDLE_MESSAGES, IDLE_OPENERS, IDLE_SESSIONS, IDLE_SESSIONS_MAX, IDLE_SOURCES, IDLE_WATCH,
     MESSAGE_BYTES,
 };
-use crate::lmtp::{self, Recipients, Work};
+use crate::lmtp::{self, Recipients, Workload};
 use crate::memory::{self, Memory};
-use crate::message::{self, Stock};
-use crate::report::{short, table};
+use crate::message::{self, MessageGenerator};
+use crate::report::{format_number, table};
 use crate::server::Server;
 use crate::turns::{self, Kind};
 
@@ -46,7 +46,7 @@ pub(crate) struct Options {
 }
 
 /// A session in IDLE.
-struct Waiter {
+struct IdleSession {
     client: Client,
     account: usize,
     /// Messages in its mailbox.
@@ -54,7 +54,7 @@ struct Waiter {
 }
 
 /// The measured cost of a number of sessions on one server.
-struct Found {
+struct Measurement {
     server: String,
     sessions: usize,
     before: Memory,
@@ -67,7 +67,7 @@ struct Found {
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     raise_descriptors()?;
-    let (place, runtime) = (turns::place(dir)?, turns::runtime()?);
+    let (place, runtime) = (turns::server_temp_dir(dir)?, turns::runtime()?);
     let fewest = options.sessions.iter().copied().min().unwrap_or_default();
     let mut found = Vec::new();
     for kind in &options.servers {
@@ -104,10 +104,10 @@ fn raise_descriptors() -> anyhow::Result<()> {
     raised.with_context(|| format!("raise the limit of file descriptors to {DESCRIPTORS}: ulimit -Hn shows {hard}"))
 }
 
-fn measure(runtime: &Runtime, server: &Server, sessions: usize) -> anyhow::Result<Found> {
+fn measure(runtime: &Runtime, server: &Server, sessions: usize) -> anyhow::Result<Measurement> {
     // Warm up with a few sessions, so that the server's one-time allocations are not counted.
     for client in runtime.block_on(open(server, IDLE_OPENERS * 4))? {
-        runtime.block_on(leave(client))?;
+        runtime.block_on(end_session(client))?;
     }
     let cpu_before = server.settle()?;
     let before = memory::of_trees(server.roots())?;
@@ -117,11 +117,11 @@ fn measure(runtime: &Runtime, server: &Server, sessions: usize) -> anyhow::Resul
     let after = memory::of_trees(server.roots())?;
     sleep(IDLE_WATCH);
     let waiting = server.cpu()?.saturating_sub(cpu_opened);
-    let told = runtime.block_on(tell(server, clients));
+    let told = runtime.block_on(deliver_and_expect_notifications(server, clients));
     told.with_context(|| format!("tell the sessions of {} of a message", server.name))?;
     #[expect(clippy::cast_precision_loss, reason = "a number of sessions")]
     let opening_cpu = cpu_opened.saturating_sub(cpu_before).as_secs_f64() / sessions as f64;
-    let found = Found {
+    let found = Measurement {
         server: server.name.clone(),
         sessions,
         before,
@@ -132,14 +132,14 @@ fn measure(runtime: &Runtime, server: &Server, sessions: usize) -> anyhow::Resul
     eprintln!(
         "{}: {sessions} sessions, {} KiB each",
         found.server,
-        short(found.each(|memory| memory.rss))
+        format_number(found.kib_per_session(|memory| memory.rss))
     );
     Ok(found)
 }
 
 /// Opens sessions, several at a time, and returns once all are in IDLE. Session `n` uses account `n % ACCOUNTS + 1`.
-async fn open(server: &Server, sessions: usize) -> anyhow::Result<Vec<Waiter>> {
-    let (how, next) = (imap::tls(&server.trusted)?, Arc::new(AtomicUsize::new(0)));
+async fn open(server: &Server, sessions: usize) -> anyhow::Result<Vec<IdleSession>> {
+    let (how, next) = (imap::tls(&server.trust_anchor)?, Arc::new(AtomicUsize::new(0)));
     let mut tasks = JoinSet::new();
     for _ in 0..IDLE_OPENERS {
         let (how, next, addresses) = (how.clone(), next.clone(), server.imaps.clone());
@@ -152,7 +152,7 @@ async fn open(server: &Server, sessions: usize) -> anyhow::Result<Vec<Waiter>> {
                 }
                 let account = number % ACCOUNTS + 1;
                 let address = addresses[number % addresses.len()];
-                opened.push(wait_for_news(number, address, account, &how).await?);
+                opened.push(enter_idle(number, address, account, &how).await?);
             }
         });
     }
@@ -163,7 +163,12 @@ async fn open(server: &Server, sessions: usize) -> anyhow::Result<Vec<Waiter>> {
     Ok(clients)
 }
 
-async fn wait_for_news(number: usize, address: SocketAddr, account: usize, how: &How) -> anyhow::Result<Waiter> {
+async fn enter_idle(
+    number: usize,
+    address: SocketAddr,
+    account: usize,
+    how: &ConnectMode,
+) -> anyhow::Result<IdleSession> {
     let last = u8::try_from(number % IDLE_SOURCES + 1).context("an address")?;
     let from = SocketAddr::from((Ipv4Addr::new(127, 0, 0, last), 0));
     let mut client = Client::connect_from(Some(from), address, how).await?;
@@ -175,26 +180,26 @@ async fn wait_for_news(number: usize, address: SocketAddr, account: usize, how: 
     let tag = client.next_tag();
     client.send(format!("{tag} IDLE\r\n").as_bytes()).await?;
     client.wait_for("+").await?;
-    Ok(Waiter {
+    Ok(IdleSession {
         client,
         account,
         exists,
     })
 }
 
-async fn leave(waiter: Waiter) -> anyhow::Result<()> {
+async fn end_session(waiter: IdleSession) -> anyhow::Result<()> {
     let mut client = waiter.client;
     client.send(b"DONE\r\n").await?;
     client.log_out().await
 }
 
 /// Delivers a message to the first account.
-async fn tell(server: &Server, waiters: Vec<Waiter>) -> anyhow::Result<()> {
-    let work = Work {
+async fn deliver_and_expect_notifications(server: &Server, waiters: Vec<IdleSession>) -> anyhow::Result<()> {
+    let work = Workload {
         connections: 1,
         recipients: Recipients::Accounts(1),
-        stock: Arc::new(Stock::new(MESSAGE_BYTES[0])),
-        wanted: Duration::from_secs(60),
+        stock: Arc::new(MessageGenerator::new(MESSAGE_BYTES[0])),
+        duration: Duration::from_secs(60),
         messages_max: 1,
     };
     let started = Instant::now();
@@ -215,9 +220,9 @@ async fn tell(server: &Server, waiters: Vec<Waiter>) -> anyhow::Result<()> {
     Ok(())
 }
 
-impl Found {
+impl Measurement {
     /// KiB per session.
-    fn each(&self, of: impl Fn(&Memory) -> u64) -> f64 {
+    fn kib_per_session(&self, of: impl Fn(&Memory) -> u64) -> f64 {
         let more = of(&self.after).saturating_sub(of(&self.before));
         #[expect(clippy::cast_precision_loss, reason = "octets of memory")]
         let each = more as f64 / self.sessions as f64 / 1_024.0;
@@ -225,7 +230,7 @@ impl Found {
     }
 }
 
-fn print(found: &[Found]) {
+fn print(found: &[Measurement]) {
     println!("### Memory of sessions in IDLE, over TLS\n");
     let header = [
         "sessions",
@@ -238,15 +243,15 @@ fn print(found: &[Found]) {
         "CPU while all wait, cores",
         "goal",
     ];
-    let row = |found: &Found| {
+    let row = |found: &Measurement| {
         vec![
             found.sessions.to_string(),
             found.server.clone(),
             (found.before.rss >> 20).to_string(),
             (found.after.rss >> 20).to_string(),
-            short(found.each(|memory| memory.rss)),
-            short(found.each(|memory| memory.pss)),
-            short(found.opening_cpu * 1e6),
+            format_number(found.kib_per_session(|memory| memory.rss)),
+            format_number(found.kib_per_session(|memory| memory.pss)),
+            format_number(found.opening_cpu * 1e6),
             format!("{:.3}", found.waiting_cores),
             "≤ 20 KiB".to_owned(),
         ]

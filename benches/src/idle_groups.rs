@@ -34,10 +34,10 @@ pub(crate) struct Options {
     floor: bool,
 }
 
-struct Found {
+struct Measurement {
     server: String,
     /// Seconds from the start until every group had a leader.
-    led_after: f64,
+    seconds_until_leaders: f64,
     /// CPU usage of each node, in per cent of a core.
     per_cent: Vec<f64>,
     rss: u64,
@@ -45,17 +45,17 @@ struct Found {
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let place = turns::place(dir)?;
+    let place = turns::server_temp_dir(dir)?;
     let (mut found, wanted) = (Vec::new(), Duration::from_secs(options.seconds));
     for kind in &options.servers {
         ensure!(*kind != Kind::Dovecot, "Dovecot has no groups");
         let mut server = kind.start_with(options.groups, place.path(), options.base_port)?;
-        found.push(look(&mut server, IDLE_GROUPS_SETTLE, wanted)?);
+        found.push(measure(&mut server, IDLE_GROUPS_SETTLE, wanted)?);
         server.stop()?;
         if options.floor {
             let mut server = kind.start_with(1, &place.path().join("floor"), options.base_port)?;
             server.name += " with one group";
-            found.push(look(&mut server, IDLE_GROUP_SETTLE, wanted)?);
+            found.push(measure(&mut server, IDLE_GROUP_SETTLE, wanted)?);
             server.stop()?;
         }
     }
@@ -63,7 +63,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn look(server: &mut Server, settle: Duration, wanted: Duration) -> anyhow::Result<Found> {
+fn measure(server: &mut Server, settle: Duration, wanted: Duration) -> anyhow::Result<Measurement> {
     let started = Instant::now();
     server.restart(false)?;
     let led_after = started.elapsed().as_secs_f64();
@@ -80,9 +80,9 @@ fn look(server: &mut Server, settle: Duration, wanted: Duration) -> anyhow::Resu
         .map(|(after, before)| after.saturating_sub(before))
         .collect();
     let others = (cpu::of_machine()?.saturating_sub(machine_before)).saturating_sub(used.iter().sum());
-    let found = Found {
+    let found = Measurement {
         server: server.name.clone(),
-        led_after,
+        seconds_until_leaders: led_after,
         per_cent: used.iter().map(|used| 1e2 * used.as_secs_f64() / took).collect(),
         rss: memory::of_trees(server.roots())?.rss / server.roots().len() as u64,
         others: others.as_secs_f64() / took,
@@ -91,7 +91,7 @@ fn look(server: &mut Server, settle: Duration, wanted: Duration) -> anyhow::Resu
     Ok(found)
 }
 
-fn print(groups: u16, found: &[Found]) {
+fn print(groups: u16, found: &[Measurement]) {
     println!("### {groups} idle groups\n");
     let header = [
         "server",
@@ -101,11 +101,11 @@ fn print(groups: u16, found: &[Found]) {
         "others, cores",
         "goal",
     ];
-    let row = |found: &Found| {
+    let row = |found: &Measurement| {
         let per_cent: Vec<String> = found.per_cent.iter().map(|per_cent| format!("{per_cent:.1}")).collect();
         vec![
             found.server.clone(),
-            format!("{:.1}", found.led_after),
+            format!("{:.1}", found.seconds_until_leaders),
             per_cent.join(", "),
             (found.rss >> 20).to_string(),
             format!("{:.2}", found.others),

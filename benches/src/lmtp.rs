@@ -17,17 +17,17 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 
 use crate::limits::{ACCOUNTS, ANSWER_WITHIN, REPLY_LINE_BYTES_MAX};
-use crate::message::Stock;
+use crate::message::MessageGenerator;
 use crate::turns::Load;
 
 /// Describes a delivery workload.
 #[derive(Clone)]
-pub(crate) struct Work {
+pub(crate) struct Workload {
     pub(crate) connections: usize,
     pub(crate) recipients: Recipients,
-    pub(crate) stock: Arc<Stock>,
+    pub(crate) stock: Arc<MessageGenerator>,
     /// Approximate duration.
-    pub(crate) wanted: Duration,
+    pub(crate) duration: Duration,
     /// Maximum messages. A message to several accounts counts once.
     pub(crate) messages_max: u64,
 }
@@ -41,14 +41,14 @@ pub(crate) enum Recipients {
     AccountOverSmtp,
     /// One remote address, round-robin over this many domains. Its local part is a [`Stamp`], whose time is relative to this
     /// instant.
-    Elsewhere(u64, Instant),
+    Remote(u64, Instant),
 }
 
 impl Recipients {
     fn count(self) -> usize {
         match self {
             Self::Accounts(count) => count,
-            Self::AccountOverSmtp | Self::Elsewhere(..) => 1,
+            Self::AccountOverSmtp | Self::Remote(..) => 1,
         }
     }
 
@@ -57,7 +57,7 @@ impl Recipients {
             Self::Accounts(_) | Self::AccountOverSmtp => {
                 format!("user{}@demo.test", (number + at) % ACCOUNTS as u64 + 1)
             }
-            Self::Elsewhere(domains, began) => {
+            Self::Remote(domains, began) => {
                 format!("{number}.{}@d{}.test", began.elapsed().as_millis(), number % domains)
             }
         }
@@ -84,7 +84,11 @@ impl Stamp {
 ///
 /// # Errors
 /// When a server does not answer, or answers with an error.
-pub(crate) async fn deliver(addresses: &[SocketAddr], work: &Work, numbers: &Arc<AtomicU64>) -> anyhow::Result<Load> {
+pub(crate) async fn deliver(
+    addresses: &[SocketAddr],
+    work: &Workload,
+    numbers: &Arc<AtomicU64>,
+) -> anyhow::Result<Load> {
     let mut clients = Vec::new();
     for address in addresses.iter().cycle().take(work.connections) {
         clients.push(Client::connect(*address, work.recipients).await?);
@@ -93,16 +97,16 @@ pub(crate) async fn deliver(addresses: &[SocketAddr], work: &Work, numbers: &Arc
     let mut tasks = JoinSet::new();
     let last = numbers.load(Ordering::Relaxed).saturating_add(work.messages_max);
     for client in clients {
-        tasks.spawn(client.run(work.clone(), numbers.clone(), started + work.wanted, last));
+        tasks.spawn(client.run(work.clone(), numbers.clone(), started + work.duration, last));
     }
     let mut waits = Vec::new();
     while let Some(ended) = tasks.join_next().await {
         waits.extend(ended.context("a client ended")??);
     }
     Ok(Load {
-        took: started.elapsed(),
+        elapsed: started.elapsed(),
         operations: waits.len() * work.recipients.count(),
-        waits,
+        latencies: waits,
     })
 }
 
@@ -126,7 +130,7 @@ impl Client {
         client.expect("220").await?;
         let hello = match recipients {
             Recipients::Accounts(_) => b"LHLO bench.sender.test\r\n",
-            Recipients::AccountOverSmtp | Recipients::Elsewhere(..) => b"EHLO bench.sender.test\r\n",
+            Recipients::AccountOverSmtp | Recipients::Remote(..) => b"EHLO bench.sender.test\r\n",
         };
         client.send(hello).await?;
         let offered = client.expect("250").await?;
@@ -138,7 +142,13 @@ impl Client {
         Ok(client)
     }
 
-    async fn run(mut self, work: Work, numbers: Arc<AtomicU64>, until: Instant, last: u64) -> anyhow::Result<Vec<f64>> {
+    async fn run(
+        mut self,
+        work: Workload,
+        numbers: Arc<AtomicU64>,
+        until: Instant,
+        last: u64,
+    ) -> anyhow::Result<Vec<f64>> {
         let (mut waits, mut message) = (Vec::new(), Vec::new());
         while Instant::now() < until {
             let number = numbers.fetch_add(1, Ordering::Relaxed);
@@ -157,7 +167,7 @@ impl Client {
     }
 
     /// `message` includes the terminating dot.
-    async fn deliver(&mut self, number: u64, work: &Work, message: &[u8]) -> anyhow::Result<()> {
+    async fn deliver(&mut self, number: u64, work: &Workload, message: &[u8]) -> anyhow::Result<()> {
         let mut commands = "MAIL FROM:<ann@sender.test>".to_owned();
         if self.declares_size {
             commands.push_str(&format!(" SIZE={}", message.len() - 3));

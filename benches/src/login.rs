@@ -11,9 +11,9 @@ use std::time::{Duration, Instant};
 use anyhow::Context;
 use tokio::task::JoinSet;
 
-use crate::imap::{self, Client, How};
+use crate::imap::{self, Client, ConnectMode};
 use crate::limits::{ACCOUNTS, LOGIN_CLIENTS};
-use crate::report::{Findings, Shown};
+use crate::report::{Results, SpeedFormat};
 use crate::server::Server;
 use crate::turns::{self, Bench, Cell, Load};
 
@@ -25,14 +25,14 @@ pub(crate) struct Options {
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let bench = Bench::start(dir, &options.turns)?;
-    let mut findings = Findings {
+    let mut findings = Results {
         title: "Log-ins over TLS",
-        heads: vec!["clients"],
+        headings: vec!["clients"],
         cells: LOGIN_CLIENTS
             .map(|clients| Cell::new([&clients.to_string()], ""))
             .to_vec(),
         unit: "log-in",
-        shown: Shown::Rate,
+        shown: SpeedFormat::Rate,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
@@ -40,7 +40,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         bench.runtime.block_on(log_in_everywhere(server))?;
     }
     let next = Arc::default();
-    bench.all_turns(&mut findings, options.turns.each.wanted(), |which, wanted| {
+    bench.all_turns(&mut findings, options.turns.each.turn_duration(), |which, wanted| {
         let clients = LOGIN_CLIENTS[which.cell];
         let turn = bench.turn(which, async |server| log_in_for(server, clients, &next, wanted).await);
         turn.map(Some)
@@ -53,7 +53,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
 async fn log_in_everywhere(server: &Server) -> anyhow::Result<()> {
     for address in &server.imap {
         for account in 1..=ACCOUNTS {
-            let mut client = Client::connect(*address, &How::Plain).await?;
+            let mut client = Client::connect(*address, &ConnectMode::Plain).await?;
             client.log_in(account).await?;
             client.log_out().await?;
         }
@@ -68,7 +68,7 @@ async fn log_in_for(
     next: &Arc<AtomicUsize>,
     wanted: Duration,
 ) -> anyhow::Result<Load> {
-    let (how, started) = (imap::tls(&server.trusted)?, Instant::now());
+    let (how, started) = (imap::tls(&server.trust_anchor)?, Instant::now());
     let mut tasks = JoinSet::new();
     for address in server.imaps.iter().copied().cycle().take(clients) {
         let (how, next) = (how.clone(), next.clone());
@@ -90,8 +90,8 @@ async fn log_in_for(
         waits.extend(ended.context("a client ended")??);
     }
     Ok(Load {
-        took: started.elapsed(),
+        elapsed: started.elapsed(),
         operations: waits.len(),
-        waits,
+        latencies: waits,
     })
 }

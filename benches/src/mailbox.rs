@@ -12,12 +12,12 @@ use clap::ValueEnum;
 use clap::builder::RangedU64ValueParser;
 
 use crate::fill::{self, Mailbox};
-use crate::imap::{Answer, Client, How};
+use crate::imap::{Client, ConnectMode, Response};
 use crate::limits::{MAILBOX_MESSAGES_MAX, MESSAGE_BYTES, SHORT_MESSAGE_BYTES};
 use crate::message::Kind;
-use crate::report::{Findings, Shown};
+use crate::report::{Results, SpeedFormat};
 use crate::server::Server;
-use crate::turns::{self, Bench, Cell, Load, Which};
+use crate::turns::{self, Bench, Cell, Load, TurnId};
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
@@ -29,12 +29,12 @@ pub(crate) struct Options {
     messages: usize,
     /// The commands, separated by commas
     #[arg(long, value_enum, value_delimiter = ',', value_name = "COMMANDS",
-          default_values_t = WORKS.map(|work| work.asked))]
-    commands: Vec<Asked>,
+          default_values_t = COMMANDS.map(|work| work.asked))]
+    commands: Vec<CommandKind>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum Asked {
+enum CommandKind {
     /// SELECT of the larger mailbox
     Select,
     /// FETCH FLAGS of the same
@@ -56,18 +56,23 @@ enum Asked {
 }
 
 /// The commands that share one server start. Each command that reads bodies must find them cold.
-const STARTS: [&[Asked]; 6] = [
-    &[Asked::Select, Asked::Flags, Asked::Envelope, Asked::Body],
-    &[Asked::Date],
-    &[Asked::Fields],
-    &[Asked::SortDate],
-    &[Asked::SortSubject],
-    &[Asked::Thread],
+const STARTS: [&[CommandKind]; 6] = [
+    &[
+        CommandKind::Select,
+        CommandKind::Flags,
+        CommandKind::Envelope,
+        CommandKind::Body,
+    ],
+    &[CommandKind::Date],
+    &[CommandKind::Fields],
+    &[CommandKind::SortDate],
+    &[CommandKind::SortSubject],
+    &[CommandKind::Thread],
 ];
 
 /// A command that is measured.
-struct Work {
-    asked: Asked,
+struct MeasuredCommand {
+    asked: CommandKind,
     what: &'static str,
     command: &'static str,
     goals: [&'static str; 3],
@@ -77,49 +82,49 @@ struct Work {
     has_first: bool,
 }
 
-const WORKS: [Work; 9] = [
-    Work {
-        asked: Asked::Select,
+const COMMANDS: [MeasuredCommand; 9] = [
+    MeasuredCommand {
+        asked: CommandKind::Select,
         what: "SELECT",
         command: "SELECT INBOX",
         goals: ["", "≤ 0.5", "≤ 1"],
         in_small: false,
         has_first: false,
     },
-    Work {
-        asked: Asked::Flags,
+    MeasuredCommand {
+        asked: CommandKind::Flags,
         what: "FETCH 1:* FLAGS",
         command: "FETCH 1:* (FLAGS)",
         goals: ["", "≤ 1", "≤ 1"],
         in_small: false,
         has_first: false,
     },
-    Work {
-        asked: Asked::Envelope,
+    MeasuredCommand {
+        asked: CommandKind::Envelope,
         what: "FETCH 1:* ENVELOPE",
         command: "FETCH 1:* (ENVELOPE)",
         goals: ["", "", "≤ 1"],
         in_small: true,
         has_first: true,
     },
-    Work {
-        asked: Asked::Body,
+    MeasuredCommand {
+        asked: CommandKind::Body,
         what: "FETCH 1:* BODY.PEEK[]",
         command: "FETCH 1:* (BODY.PEEK[])",
         goals: ["", "", "≤ 1"],
         in_small: true,
         has_first: false,
     },
-    Work {
-        asked: Asked::Date,
+    MeasuredCommand {
+        asked: CommandKind::Date,
         what: "FETCH 1:* HEADER.FIELDS (DATE)",
         command: "FETCH 1:* (BODY.PEEK[HEADER.FIELDS (DATE)])",
         goals: ["", "", "≤ 1"],
         in_small: true,
         has_first: true,
     },
-    Work {
-        asked: Asked::Fields,
+    MeasuredCommand {
+        asked: CommandKind::Fields,
         what: "FETCH 1:* HEADER.FIELDS, 14 names",
         command: "FETCH 1:* (UID RFC822.SIZE FLAGS BODY.PEEK[HEADER.FIELDS (From To Cc Bcc Subject Date Message-ID \
                   Priority X-Priority References Newsgroups In-Reply-To Content-Type Reply-To)])",
@@ -127,24 +132,24 @@ const WORKS: [Work; 9] = [
         in_small: true,
         has_first: true,
     },
-    Work {
-        asked: Asked::SortDate,
+    MeasuredCommand {
+        asked: CommandKind::SortDate,
         what: "SORT (DATE)",
         command: "SORT (DATE) UTF-8 ALL",
         goals: ["", "", ""],
         in_small: false,
         has_first: true,
     },
-    Work {
-        asked: Asked::SortSubject,
+    MeasuredCommand {
+        asked: CommandKind::SortSubject,
         what: "SORT (SUBJECT)",
         command: "SORT (SUBJECT) UTF-8 ALL",
         goals: ["", "", ""],
         in_small: false,
         has_first: true,
     },
-    Work {
-        asked: Asked::Thread,
+    MeasuredCommand {
+        asked: CommandKind::Thread,
         what: "THREAD REFERENCES",
         command: "THREAD REFERENCES UTF-8 ALL",
         goals: ["", "", ""],
@@ -176,18 +181,18 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         size: MESSAGE_BYTES[0],
         kind: Kind::Mail,
     };
-    let mut reading = Reading {
+    let mut reading = MailboxBench {
         bench: Bench::start(dir, &options.turns)?,
         mailboxes: [large, small],
         commands: options.commands.clone(),
-        seconds: options.turns.each.wanted(),
+        seconds: options.turns.each.turn_duration(),
     };
-    let mut findings = Findings {
+    let mut findings = Results {
         title: "Large mailboxes",
-        heads: vec!["command", "messages", "state"],
+        headings: vec!["command", "messages", "state"],
         cells: cells(&reading.mailboxes),
         unit: "command",
-        shown: Shown::Time,
+        shown: SpeedFormat::Time,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
@@ -205,7 +210,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
                     continue;
                 }
                 reading.bench.servers[server].restart(true)?;
-                for mailbox in reading.needed() {
+                for mailbox in reading.needed_mailboxes() {
                     reading.read(&mut findings, server, round, mailbox)?;
                 }
             }
@@ -216,7 +221,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
 }
 
 fn cells(mailboxes: &[Mailbox; 2]) -> Vec<Cell> {
-    let of_work = |work: &Work| {
+    let of_work = |work: &MeasuredCommand| {
         let messages = mailboxes[usize::from(work.in_small)].messages.to_string();
         let states = STATES
             .into_iter()
@@ -231,28 +236,28 @@ fn cells(mailboxes: &[Mailbox; 2]) -> Vec<Cell> {
         };
         states.map(cell).collect::<Vec<_>>()
     };
-    WORKS.iter().flat_map(of_work).collect()
+    COMMANDS.iter().flat_map(of_work).collect()
 }
 
 /// Returns the index in [`cells`] for a command in a state.
-fn place(work: usize, state: State) -> usize {
-    let of = |work: &Work| if work.has_first { 3 } else { 2 };
-    let before: usize = WORKS[..work].iter().map(of).sum();
-    before + state as usize - (3 - of(&WORKS[work]))
+fn cell_index(work: usize, state: State) -> usize {
+    let of = |work: &MeasuredCommand| if work.has_first { 3 } else { 2 };
+    let before: usize = COMMANDS[..work].iter().map(of).sum();
+    before + state as usize - (3 - of(&COMMANDS[work]))
 }
 
-struct Reading {
+struct MailboxBench {
     bench: Bench,
     mailboxes: [Mailbox; 2],
-    commands: Vec<Asked>,
+    commands: Vec<CommandKind>,
     seconds: Duration,
 }
 
-impl Reading {
+impl MailboxBench {
     /// Returns the mailboxes that the selected commands use.
-    fn needed(&self) -> impl Iterator<Item = usize> {
+    fn needed_mailboxes(&self) -> impl Iterator<Item = usize> {
         let is_needed = |mailbox: &usize| {
-            let mut works = WORKS.iter().filter(|work| self.commands.contains(&work.asked));
+            let mut works = COMMANDS.iter().filter(|work| self.commands.contains(&work.asked));
             works.any(|work| usize::from(work.in_small) == *mailbox)
         };
         (0..self.mailboxes.len()).filter(is_needed)
@@ -261,7 +266,7 @@ impl Reading {
     fn fill(&self) -> anyhow::Result<()> {
         for server in &self.bench.servers {
             let started = Instant::now();
-            for mailbox in self.needed() {
+            for mailbox in self.needed_mailboxes() {
                 let mailbox = self.mailboxes[mailbox];
                 self.bench.runtime.block_on(fill::fill(server, mailbox))?;
             }
@@ -272,12 +277,12 @@ impl Reading {
     }
 
     /// Runs all commands on one mailbox of a freshly started server.
-    fn read(&self, findings: &mut Findings, server: usize, round: usize, mailbox: usize) -> anyhow::Result<()> {
+    fn read(&self, findings: &mut Results, server: usize, round: usize, mailbox: usize) -> anyhow::Result<()> {
         let Mailbox { account, messages, .. } = self.mailboxes[mailbox];
         let running = &self.bench.servers[server];
         let mut client = self.bench.runtime.block_on(log_in(running, account))?;
-        for (at, work) in WORKS.iter().enumerate() {
-            let is_opening = work.asked == Asked::Select;
+        for (at, work) in COMMANDS.iter().enumerate() {
+            let is_opening = work.asked == CommandKind::Select;
             if work.in_small != (mailbox == 1) || !self.commands.contains(&work.asked) {
                 if is_opening {
                     self.bench.runtime.block_on(client.run(work.command))?;
@@ -290,8 +295,8 @@ impl Reading {
                 State::Cold
             };
             for (state, wanted) in [(cold, Duration::ZERO), (State::Warm, self.seconds)] {
-                let which = Which {
-                    cell: place(at, state),
+                let which = TurnId {
+                    cell: cell_index(at, state),
                     server,
                     round,
                 };
@@ -307,7 +312,7 @@ impl Reading {
 }
 
 async fn log_in(server: &Server, account: usize) -> anyhow::Result<Client> {
-    let mut client = Client::connect(server.imap[0], &How::Plain).await?;
+    let mut client = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
     client.log_in(account).await?;
     Ok(client)
 }
@@ -319,18 +324,18 @@ async fn repeat(client: &mut Client, command: &str, expected: usize, wanted: Dur
         let given = Instant::now();
         let answer = client.run(command).await.context("read a mailbox")?;
         waits.push(given.elapsed().as_secs_f64());
-        let came = answer.fetched + numbers(&answer);
+        let came = answer.fetched + count_messages(&answer);
         ensure!(came == expected, "{came} of {expected} messages came");
     }
     Ok(Load {
-        took: Duration::from_secs_f64(waits.iter().sum()),
+        elapsed: Duration::from_secs_f64(waits.iter().sum()),
         operations: waits.len(),
-        waits,
+        latencies: waits,
     })
 }
 
 /// Counts the messages in a SORT or THREAD response.
-fn numbers(answer: &Answer) -> usize {
+fn count_messages(answer: &Response) -> usize {
     let named = answer.after("SORT").or_else(|| answer.after("THREAD"));
     let words = named.unwrap_or_default().split([' ', '(', ')']);
     words.filter(|word| !word.is_empty()).count()
@@ -341,7 +346,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_command_has_its_row() {
+    fn every_command_has_a_table_row() {
         let mailbox = Mailbox {
             account: 1,
             messages: 10,
@@ -349,12 +354,12 @@ mod tests {
             kind: Kind::Mail,
         };
         let cells = cells(&[mailbox, mailbox]);
-        let keys = |work, state| cells[place(work, state)].keys.join(" ");
+        let keys = |work, state| cells[cell_index(work, state)].keys.join(" ");
         assert_eq!(keys(0, State::Cold), "SELECT 10 cold");
         assert_eq!(keys(2, State::First), "FETCH 1:* ENVELOPE 10 first time");
         assert_eq!(keys(2, State::Warm), "FETCH 1:* ENVELOPE 10 warm");
         assert_eq!(keys(3, State::Cold), "FETCH 1:* BODY.PEEK[] 10 cold");
-        assert_eq!(place(8, State::Warm), cells.len() - 1);
-        assert_eq!(STARTS.concat(), WORKS.map(|work| work.asked));
+        assert_eq!(cell_index(8, State::Warm), cells.len() - 1);
+        assert_eq!(STARTS.concat(), COMMANDS.map(|work| work.asked));
     }
 }

@@ -58,11 +58,11 @@ struct Arguments {
     #[arg(long, value_name = "DIR", default_value = "/var/tmp", global = true)]
     dir: PathBuf,
     #[command(subcommand)]
-    what: What,
+    what: Benchmark,
 }
 
 #[derive(clap::Subcommand)]
-enum What {
+enum Benchmark {
     /// Every goal with its floor; with --beside, every part that can compare two builds
     All(turns::SecondBuild),
     /// Appends and syncs per second of one shelf, with 1, 8, 64 and 512 writers
@@ -106,25 +106,25 @@ enum What {
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     let outcome = match &arguments.what {
-        What::All(second) => all::run(&arguments.dir, second.beside.as_ref()),
-        What::Shelf(options) => shelf_rates::run(&arguments.dir, options),
-        What::Delivery(options) => delivery::run(&arguments.dir, options),
-        What::Screening(options) => screening::run(&arguments.dir, options),
-        What::Append(options) => append::run(&arguments.dir, options),
-        What::Python(options) => python::run(&arguments.dir, options),
-        What::Mixed(options) => mixed::run(&arguments.dir, options),
-        What::Idle(options) => idle::run(&arguments.dir, options),
-        What::Written(options) => written::run(&arguments.dir, options),
-        What::Restart(options) => restart::run(&arguments.dir, options),
-        What::Rebuild(options) => rebuild::run(&arguments.dir, options),
-        What::Grow(options) => grow::run(&arguments.dir, options),
-        What::Queue(options) => queue::run(&arguments.dir, options),
-        What::Backup(options) => backup::run(&arguments.dir, options),
-        What::IdleGroups(options) => idle_groups::run(&arguments.dir, options),
-        What::Micro(options) => micro::run(options),
-        What::Comeback(options) => comeback::run(&arguments.dir, options),
-        What::Login(options) => login::run(&arguments.dir, options),
-        What::Mailbox(options) => mailbox::run(&arguments.dir, options),
+        Benchmark::All(second) => all::run(&arguments.dir, second.beside.as_ref()),
+        Benchmark::Shelf(options) => shelf_rates::run(&arguments.dir, options),
+        Benchmark::Delivery(options) => delivery::run(&arguments.dir, options),
+        Benchmark::Screening(options) => screening::run(&arguments.dir, options),
+        Benchmark::Append(options) => append::run(&arguments.dir, options),
+        Benchmark::Python(options) => python::run(&arguments.dir, options),
+        Benchmark::Mixed(options) => mixed::run(&arguments.dir, options),
+        Benchmark::Idle(options) => idle::run(&arguments.dir, options),
+        Benchmark::Written(options) => written::run(&arguments.dir, options),
+        Benchmark::Restart(options) => restart::run(&arguments.dir, options),
+        Benchmark::Rebuild(options) => rebuild::run(&arguments.dir, options),
+        Benchmark::Grow(options) => grow::run(&arguments.dir, options),
+        Benchmark::Queue(options) => queue::run(&arguments.dir, options),
+        Benchmark::Backup(options) => backup::run(&arguments.dir, options),
+        Benchmark::IdleGroups(options) => idle_groups::run(&arguments.dir, options),
+        Benchmark::Micro(options) => micro::run(options),
+        Benchmark::Comeback(options) => comeback::run(&arguments.dir, options),
+        Benchmark::Login(options) => login::run(&arguments.dir, options),
+        Benchmark::Mailbox(options) => mailbox::run(&arguments.dir, options),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

@@ -51,7 +51,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn own_memory_is_seen() {
+    fn reads_memory_of_own_process() {
         let text = "0-f ---p 00000000 00:00 0 [rollup]\nRss:  2048 kB\nPss:  1024 kB\nPss_Anon: 7 kB\n";
         let expected = Memory {
             rss: 2 << 20,

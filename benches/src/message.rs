@@ -35,7 +35,7 @@ pub(crate) enum Kind {
 }
 
 /// Messages of one size.
-pub(crate) struct Stock {
+pub(crate) struct MessageGenerator {
     size: usize,
     kind: Kind,
     bodies: Vec<Vec<u8>>,
@@ -43,7 +43,7 @@ pub(crate) struct Stock {
     signatures: Vec<String>,
 }
 
-impl Stock {
+impl MessageGenerator {
     /// Creates a generator for messages of `size` bytes.
     pub(crate) fn new(size: usize) -> Self {
         Self::of(Kind::Mail, size)
@@ -169,8 +169,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_last_message_of_a_conversation_names_the_others_and_fits() {
-        let (stock, mut message) = (Stock::of(Kind::Conversations, 1 << 10), Vec::new());
+    fn last_message_of_thread_references_earlier_ones_within_size() {
+        let (stock, mut message) = (MessageGenerator::of(Kind::Conversations, 1 << 10), Vec::new());
         stock.write(999_983, &mut message);
         let ids = [999_903, 999_923, 999_943, 999_963].map(|number| format!(" <{number}.bench@sender.test>"));
         let text = String::from_utf8(message).unwrap();
@@ -179,11 +179,11 @@ mod tests {
     }
 
     #[test]
-    fn a_message_has_the_size_that_was_asked_for_and_lines_that_smtp_may_carry() {
+    fn messages_have_requested_size_and_valid_smtp_lines() {
         let mut message = Vec::new();
         for (size, number) in [(4 << 10, 0), (64 << 10, u64::MAX)] {
             for kind in [Kind::Mail, Kind::Incompressible] {
-                Stock::of(kind, size).write(number, &mut message);
+                MessageGenerator::of(kind, size).write(number, &mut message);
                 assert_eq!(message.len(), size);
                 assert!(message.ends_with(b"\r\n"));
                 let lines = message[..size - 2].split(|octet| *octet == b'\n');

@@ -12,11 +12,11 @@ use std::time::{Duration, Instant};
 use anyhow::Context;
 use tokio::task::JoinSet;
 
-use self::client::{Did, KINDS, Mixer};
+use self::client::{KINDS, Latencies, MixedClient};
 use crate::fill::{self, Mailbox};
 use crate::limits::{MESSAGE_BYTES, MIXED_CLIENTS, MIXED_MESSAGES};
-use crate::message::{Kind, Stock};
-use crate::report::{Findings, Shown, short, table};
+use crate::message::{Kind, MessageGenerator};
+use crate::report::{Results, SpeedFormat, format_number, table};
 use crate::server::Server;
 use crate::statistics::ratio;
 use crate::turns::{self, Bench, Cell, Load};
@@ -29,12 +29,12 @@ pub(crate) struct Options {
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let bench = Bench::start(dir, &options.turns)?;
-    let mut findings = Findings {
+    let mut findings = Results {
         title: "Mixed IMAP load",
-        heads: vec!["clients"],
+        headings: vec!["clients"],
         cells: vec![Cell::new([&MIXED_CLIENTS.to_string()], "one node ≥ 3, 3 nodes ≥ 1.2")],
         unit: "command",
-        shown: Shown::Rate,
+        shown: SpeedFormat::Rate,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
@@ -50,10 +50,10 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         }
         server.settle()?;
     }
-    let stock = Arc::new(Stock::new(MESSAGE_BYTES[0]));
-    let mut kinds = vec![Did::default(); bench.servers.len()];
-    bench.all_turns(&mut findings, options.turns.each.wanted(), |which, wanted| {
-        let mut did = Did::default();
+    let stock = Arc::new(MessageGenerator::new(MESSAGE_BYTES[0]));
+    let mut kinds = vec![Latencies::default(); bench.servers.len()];
+    bench.all_turns(&mut findings, options.turns.each.turn_duration(), |which, wanted| {
+        let mut did = Latencies::default();
         let turn = bench.turn(which, async |server| {
             mix(server, which.round, &stock, wanted, &mut did).await
         })?;
@@ -72,15 +72,15 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
 async fn mix(
     server: &Server,
     round: usize,
-    stock: &Arc<Stock>,
+    stock: &Arc<MessageGenerator>,
     wanted: Duration,
-    did: &mut Did,
+    did: &mut Latencies,
 ) -> anyhow::Result<Load> {
     let started = Instant::now();
     let mut tasks = JoinSet::new();
     for client in 0..MIXED_CLIENTS {
         let address = server.imap[client % server.imap.len()];
-        let mixer = Mixer::new(address, client, round, stock.clone());
+        let mixer = MixedClient::new(address, client, round, stock.clone());
         tasks.spawn(mixer.run(started + wanted));
     }
     while let Some(ended) = tasks.join_next().await {
@@ -88,13 +88,13 @@ async fn mix(
     }
     let waits: Vec<f64> = did.waits.iter().flatten().copied().collect();
     Ok(Load {
-        took: started.elapsed(),
+        elapsed: started.elapsed(),
         operations: waits.len(),
-        waits,
+        latencies: waits,
     })
 }
 
-fn by_kind(servers: &[Server], kinds: &mut [Did]) -> comfy_table::Table {
+fn by_kind(servers: &[Server], kinds: &mut [Latencies]) -> comfy_table::Table {
     let mut header = vec!["command".to_owned(), "share".to_owned()];
     header.extend(servers.iter().map(|server| server.name.clone()));
     for did in kinds.iter_mut() {
@@ -107,7 +107,7 @@ fn by_kind(servers: &[Server], kinds: &mut [Did]) -> comfy_table::Table {
         let share = ratio(kinds[0].waits[kind].len() as f64, all as f64);
         row.push(format!("{:.0} %", 1e2 * share));
         for did in kinds.iter() {
-            let quantile = |share| short(1e3 * crate::statistics::quantile(&did.waits[kind], share));
+            let quantile = |share| format_number(1e3 * crate::statistics::quantile(&did.waits[kind], share));
             row.push(format!("{} / {}", quantile(0.5), quantile(0.99)));
         }
         row

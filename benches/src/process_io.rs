@@ -38,7 +38,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_cancelled_is_not_what_was_written() {
+    fn parser_does_not_confuse_cancelled_write_bytes_with_write_bytes() {
         let text = "rchar: 1\nwchar: 2\nread_bytes: 4096\nwrite_bytes: 8192\ncancelled_write_bytes: 5\n";
         let expected = Io {
             read_bytes: 4_096,

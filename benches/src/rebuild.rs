@@ -15,7 +15,7 @@ use crate::disk;
 use crate::limits::{
     REBUILD_IDLE_LOOK_EVERY, REBUILD_LOADED_SHARE, REBUILD_WATCH, REBUILD_WITHIN, WRITTEN_MEGABYTES_MAX,
 };
-use crate::report::{short, table};
+use crate::report::{format_number, table};
 use crate::senders::{Senders, p99_ms};
 use crate::server::Server;
 use crate::statistics::ratio;
@@ -32,7 +32,7 @@ pub(crate) struct Options {
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let (place, mut senders) = (turns::place(dir)?, Senders::new()?);
+    let (place, mut senders) = (turns::server_temp_dir(dir)?, Senders::new()?);
     let mut server = Kind::ThreeNodes.start(place.path(), options.base_port)?;
     server.restart(false)?;
     let all = options.megabytes << 20;
@@ -56,7 +56,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         sleep(REBUILD_IDLE_LOOK_EVERY);
         Ok(())
     })?;
-    senders.ensure_all_there(&server)?;
+    senders.ensure_no_mail_lost(&server)?;
     server.stop()?;
 
     #[expect(clippy::cast_precision_loss, reason = "a number of octets")]
@@ -64,7 +64,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         let rate = octets as f64 / took.as_secs_f64();
         let figures = [took.as_secs_f64(), rate / 1e6, disk / 1e6, ratio(rate, disk)];
         let mut row = vec![clients.to_owned(), (octets >> 20).to_string()];
-        row.extend(figures.iter().chain(waits).copied().map(short));
+        row.extend(figures.iter().chain(waits).copied().map(format_number));
         row.resize(HEADER.len() - 1, String::new());
         row.push(goal.to_owned());
         row
@@ -100,10 +100,10 @@ const HEADER: [&str; 10] = [
 
 /// Destroys a shelf and repeats `meanwhile` until all its replicas are back. Returns the elapsed time.
 fn rebuild(server: &mut Server, mut meanwhile: impl FnMut(&Server) -> anyhow::Result<()>) -> anyhow::Result<Duration> {
-    server.lose_a_shelf()?;
+    server.destroy_shelf()?;
     eprintln!("{}: a shelf is lost", server.name);
     let started = Instant::now();
-    while !server.is_whole()? {
+    while !server.is_fully_replicated()? {
         ensure!(
             started.elapsed() < REBUILD_WITHIN,
             "its groups do not get all their copies back"

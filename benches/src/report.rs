@@ -11,7 +11,7 @@ use crate::turns::{Cell, Turn};
 
 /// How a table shows the speed of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Shown {
+pub(crate) enum SpeedFormat {
     /// Operations per second, and the ratio to the first server.
     Rate,
     /// Milliseconds per operation, and the ratio to the first server.
@@ -19,20 +19,20 @@ pub(crate) enum Shown {
 }
 
 /// All results of a run.
-pub(crate) struct Findings {
+pub(crate) struct Results {
     /// The name of the run.
     pub(crate) title: &'static str,
     /// Column headings for the keys of the cells.
-    pub(crate) heads: Vec<&'static str>,
+    pub(crate) headings: Vec<&'static str>,
     pub(crate) cells: Vec<Cell>,
     /// The counted unit, such as messages or commands.
     pub(crate) unit: &'static str,
-    pub(crate) shown: Shown,
+    pub(crate) shown: SpeedFormat,
     pub(crate) turns: Vec<Turn>,
     pub(crate) rounds: usize,
 }
 
-impl Findings {
+impl Results {
     /// Records a turn and prints a progress line.
     pub(crate) fn add(&mut self, turn: Turn, servers: &[Server]) {
         eprintln!(
@@ -75,7 +75,7 @@ impl Findings {
     }
 
     /// Returns the median of `of` over a server's turns at a cell.
-    pub(crate) fn middle(&self, cell: usize, server: usize, of: impl Fn(&Turn) -> f64) -> f64 {
+    pub(crate) fn median_of_turns(&self, cell: usize, server: usize, of: impl Fn(&Turn) -> f64) -> f64 {
         let turns = self
             .turns
             .iter()
@@ -84,10 +84,10 @@ impl Findings {
     }
 
     /// Returns the median over the rounds of a server's speed relative to the first server.
-    fn times(&self, cell: usize, server: usize) -> f64 {
+    fn relative_speed(&self, cell: usize, server: usize) -> f64 {
         let (server, other) = match self.shown {
-            Shown::Rate => (server, 0),
-            Shown::Time => (0, server),
+            SpeedFormat::Rate => (server, 0),
+            SpeedFormat::Time => (0, server),
         };
         median(self.ratios(cell, server, other, |turn| turn.rate))
     }
@@ -106,7 +106,7 @@ impl Findings {
     }
 
     /// Rate and CPU of a server divided by those of the next one, which runs the second build.
-    fn over_second(&self, cell: usize, server: usize) -> [String; 2] {
+    fn ratios_to_second_build(&self, cell: usize, server: usize) -> [String; 2] {
         let shown = |of| {
             let ratios = self.ratios(cell, server, server + 1, of);
             match ratios.first().zip(ratios.last()) {
@@ -121,11 +121,11 @@ impl Findings {
         let mut header = self.head();
         header.extend(["server".to_owned(), "× rate".to_owned(), format!("× CPU/{}", self.unit)]);
         let mut rows = Vec::new();
-        for cell in self.measured() {
+        for cell in self.measured_cells() {
             for (at, pair) in servers.windows(2).enumerate().filter(|(_, pair)| pair[1].is_second) {
                 let mut row = self.cells[cell].keys.clone();
                 row.push(pair[0].name.clone());
-                row.extend(self.over_second(cell, at));
+                row.extend(self.ratios_to_second_build(cell, at));
                 rows.push(row);
             }
         }
@@ -138,25 +138,25 @@ impl Findings {
 
     fn speed(&self, rate: f64) -> String {
         match self.shown {
-            Shown::Rate => short(rate),
-            Shown::Time => short(ratio(1e3, rate)),
+            SpeedFormat::Rate => format_number(rate),
+            SpeedFormat::Time => format_number(ratio(1e3, rate)),
         }
     }
 
     fn speed_unit(&self) -> String {
         match self.shown {
-            Shown::Rate => format!("{}/s", self.unit),
-            Shown::Time => "ms".to_owned(),
+            SpeedFormat::Rate => format!("{}/s", self.unit),
+            SpeedFormat::Time => "ms".to_owned(),
         }
     }
 
     /// Returns the cells that have at least one turn.
-    fn measured(&self) -> impl Iterator<Item = usize> {
+    fn measured_cells(&self) -> impl Iterator<Item = usize> {
         (0..self.cells.len()).filter(|cell| self.turns.iter().any(|turn| turn.cell == *cell))
     }
 
     fn head(&self) -> Vec<String> {
-        self.heads.iter().map(|head| (*head).to_owned()).collect()
+        self.headings.iter().map(|head| (*head).to_owned()).collect()
     }
 
     fn speeds(&self, servers: &[Server]) -> Table {
@@ -169,12 +169,12 @@ impl Findings {
         header.push("goal".to_owned());
         let row = |cell: usize| {
             let mut row = self.cells[cell].keys.clone();
-            row.push(short(self.of_cell(cell, |turn| turn.disk)));
+            row.push(format_number(self.of_cell(cell, |turn| turn.disk)));
             for server in 0..servers.len() {
-                let rate = self.middle(cell, server, |turn| turn.rate);
+                let rate = self.median_of_turns(cell, server, |turn| turn.rate);
                 let is_there = rate > 0.0;
                 row.push(if is_there { self.speed(rate) } else { "–".to_owned() });
-                let times = self.times(cell, server);
+                let times = self.relative_speed(cell, server);
                 row.extend((server > 0).then(|| {
                     if is_there {
                         format!("{times:.2}")
@@ -186,7 +186,7 @@ impl Findings {
             row.push(self.cells[cell].goal.to_owned());
             row
         };
-        table(header, self.measured().map(row))
+        table(header, self.measured_cells().map(row))
     }
 
     fn costs(&self, servers: &[Server]) -> Table {
@@ -199,8 +199,11 @@ impl Findings {
         let row = |cell: usize| {
             let mut row = self.cells[cell].keys.clone();
             for server in 0..servers.len() {
-                let middle = |of: fn(&Turn) -> f64| short(self.middle(cell, server, of));
-                let (p50, p99) = (middle(|turn| turn.wait_p50 * 1e3), middle(|turn| turn.wait_p99 * 1e3));
+                let middle = |of: fn(&Turn) -> f64| format_number(self.median_of_turns(cell, server, of));
+                let (p50, p99) = (
+                    middle(|turn| turn.latency_p50 * 1e3),
+                    middle(|turn| turn.wait_p99 * 1e3),
+                );
                 if self.turns.iter().any(|turn| turn.cell == cell && turn.server == server) {
                     row.push(middle(|turn| turn.server_cpu * 1e6));
                     row.push(format!("{p50} / {p99}"));
@@ -208,16 +211,16 @@ impl Findings {
                     row.extend(["–".to_owned(), "–".to_owned()]);
                 }
             }
-            row.push(short(self.of_cell(cell, |turn| turn.load_cpu * 1e6)));
+            row.push(format_number(self.of_cell(cell, |turn| turn.load_cpu * 1e6)));
             row.push(format!("{:.2}", self.of_cell(cell, |turn| turn.other_cores)));
             row
         };
-        table(header, self.measured().map(row))
+        table(header, self.measured_cells().map(row))
     }
 }
 
 /// Formats a number with a precision that suits its magnitude.
-pub(crate) fn short(number: f64) -> String {
+pub(crate) fn format_number(number: f64) -> String {
     match number {
         number if number >= 99.5 => format!("{number:.0}"),
         number if number >= 9.95 => format!("{number:.1}"),
@@ -238,34 +241,34 @@ mod tests {
     use super::*;
 
     #[test]
-    fn small_numbers_keep_their_places() {
+    fn small_numbers_keep_their_decimal_places() {
         assert_eq!(
-            [0.3_f64, 12.84, 45.0, 99.9, 166_000.4].map(short),
+            [0.3_f64, 12.84, 45.0, 99.9, 166_000.4].map(format_number),
             ["0.30", "12.8", "45.0", "100", "166000"]
         );
     }
 
     /// The second server is twice as fast as the first one, and then four times.
-    fn two_rounds() -> Findings {
+    fn two_rounds() -> Results {
         let turn = |server, round, rate| Turn {
             cell: 0,
             server,
             round,
             operations: 1,
             rate,
-            wait_p50: 0.0,
+            latency_p50: 0.0,
             wait_p99: 0.0,
             server_cpu: 1.0 / rate,
             load_cpu: 0.0,
             other_cores: 0.0,
             disk: 0.0,
         };
-        Findings {
+        Results {
             title: "x",
-            heads: vec!["work"],
+            headings: vec!["work"],
             cells: vec![Cell::new(["a"], "")],
             unit: "msg",
-            shown: Shown::Rate,
+            shown: SpeedFormat::Rate,
             turns: vec![turn(0, 1, 10.0), turn(1, 1, 20.0), turn(0, 2, 10.0), turn(1, 2, 40.0)],
             rounds: 2,
         }
@@ -274,17 +277,17 @@ mod tests {
     #[test]
     fn a_slower_build_has_less_rate_and_more_cpu_than_the_second() {
         assert_eq!(
-            two_rounds().over_second(0, 0),
+            two_rounds().ratios_to_second_build(0, 0),
             ["0.38 (0.25 to 0.50)", "3.00 (2.00 to 4.00)"]
         );
-        assert_eq!(two_rounds().over_second(0, 1), ["–", "–"]);
+        assert_eq!(two_rounds().ratios_to_second_build(0, 1), ["–", "–"]);
     }
 
     #[test]
-    fn ratios_of_times_are_turned_round() {
+    fn time_ratios_are_inverted() {
         let mut findings = two_rounds();
-        assert!((findings.times(0, 1) - 3.0).abs() < 1e-9);
-        findings.shown = Shown::Time;
-        assert!((findings.times(0, 1) - 0.375).abs() < 1e-9);
+        assert!((findings.relative_speed(0, 1) - 3.0).abs() < 1e-9);
+        findings.shown = SpeedFormat::Time;
+        assert!((findings.relative_speed(0, 1) - 0.375).abs() < 1e-9);
     }
 }

@@ -13,13 +13,13 @@ use anyhow::{Context, bail, ensure};
 use clap::builder::RangedU64ValueParser;
 use tokio::runtime::Runtime;
 
-use crate::imap::{self, Client, How};
+use crate::imap::{self, Client, ConnectMode};
 use crate::limits::{
     ACCOUNTS, FILL_CLIENTS, FILL_WITHIN, RESTART_LOOK_EVERY, RESTART_MESSAGES_MAX, SHORT_MESSAGE_BYTES, START_WITHIN,
 };
-use crate::lmtp::{self, Recipients, Work};
+use crate::lmtp::{self, Recipients, Workload};
 use crate::memory;
-use crate::message::Stock;
+use crate::message::MessageGenerator;
 use crate::report::table;
 use crate::server::{Halt, Server};
 use crate::turns::{self, Kind};
@@ -46,22 +46,22 @@ struct Start {
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let (place, runtime) = (turns::place(dir)?, turns::runtime()?);
+    let (place, runtime) = (turns::server_temp_dir(dir)?, turns::runtime()?);
     let mut server = Kind::OneNode.start(place.path(), options.base_port)?;
     server.restart(false)?;
     let numbers = Arc::default();
-    let work = Work {
+    let work = Workload {
         connections: FILL_CLIENTS,
         recipients: Recipients::Accounts(ACCOUNTS),
-        stock: Arc::new(Stock::new(SHORT_MESSAGE_BYTES)),
-        wanted: FILL_WITHIN,
+        stock: Arc::new(MessageGenerator::new(SHORT_MESSAGE_BYTES)),
+        duration: FILL_WITHIN,
         messages_max: options.messages / ACCOUNTS as u64,
     };
     let load = runtime.block_on(lmtp::deliver(&server.lmtp, &work, &numbers))?;
     eprintln!(
         "{} messages were delivered in {:.1} s",
         load.operations,
-        load.took.as_secs_f64()
+        load.elapsed.as_secs_f64()
     );
     let found = runtime.block_on(imap::count_inboxes(&server))?;
     ensure!(
@@ -74,8 +74,8 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     for (halt, after) in [(Halt::InOrder, "a stop in order"), (Halt::Killed, "SIGKILL under load")] {
         if halt == Halt::Killed {
             // Write data that is only in the log.
-            let work = Work {
-                wanted: Duration::from_secs(2),
+            let work = Workload {
+                duration: Duration::from_secs(2),
                 messages_max: u64::MAX,
                 recipients: Recipients::Accounts(1),
                 ..work.clone()
@@ -83,7 +83,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
             runtime.block_on(lmtp::deliver(&server.lmtp, &work, &numbers))?;
         }
         server.halt(halt)?;
-        server.drop_from_memory()?;
+        server.evict_from_page_cache()?;
         starts.push(start(&runtime, &mut server, after)?);
     }
     server.stop()?;
@@ -94,9 +94,9 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
 fn start(runtime: &Runtime, server: &mut Server, after: &'static str) -> anyhow::Result<Start> {
     let started = Instant::now();
     server.launch()?;
-    until_it_works(runtime, started, async || select(server).await)?;
+    retry_until_success(runtime, started, async || select(server).await)?;
     let selected = started.elapsed();
-    until_it_works(runtime, started, async || deliver_to_all(server).await)?;
+    retry_until_success(runtime, started, async || deliver_to_all(server).await)?;
     let delivered = started.elapsed();
     let start = Start {
         after,
@@ -109,7 +109,7 @@ fn start(runtime: &Runtime, server: &mut Server, after: &'static str) -> anyhow:
     Ok(start)
 }
 
-fn until_it_works(
+fn retry_until_success(
     runtime: &Runtime,
     started: Instant,
     try_it: impl AsyncFn() -> anyhow::Result<()>,
@@ -124,18 +124,18 @@ fn until_it_works(
 }
 
 async fn select(server: &Server) -> anyhow::Result<()> {
-    let mut client = Client::connect(server.imap[0], &How::Plain).await?;
+    let mut client = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
     client.log_in(1).await?;
     client.run("SELECT INBOX").await?;
     client.log_out().await
 }
 
 async fn deliver_to_all(server: &Server) -> anyhow::Result<()> {
-    let work = Work {
+    let work = Workload {
         connections: 1,
         recipients: Recipients::Accounts(ACCOUNTS),
-        stock: Arc::new(Stock::new(SHORT_MESSAGE_BYTES)),
-        wanted: START_WITHIN,
+        stock: Arc::new(MessageGenerator::new(SHORT_MESSAGE_BYTES)),
+        duration: START_WITHIN,
         messages_max: 1,
     };
     let delivered = lmtp::deliver(&server.lmtp, &work, &Arc::default()).await;

@@ -7,8 +7,8 @@ use anyhow::ensure;
 use tokio::runtime::Runtime;
 
 use crate::limits::{CONNECTIONS, FILL_WITHIN, MESSAGE_BYTES, REBUILD_CLIENTS, REBUILD_LOOK_EVERY};
-use crate::lmtp::{self, Recipients, Work};
-use crate::message::{Kind, Stock};
+use crate::lmtp::{self, Recipients, Workload};
+use crate::message::{Kind, MessageGenerator};
 use crate::server::Server;
 use crate::statistics::quantile;
 use crate::{imap, turns};
@@ -17,8 +17,8 @@ use crate::{imap, turns};
 pub(crate) struct Senders {
     runtime: Runtime,
     numbers: Arc<AtomicU64>,
-    large: Arc<Stock>,
-    small: Arc<Stock>,
+    large: Arc<MessageGenerator>,
+    small: Arc<MessageGenerator>,
     acknowledged: u64,
 }
 
@@ -27,19 +27,19 @@ impl Senders {
         Ok(Self {
             runtime: turns::runtime()?,
             numbers: Arc::default(),
-            large: Arc::new(Stock::of(Kind::Incompressible, MESSAGE_BYTES[1])),
-            small: Arc::new(Stock::new(MESSAGE_BYTES[0])),
+            large: Arc::new(MessageGenerator::of(Kind::Incompressible, MESSAGE_BYTES[1])),
+            small: Arc::new(MessageGenerator::new(MESSAGE_BYTES[0])),
             acknowledged: 0,
         })
     }
 
     /// Delivers `octets` of large, incompressible messages.
     pub(crate) fn fill(&mut self, server: &Server, octets: u64) -> anyhow::Result<()> {
-        let work = Work {
+        let work = Workload {
             connections: CONNECTIONS[2],
             recipients: Recipients::Accounts(1),
             stock: self.large.clone(),
-            wanted: FILL_WITHIN,
+            duration: FILL_WITHIN,
             messages_max: octets / MESSAGE_BYTES[1] as u64,
         };
         let load = self
@@ -52,22 +52,22 @@ impl Senders {
     /// Delivers small messages from a few clients to the first two nodes for [`REBUILD_LOOK_EVERY`], or until `messages_max` are
     /// sent. Returns the latency of each message in seconds.
     pub(crate) fn send(&mut self, server: &Server, messages_max: u64) -> anyhow::Result<Vec<f64>> {
-        let work = Work {
+        let work = Workload {
             connections: REBUILD_CLIENTS,
             recipients: Recipients::Accounts(1),
             stock: self.small.clone(),
-            wanted: REBUILD_LOOK_EVERY,
+            duration: REBUILD_LOOK_EVERY,
             messages_max,
         };
         let load = self
             .runtime
             .block_on(lmtp::deliver(&server.lmtp[..2], &work, &self.numbers))?;
         self.acknowledged += load.operations as u64;
-        Ok(load.waits)
+        Ok(load.latencies)
     }
 
     /// Fails unless the cluster has as many messages as it has acknowledged.
-    pub(crate) fn ensure_all_there(&self, server: &Server) -> anyhow::Result<()> {
+    pub(crate) fn ensure_no_mail_lost(&self, server: &Server) -> anyhow::Result<()> {
         let (found, acknowledged) = (self.runtime.block_on(imap::count_inboxes(server))?, self.acknowledged);
         ensure!(
             found == acknowledged,

@@ -11,7 +11,7 @@ use bytes::Bytes;
 use clap::builder::RangedU64ValueParser;
 use mail_model::{ClusterId, GroupId, LogIndex, NodeId, ReplicaId, ShelfId};
 use rand::Rng;
-use shelf::{LogEntry, Opened, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
+use shelf::{LogEntry, OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 
@@ -96,11 +96,11 @@ fn open(place: &Path) -> anyhow::Result<Shelf> {
         state_dir,
         siblings: Vec::new(),
         epoch: 1,
-        knows: mail_model::Level::KNOWN,
+        max_level: mail_model::Level::MAX_SUPPORTED,
     };
     match shelf::open(&config, &pool)? {
-        Opened::Sound(shelf, _) => Ok(shelf),
-        Opened::Doubtful(doubtful) => bail!("a new shelf is doubtful: {:?}", doubtful.verdict()),
+        OpenOutcome::Trusted(shelf, _) => Ok(shelf),
+        OpenOutcome::Doubtful(doubtful) => bail!("a new shelf is doubtful: {:?}", doubtful.verdict()),
     }
 }
 

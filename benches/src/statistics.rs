@@ -41,14 +41,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_median_of_an_even_number_is_between_the_two_in_the_middle() {
+    fn median_of_even_count_is_mean_of_middle_two() {
         assert!((median([4.0, 1.0, 2.0, 3.0]) - 2.5).abs() < 1e-9);
         assert!((median([9.0, 1.0, 2.0]) - 2.0).abs() < 1e-9);
         assert!(median([]).abs() < 1e-9);
     }
 
     #[test]
-    fn quantiles_are_values_that_were_seen() {
+    fn quantiles_are_not_interpolated() {
         let seen = [1.0, 2.0, 3.0, 4.0, 100.0];
         assert!((quantile(&seen, 0.5) - 3.0).abs() < 1e-9);
         assert!((quantile(&seen, 0.99) - 100.0).abs() < 1e-9);

@@ -15,8 +15,8 @@ use tempfile::TempDir;
 use tokio::runtime::Runtime;
 
 use crate::limits::{GROUPS, PORTS_PER_CLUSTER, ROUNDS_MAX, SECOND_BUILD_PORT_OFFSET, SECONDS_MAX, WARM_UP};
-use crate::report::Findings;
-use crate::server::{Build, Server, Shape};
+use crate::report::Results;
+use crate::server::{Build, Server, Topology};
 use crate::statistics::{quantile, ratio};
 use crate::{cpu, disk, imap};
 
@@ -95,7 +95,7 @@ impl Kind {
             Self::ThreeShelves => (1, 3, 1),
             Self::ThreeNodes => (3, 1, 2),
         };
-        let shape = Shape {
+        let shape = Topology {
             nodes,
             shelves,
             groups,
@@ -124,11 +124,11 @@ impl Cell {
 /// The result of running a workload.
 pub(crate) struct Load {
     /// From the first command to the last reply.
-    pub(crate) took: Duration,
+    pub(crate) elapsed: Duration,
     /// Messages, commands, or whatever is counted.
     pub(crate) operations: usize,
     /// Latency of each command or batch, in seconds.
-    pub(crate) waits: Vec<f64>,
+    pub(crate) latencies: Vec<f64>,
 }
 
 /// One turn of one server at one cell.
@@ -144,7 +144,7 @@ pub(crate) struct Turn {
     /// Operations per second.
     pub(crate) rate: f64,
     /// Median and 99th percentile of the latency, in seconds.
-    pub(crate) wait_p50: f64,
+    pub(crate) latency_p50: f64,
     pub(crate) wait_p99: f64,
     /// Server CPU seconds per operation, counted until the server settled.
     pub(crate) server_cpu: f64,
@@ -158,7 +158,7 @@ pub(crate) struct Turn {
 
 /// Identifies a turn.
 #[derive(Clone, Copy)]
-pub(crate) struct Which {
+pub(crate) struct TurnId {
     pub(crate) cell: usize,
     pub(crate) server: usize,
     pub(crate) round: usize,
@@ -175,7 +175,7 @@ pub(crate) struct Bench {
 
 impl Rounds {
     /// How long a turn takes.
-    pub(crate) fn wanted(&self) -> Duration {
+    pub(crate) fn turn_duration(&self) -> Duration {
         Duration::from_secs(self.seconds)
     }
 }
@@ -183,7 +183,7 @@ impl Rounds {
 impl Bench {
     /// Starts the servers below `dir`, Dovecot first.
     pub(crate) fn start(dir: &Path, options: &TurnOptions) -> anyhow::Result<Self> {
-        let place = place(dir)?;
+        let place = server_temp_dir(dir)?;
         let mut kinds = options.servers.clone();
         kinds.sort_unstable();
         kinds.dedup();
@@ -242,14 +242,14 @@ impl Bench {
     /// not support the work. A short, uncounted warm-up round creates mailboxes and connections and fills caches.
     pub(crate) fn all_turns(
         &self,
-        findings: &mut Findings,
+        findings: &mut Results,
         wanted: Duration,
-        mut turn: impl FnMut(Which, Duration) -> anyhow::Result<Option<Turn>>,
+        mut turn: impl FnMut(TurnId, Duration) -> anyhow::Result<Option<Turn>>,
     ) -> anyhow::Result<()> {
         for round in 0..=findings.rounds {
             for cell in 0..findings.cells.len() {
                 for server in self.order(round) {
-                    let which = Which { cell, server, round };
+                    let which = TurnId { cell, server, round };
                     let wanted = if round == 0 { WARM_UP } else { wanted };
                     let turn = turn(which, wanted)?;
                     if let Some(turn) = turn.filter(|_| round > 0) {
@@ -264,7 +264,7 @@ impl Bench {
     /// Runs a workload on a server and measures its cost.
     pub(crate) fn turn(
         &self,
-        which: Which,
+        which: TurnId,
         work: impl AsyncFnOnce(&Server) -> anyhow::Result<Load>,
     ) -> anyhow::Result<Turn> {
         let server = &self.servers[which.server];
@@ -278,15 +278,15 @@ impl Bench {
         let machine = cpu::of_machine()?.saturating_sub(machine_before);
         #[expect(clippy::cast_precision_loss, reason = "a number of operations")]
         let operations = load.operations.max(1) as f64;
-        let mut waits = load.waits;
+        let mut waits = load.latencies;
         waits.sort_by(f64::total_cmp);
         Ok(Turn {
             cell: which.cell,
             server: which.server,
             round: which.round,
             operations: load.operations,
-            rate: ratio(operations, load.took.as_secs_f64()),
-            wait_p50: quantile(&waits, 0.5),
+            rate: ratio(operations, load.elapsed.as_secs_f64()),
+            latency_p50: quantile(&waits, 0.5),
             wait_p99: quantile(&waits, 0.99),
             server_cpu: used.as_secs_f64() / operations,
             load_cpu: own.as_secs_f64() / operations,
@@ -317,7 +317,7 @@ impl Bench {
 
 /// Creates a temporary on-disk directory for servers. Other users can access it, because Dovecot's processes run as several
 /// users.
-pub(crate) fn place(dir: &Path) -> anyhow::Result<TempDir> {
+pub(crate) fn server_temp_dir(dir: &Path) -> anyhow::Result<TempDir> {
     disk::ensure_disk(dir)?;
     let place = tempfile::Builder::new()
         .prefix("holdfast-bench-")

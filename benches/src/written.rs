@@ -16,10 +16,10 @@ use nix::sys::resource::{UsageWho, getrusage};
 use crate::limits::{
     CONNECTIONS, LOOK_EVERY, MESSAGE_BYTES, WRITTEN_MEGABYTES_MAX, WRITTEN_QUIET, WRITTEN_SETTLE_WITHIN, WRITTEN_WITHIN,
 };
-use crate::lmtp::{self, Recipients, Work};
-use crate::message::{Kind as Stuff, Stock};
+use crate::lmtp::{self, Recipients, Workload};
+use crate::message::{Kind as Stuff, MessageGenerator};
 use crate::process_io;
-use crate::report::{short, table};
+use crate::report::{format_number, table};
 use crate::server::{Halt, Server};
 use crate::turns::{self, Kind};
 
@@ -37,7 +37,7 @@ pub(crate) struct Options {
 }
 
 /// The results for one kind of server and one message size.
-struct Found {
+struct Measurement {
     server: String,
     size: usize,
     replicas: u64,
@@ -48,7 +48,7 @@ struct Found {
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let place = turns::place(dir)?;
+    let place = turns::server_temp_dir(dir)?;
     let mut found = Vec::new();
     for (kind, replicas) in [(Kind::OneNode, 1), (Kind::ThreeShelves, 3)] {
         let mut server = kind.start(place.path(), options.base_port)?;
@@ -57,7 +57,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
             eprintln!(
                 "{}, {size} bytes: {}",
                 one.server,
-                short(one.per_octet(one.during + one.afterwards))
+                format_number(one.per_octet(one.during + one.afterwards))
             );
             found.push(one);
         }
@@ -67,26 +67,26 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn measure(server: &mut Server, size: usize, replicas: u64, octets: u64) -> anyhow::Result<Found> {
+fn measure(server: &mut Server, size: usize, replicas: u64, octets: u64) -> anyhow::Result<Measurement> {
     server.restart(false)?;
-    quiet(server)?;
-    let (ended_before, before) = (written_by_ended()?, written(server)?);
-    let work = Work {
+    wait_until_quiet(server)?;
+    let (ended_before, before) = (written_by_exited_children()?, written(server)?);
+    let work = Workload {
         connections: CONNECTIONS[2],
         recipients: Recipients::Accounts(1),
-        stock: Arc::new(Stock::of(Stuff::Incompressible, size)),
-        wanted: WRITTEN_WITHIN,
+        stock: Arc::new(MessageGenerator::of(Stuff::Incompressible, size)),
+        duration: WRITTEN_WITHIN,
         messages_max: octets / size as u64,
     };
     let load = turns::runtime()?.block_on(lmtp::deliver(&server.lmtp, &work, &Arc::default()))?;
     ensure!(load.operations > 0, "no message was delivered");
     let during = written(server)? - before;
-    quiet(server)?;
+    wait_until_quiet(server)?;
     server.halt(Halt::InOrder)?;
-    let by_first = (written_by_ended()? - ended_before).saturating_sub(before);
+    let by_first = (written_by_exited_children()? - ended_before).saturating_sub(before);
     server.restart(false)?;
-    quiet(server)?;
-    Ok(Found {
+    wait_until_quiet(server)?;
+    Ok(Measurement {
         server: server.name.clone(),
         size,
         replicas,
@@ -103,14 +103,14 @@ fn written(server: &Server) -> anyhow::Result<u64> {
 }
 
 /// Octets written by all exited children of this process.
-fn written_by_ended() -> anyhow::Result<u64> {
+fn written_by_exited_children() -> anyhow::Result<u64> {
     let usage = getrusage(UsageWho::RUSAGE_CHILDREN).context("ask what ended processes have used")?;
     let blocks = u64::try_from(usage.block_writes()).context("a number of blocks")?;
     Ok(blocks * BLOCK_BYTES)
 }
 
 /// Returns once a server has not written for a while.
-fn quiet(server: &Server) -> anyhow::Result<()> {
+fn wait_until_quiet(server: &Server) -> anyhow::Result<()> {
     let deadline = Instant::now() + WRITTEN_SETTLE_WITHIN;
     let (mut before, mut since) = (written(server)?, Instant::now());
     while since.elapsed() < WRITTEN_QUIET && Instant::now() < deadline {
@@ -127,7 +127,7 @@ fn quiet(server: &Server) -> anyhow::Result<()> {
 /// Background writes that do not count as activity: marks and logs.
 const SMALL_BYTES: u64 = 256 << 10;
 
-impl Found {
+impl Measurement {
     fn per_octet(&self, written: u64) -> f64 {
         let octets = self.messages as u64 * self.size as u64 * self.replicas;
         #[expect(clippy::cast_precision_loss, reason = "octets on a disk")]
@@ -136,7 +136,7 @@ impl Found {
     }
 }
 
-fn print(found: &[Found]) {
+fn print(found: &[Measurement]) {
     println!("### Octets written per octet of a message and replica\n");
     let header = [
         "size",
@@ -148,7 +148,7 @@ fn print(found: &[Found]) {
         "together",
         "goal",
     ];
-    let row = |found: &Found| {
+    let row = |found: &Measurement| {
         vec![
             format!("{} kB", found.size >> 10),
             found.server.clone(),

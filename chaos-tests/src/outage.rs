@@ -13,7 +13,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use crate::fault_fs::{Calls, Fault, LinkError};
-use crate::process::client::{Dialect, Imap, Smtp, Trouble};
+use crate::process::client::{ClientError, Imap, Smtp, SmtpProtocol};
 use crate::process::limits::PATIENCE;
 use crate::process::{Cluster, Shape};
 
@@ -26,9 +26,9 @@ const SHAPE: Shape = Shape {
 /// The number of clients. Each sends to an equal share of the groups, and together they cover all groups.
 const CLIENTS: u32 = 4;
 /// Pause between a client's messages outside a measurement, so that the machine is idle half of the time.
-const PACE: Duration = Duration::from_millis(250);
+const MESSAGE_INTERVAL: Duration = Duration::from_millis(250);
 /// Duration of the healthy phase before the next fault.
-const REST: Duration = Duration::from_millis(500);
+const HEALTHY_DURATION: Duration = Duration::from_millis(500);
 /// The seed affects only random file faults, which this test does not use.
 const SEED: u64 = 1;
 /// Width of a row of the histogram.
@@ -38,7 +38,7 @@ const _: () = assert!(SHAPE.accounts == SHAPE.groups && SHAPE.accounts.is_multip
 
 /// The fault that is injected repeatedly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub enum Harm {
+pub enum FaultKind {
     /// The link of the shelf that leads most groups is cut.
     LinkCut,
     /// A node is killed.
@@ -53,9 +53,9 @@ pub struct Report {
     /// Time from each fault until every group had accepted a message, in ascending order.
     pub waits: Vec<Duration>,
     /// For each fault: how many groups, including the system group, had their leader at its target.
-    pub led: Vec<usize>,
+    pub leaders_affected: Vec<usize>,
     /// Messages accepted, counted per recipient.
-    pub taken: u64,
+    pub accepted: u64,
     /// The machine's CPU usage in per cent, excluding processes with a lower priority.
     pub busy_percent: u64,
 }
@@ -71,13 +71,13 @@ impl Report {
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let led = self.led.iter().sum::<usize>() as f64 / self.led.len().max(1) as f64;
+        let led = self.leaders_affected.iter().sum::<usize>() as f64 / self.leaders_affected.len().max(1) as f64;
         let all = SHAPE.groups + 1;
         writeln!(
             f,
             "{} times; {led:.1} of {all} groups were led from there; {} messages taken; processors {} % busy",
             self.waits.len(),
-            self.taken,
+            self.accepted,
             self.busy_percent
         )?;
         let ms = |wait: Duration| wait.as_millis();
@@ -107,7 +107,7 @@ struct Meter {
 #[derive(Default)]
 struct State {
     /// The last fault, until every client has been answered.
-    harm: Option<Done>,
+    injection: Option<Injection>,
     /// How long each client waited after the fault, if it has been answered.
     waits: [Option<Duration>; CLIENTS as usize],
     taken: u64,
@@ -117,7 +117,7 @@ struct State {
 
 /// When a fault was injected.
 #[derive(Clone, Copy)]
-struct Done {
+struct Injection {
     /// Waits count from here.
     began: Instant,
     /// A message sent before this may have been accepted despite the fault.
@@ -127,7 +127,7 @@ struct Done {
 impl State {
     /// Whether a client has not been answered since the last fault.
     fn awaits(&self, client: usize) -> bool {
-        self.harm.is_some() && self.waits[client].is_none()
+        self.injection.is_some() && self.waits[client].is_none()
     }
 }
 
@@ -137,12 +137,12 @@ impl Meter {
     }
 
     /// Injects a fault, starts timing each client's next answer, and wakes the clients that are pausing.
-    fn harm<T>(&self, harm: impl FnOnce() -> T) -> T {
+    fn inject<T>(&self, harm: impl FnOnce() -> T) -> T {
         let began = Instant::now();
         let outcome = harm();
         let mut state = self.state();
         state.waits = [None; CLIENTS as usize];
-        state.harm = Some(Done {
+        state.injection = Some(Injection {
             began,
             ended: Instant::now(),
         });
@@ -153,7 +153,7 @@ impl Meter {
     /// A client's pause between two messages.
     fn pause(&self, client: usize) {
         let goes_on = |state: &mut State| !state.awaits(client);
-        drop(self.changed.wait_timeout_while(self.state(), PACE, goes_on));
+        drop(self.changed.wait_timeout_while(self.state(), MESSAGE_INTERVAL, goes_on));
     }
 
     /// Waits until all clients are answered, and returns the longest wait.
@@ -164,7 +164,7 @@ impl Meter {
             .changed
             .wait_timeout_while(state, PATIENCE, is_open)
             .expect("nobody panics with it");
-        state.harm = None;
+        state.injection = None;
         match (&state.trouble, state.waits.iter().copied().collect::<Option<Vec<_>>>()) {
             (Some(trouble), _) => Err(trouble.clone()),
             (None, Some(waits)) => Ok(waits.into_iter().max().unwrap_or_default()),
@@ -173,11 +173,11 @@ impl Meter {
     }
 
     /// Records the answer to a message that a client sent at `began`.
-    fn answered(&self, client: usize, began: Instant, recipients: u64) {
+    fn record_answer(&self, client: usize, began: Instant, recipients: u64) {
         let mut state = self.state();
         state.taken += recipients;
-        let counts = |harm: &Done| state.waits[client].is_none() && began >= harm.ended;
-        if let Some(harm) = state.harm.filter(counts) {
+        let counts = |harm: &Injection| state.waits[client].is_none() && began >= harm.ended;
+        if let Some(harm) = state.injection.filter(counts) {
             state.waits[client] = Some(harm.began.elapsed());
             self.changed.notify_all();
         }
@@ -191,20 +191,20 @@ impl Meter {
 ///
 /// # Panics
 /// When the cluster cannot be run at all.
-pub fn run(harm: Harm, times: usize) -> Result<Report, String> {
+pub fn run(harm: FaultKind, times: usize) -> Result<Report, String> {
     let mut cluster = Cluster::start_on_mounts(SHAPE, SEED);
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     let (meter, busy) = (
         Meter {
             state: Mutex::default(),
             changed: Condvar::new(),
         },
-        Busy::now(),
+        CpuTicks::now(),
     );
     let mut report = Report::default();
     let ports: Vec<(u16, u16)> = (0..CLIENTS as u16)
         .map(|client| {
-            let nodes = if harm == Harm::Kill {
+            let nodes = if harm == FaultKind::Kill {
                 SHAPE.nodes - 1
             } else {
                 SHAPE.nodes
@@ -224,34 +224,41 @@ pub fn run(harm: Harm, times: usize) -> Result<Report, String> {
             });
         }
         let outcome = (0..times).try_for_each(|_| {
-            thread::sleep(REST);
-            once(harm, &mut cluster, &meter, &mut report)
+            thread::sleep(HEALTHY_DURATION);
+            inject_and_recover(harm, &mut cluster, &meter, &mut report)
         });
         meter.state().is_over = true;
         outcome
     });
     report.busy_percent = busy.percent_until_now();
-    report.taken = meter.state().taken;
+    report.accepted = meter.state().taken;
     report.waits.sort_unstable();
-    outcome.and_then(|()| count(&cluster, report.taken)).map_err(|what| {
-        cluster.show();
-        format!("{what}; the cluster is kept in {}", cluster.keep().display())
-    })?;
+    outcome
+        .and_then(|()| check_message_counts(&cluster, report.accepted))
+        .map_err(|what| {
+            cluster.print_log_tails();
+            format!("{what}; the cluster is kept in {}", cluster.preserve_dir().display())
+        })?;
     Ok(report)
 }
 
 /// Injects one fault and recovers from it.
-fn once(harm: Harm, cluster: &mut Cluster, meter: &Meter, report: &mut Report) -> Result<(), String> {
-    let (node, led) = leader(cluster, (harm == Harm::Kill).then_some(SHAPE.nodes));
-    report.led.push(led);
+fn inject_and_recover(
+    harm: FaultKind,
+    cluster: &mut Cluster,
+    meter: &Meter,
+    report: &mut Report,
+) -> Result<(), String> {
+    let (node, led) = leader(cluster, (harm == FaultKind::Kill).then_some(SHAPE.nodes));
+    report.leaders_affected.push(led);
     let fault = match harm {
-        Harm::LinkCut => Fault::LinkCut(LinkError::Io),
-        Harm::Hang => Fault::Hang {
+        FaultKind::LinkCut => Fault::LinkCut(LinkError::Io),
+        FaultKind::Hang => Fault::Hang {
             calls: Calls::All,
             lasting: None,
         },
-        Harm::Kill => {
-            meter.harm(|| cluster.kill(node));
+        FaultKind::Kill => {
+            meter.inject(|| cluster.kill(node));
             report.waits.push(meter.end()?);
             cluster.start_node(node);
             cluster.wait_until_up(node);
@@ -261,15 +268,15 @@ fn once(harm: Harm, cluster: &mut Cluster, meter: &Meter, report: &mut Report) -
                 if Instant::now() > deadline {
                     return Err(format!("n{node} leads nothing in the end"));
                 }
-                thread::sleep(REST);
+                thread::sleep(HEALTHY_DURATION);
             }
             return Ok(());
         }
     };
     let shelf = cluster.shelf(node, 1);
-    let fault = meter.harm(|| shelf.inject(fault));
+    let fault = meter.inject(|| shelf.inject(fault));
     report.waits.push(meter.end()?);
-    if harm == Harm::LinkCut {
+    if harm == FaultKind::LinkCut {
         // The node may not have noticed yet, and may still count the shelf as in use.
         cluster.wait_for_shelf(node, 1, &["link-down"]);
     }
@@ -294,11 +301,11 @@ fn leader(cluster: &Cluster, wanted: Option<u16>) -> (u16, usize) {
 }
 
 /// A client's loop: sends messages to its accounts one after the other, and reads the first account's mail.
-fn send(meter: &Meter, client: usize, (lmtp, imap): (u16, u16)) -> Result<(), Trouble> {
+fn send(meter: &Meter, client: usize, (lmtp, imap): (u16, u16)) -> Result<(), ClientError> {
     // Accounts are spread over the groups in creation order.
     let own = (1..=SHAPE.accounts).filter(|account| *account as usize % CLIENTS as usize == client);
     let to: Vec<String> = own.map(user).collect();
-    let mut delivering = Smtp::connect(lmtp, Dialect::Lmtp)?;
+    let mut delivering = Smtp::connect(lmtp, SmtpProtocol::Lmtp)?;
     let mut reading = Imap::log_in(imap, &to[0], "demo")?;
     reading.select("INBOX")?;
     let mut number = 0_u64;
@@ -308,7 +315,7 @@ fn send(meter: &Meter, client: usize, (lmtp, imap): (u16, u16)) -> Result<(), Tr
         let began = Instant::now();
         let taken = delivering.deliver("a@client.example", &to, message.as_bytes());
         taken.into_iter().try_for_each(|taken| taken.map(drop))?;
-        meter.answered(client, began, to.len() as u64);
+        meter.record_answer(client, began, to.len() as u64);
         reading.noop()?;
         meter.pause(client);
     }
@@ -321,7 +328,7 @@ fn user(account: u32) -> String {
 }
 
 /// Checks that every node has each message once.
-fn count(cluster: &Cluster, taken: u64) -> Result<(), String> {
+fn check_message_counts(cluster: &Cluster, accepted: u64) -> Result<(), String> {
     for node in cluster.nodes() {
         let mut found = 0;
         for account in 1..=SHAPE.accounts {
@@ -330,20 +337,20 @@ fn count(cluster: &Cluster, taken: u64) -> Result<(), String> {
                 .map_err(|trouble| format!("reading at n{node}: {trouble}"))?;
             found += u64::from(selected.exists);
         }
-        if found != taken {
-            return Err(format!("{taken} messages were taken, and n{node} has {found}"));
+        if found != accepted {
+            return Err(format!("{accepted} messages were taken, and n{node} has {found}"));
         }
     }
     Ok(())
 }
 
 /// The machine's CPU time since boot, in ticks.
-struct Busy {
+struct CpuTicks {
     busy: u64,
     all: u64,
 }
 
-impl Busy {
+impl CpuTicks {
     fn now() -> Self {
         let text = fs::read_to_string("/proc/stat").unwrap_or_default();
         let first = text.lines().next().unwrap_or_default();

@@ -33,14 +33,14 @@ pub struct Report {
     /// The level of the cluster in the end.
     pub level: u64,
     /// The time from the first program change until the last node served.
-    pub took: Duration,
+    pub elapsed: Duration,
     /// Counts of client operations and outcomes during the upgrade.
     pub counts: Counts,
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (level, seconds) = (self.level, self.took.as_secs());
+        let (level, seconds) = (self.level, self.elapsed.as_secs());
         match self.older_knows {
             Some(older) => write!(f, "from level {older} to {level} in {seconds} s: {}", self.counts),
             None => write!(f, "to level {level} in {seconds} s: {}", self.counts),
@@ -53,13 +53,13 @@ impl fmt::Display for Report {
 /// # Panics
 /// When there is no such level, or no file can be created beside the programs.
 #[must_use]
-pub fn play_older() -> TempDir {
+pub fn simulate_older() -> TempDir {
     let newer = process::directory();
     let dir = tempfile::Builder::new().prefix("older-").tempdir_in(&newer);
     let dir = dir.expect("a directory can be made beside the programs");
     // A demo looks for the node's program beside its own executable, after resolving symbolic links.
     fs::hard_link(newer.join("holdfast"), dir.path().join("holdfast")).expect("it is on the same disk");
-    let knows = Level::KNOWN.0.checked_sub(1).expect("there are two levels");
+    let knows = Level::MAX_SUPPORTED.0.checked_sub(1).expect("there are two levels");
     let script = format!("#!/bin/sh\nexec \"${{0%/*}}/../holdfast-node\" --knows-level {knows} \"$@\"\n");
     // Let a shell write the script. If this process wrote it, a process that another test starts at the same moment could inherit
     // the open file, and the script could then not be executed.
@@ -100,7 +100,7 @@ pub fn run(older: &Path) -> Result<Report, Violation> {
     Ok(Report {
         older_knows,
         level,
-        took,
+        elapsed: took,
         counts,
     })
 }
@@ -120,15 +120,15 @@ impl Upgrade<'_> {
         let (older, newer) = (self.older, Programs::get());
         match self.older_knows {
             Some(older_knows) => {
-                let newer_knows = Level::KNOWN.0.into();
-                self.change_each(newer, newer_knows)?;
-                self.change_each(older, older_knows)?;
-                self.change_each(newer, newer_knows)?;
+                let newer_knows = Level::MAX_SUPPORTED.0.into();
+                self.rolling_restart(newer, newer_knows)?;
+                self.rolling_restart(older, older_knows)?;
+                self.rolling_restart(newer, newer_knows)?;
             }
-            None => self.change_all(newer)?,
+            None => self.full_restart(newer)?,
         }
         let level = self.cluster.finish_upgrade();
-        self.say(&format!("level {level} is in force"));
+        self.print_progress(&format!("level {level} is in force"));
         if self.older_knows < Some(level) {
             self.try_older(LAST_NODE);
         }
@@ -136,18 +136,18 @@ impl Upgrade<'_> {
         Ok(level)
     }
 
-    fn say(&self, what: &str) {
+    fn print_progress(&self, what: &str) {
         println!("{:3} s  {what}", self.started.elapsed().as_secs());
     }
 
     /// Installs a release that knows levels up to `knows`, and restarts the nodes one by one. The cluster's level does not
     /// change, so a rollback remains possible.
-    fn change_each(&mut self, release: &Programs, knows: u64) -> Result<(), Violation> {
+    fn rolling_restart(&mut self, release: &Programs, knows: u64) -> Result<(), Violation> {
         self.cluster.install(release);
         for node in self.cluster.nodes() {
             self.stop(node);
             self.start(node);
-            self.say(&format!("n{node} runs a program that knows level {knows}"));
+            self.print_progress(&format!("n{node} runs a program that knows level {knows}"));
             self.world.verdict()?;
         }
         let status = self.cluster.wait_for_levels(knows);
@@ -156,20 +156,20 @@ impl Upgrade<'_> {
     }
 
     /// Stops all nodes, and starts them with another release.
-    fn change_all(&mut self, release: &Programs) -> Result<(), Violation> {
-        self.cluster.nodes().for_each(|node| self.world.falls(node));
+    fn full_restart(&mut self, release: &Programs) -> Result<(), Violation> {
+        self.cluster.nodes().for_each(|node| self.world.mark_down(node));
         let ended = self.cluster.stop();
         assert!(ended.iter().all(ExitStatus::success), "{ended:?}");
         self.cluster.install(release);
         self.cluster.start_demo();
-        self.cluster.wait_until_whole();
-        self.cluster.nodes().for_each(|node| self.world.rises(node));
-        self.say("all nodes were stopped, and run the program under test");
+        self.cluster.wait_until_fully_replicated();
+        self.cluster.nodes().for_each(|node| self.world.mark_up(node));
+        self.print_progress("all nodes were stopped, and run the program under test");
         self.world.verdict()
     }
 
     fn stop(&mut self, node: u16) {
-        self.world.falls(node);
+        self.world.mark_down(node);
         self.cluster.stop_node(node);
     }
 
@@ -177,8 +177,8 @@ impl Upgrade<'_> {
     fn start(&mut self, node: u16) {
         self.cluster.start_node(node);
         self.cluster.wait_until_up(node);
-        self.world.rises(node);
-        self.cluster.wait_until_whole();
+        self.world.mark_up(node);
+        self.cluster.wait_until_fully_replicated();
     }
 
     /// Starts the older release on shelves that it can no longer read. It must refuse them without changing a byte, and the newer
@@ -196,17 +196,17 @@ impl Upgrade<'_> {
         let after = contents(&shelves);
         let changed = differences(&before, &after);
         assert!(changed.is_empty(), "the older program has changed {changed:?}");
-        self.say(&format!(
+        self.print_progress(&format!(
             "the older program refuses the shelves of n{node}, and has changed nothing there"
         ));
         self.cluster.install(Programs::get());
         self.start(node);
-        self.say(&format!("n{node} serves again"));
+        self.print_progress(&format!("n{node} serves again"));
     }
 
     /// A program that knows levels must exit and name the required release.
     fn assert_refuses_to_start(&mut self, node: u16) {
-        let status = self.cluster.told(&["upgrade", "status"]);
+        let status = self.cluster.tool_json(&["upgrade", "status"]);
         let needed = status["program"]
             .as_str()
             .expect("a level above the first needs a release");
@@ -264,7 +264,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whatever_changes_below_a_directory_is_found() {
+    fn differences_finds_every_change_below_a_directory() {
         let root = tempfile::tempdir().unwrap();
         let [changed, gone, new] = ["changed", "gone", "new"].map(|name| root.path().join("dir").join(name));
         fs::create_dir(root.path().join("dir")).unwrap();

@@ -26,23 +26,23 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-use crate::found;
+use crate::bootstrap;
 use crate::limits::{ANSWER_WITHIN, CONNECT_WITHIN};
 
 /// Why a call failed.
 #[derive(Debug, thiserror::Error)]
 pub enum CallError {
     /// The node never received the call, or does not support it.
-    #[error("node {node} ({at}) {what}")]
+    #[error("node {node} ({at}) {reason}")]
     Unreachable {
         /// Whether either side rejected the other's certificate.
-        is_distrust: bool,
+        is_certificate_rejected: bool,
         /// The node.
         node: String,
         /// Host and port of its admin listener.
         at: String,
         /// The cause, and how to fix it.
-        what: String,
+        reason: String,
     },
     /// The node did not reply, but may have received the call.
     #[error("{}", no_answer_message(node, *is_change, detail))]
@@ -62,10 +62,10 @@ pub enum CallError {
     },
     /// The call failed on every node.
     #[error("no node could handle the request:{}", .0.iter().map(|error| format!("\n  {error}")).collect::<String>())]
-    Nobody(Vec<CallError>),
+    AllNodesFailed(Vec<CallError>),
 }
 
-fn silent(node: &str, is_change: bool, detail: &str) -> String {
+fn no_answer_message(node: &str, is_change: bool, detail: &str) -> String {
     if is_change {
         format!(
             "node {node} gave no answer, and the request may have taken effect or not: {detail}; check before you retry"
@@ -75,7 +75,7 @@ fn silent(node: &str, is_change: bool, detail: &str) -> String {
     }
 }
 
-fn told(failure: &Failure) -> String {
+fn failure_message(failure: &Failure) -> String {
     match failure.kind {
         FailureKind::Refused => failure.error.clone(),
         FailureKind::Unavailable => format!("temporarily unavailable, nothing changed: {}", failure.error),
@@ -90,7 +90,7 @@ fn told(failure: &Failure) -> String {
 #[derive(Clone)]
 pub struct AdminClient {
     /// The cluster file as written.
-    written: ClusterConfig,
+    file_config: ClusterConfig,
     /// The cluster file, completed with the nodes of the inventory.
     config: ClusterConfig,
     inventory: Option<Inventory>,
@@ -113,8 +113,8 @@ impl AdminClient {
         Ok(Self {
             config: inventory
                 .as_ref()
-                .map_or_else(|| config.clone(), |known| known.complete(&config)),
-            written: config,
+                .map_or_else(|| config.clone(), |known| known.complete_config(&config)),
+            file_config: config,
             inventory,
             keys,
             tls,
@@ -123,20 +123,23 @@ impl AdminClient {
 
     /// Merges this inventory into the client's and saves it for later commands. Returns warnings, such as differences from the
     /// cluster file.
-    pub(crate) fn learn(&mut self, heard: &Inventory) -> Vec<String> {
-        let known = self.inventory.as_ref().filter(|known| known.cluster == heard.cluster);
-        let next = known.map_or_else(|| heard.clone(), |known| known.merged(heard));
-        let mut warnings = next.differences(&self.written);
-        let is_news = self
+    pub(crate) fn merge_inventory(&mut self, received: &Inventory) -> Vec<String> {
+        let known = self
+            .inventory
+            .as_ref()
+            .filter(|known| known.cluster == received.cluster);
+        let next = known.map_or_else(|| received.clone(), |known| known.merged(received));
+        let mut warnings = next.differences(&self.file_config);
+        let has_changed = self
             .inventory
             .as_ref()
             .map_or(next.needs_file(), |known| *known != next);
-        if is_news && let Err(error) = found::save_inventory(&self.written.admin_dir, &next) {
+        if has_changed && let Err(error) = bootstrap::save_inventory(&self.file_config.admin_dir, &next) {
             warnings.push(format!(
                 "later commands will not know which nodes were added or removed, or which keys are valid: {error}"
             ));
         }
-        self.config = next.complete(&self.written);
+        self.config = next.complete_config(&self.file_config);
         self.keys.set(&next.keys);
         self.inventory = Some(next);
         warnings
@@ -153,7 +156,7 @@ impl AdminClient {
     pub fn has_removed(&self, name: &str) -> bool {
         self.inventory
             .as_ref()
-            .is_some_and(|known| known.former(name).is_some())
+            .is_some_and(|known| known.removed_node(name).is_some())
     }
 
     /// Calls one node.
@@ -163,10 +166,10 @@ impl AdminClient {
     pub async fn call<C: Call>(&self, node: &NodeConfig, call: &C) -> Result<C::Reply, CallError> {
         let name = node.name.to_string();
         let unreachable = |error: &anyhow::Error| CallError::Unreachable {
-            is_distrust: tls_error(error).is_some(),
+            is_certificate_rejected: tls_error(error).is_some(),
             node: name.clone(),
-            at: shown_at(node),
-            what: self.why(error),
+            at: format_admin_address(node),
+            reason: self.explain_error(error),
         };
         let stream = match timeout(CONNECT_WITHIN, self.connect(node)).await {
             Ok(connected) => connected.map_err(|error| unreachable(&error))?,
@@ -182,7 +185,7 @@ impl AdminClient {
             // A node that rejects the certificate has not read the request.
             Ok(Err(error)) if alert(&error).is_some() => return Err(unreachable(&error)),
             Ok(Err(error)) if error.is::<UnknownCall>() => return Err(unreachable(&error)),
-            Ok(Err(error)) if has_ended(&error) => "it closed the connection".to_owned(),
+            Ok(Err(error)) if is_connection_closed(&error) => "it closed the connection".to_owned(),
             Ok(Err(error)) => format!("{error:#}"),
             Err(_) => format!("not within {} s", ANSWER_WITHIN.as_secs()),
         };
@@ -197,15 +200,15 @@ impl AdminClient {
     ///
     /// # Errors
     /// See [`CallError`].
-    pub async fn anywhere<C: Call>(&self, call: &C) -> Result<C::Reply, CallError> {
-        self.in_turn(&self.config.nodes, call).await
+    pub async fn call_any<C: Call>(&self, call: &C) -> Result<C::Reply, CallError> {
+        self.call_in_order(&self.config.nodes, call).await
     }
 
     /// Like [`Self::call_any`], but tries `nodes` in the given order.
     ///
     /// # Errors
     /// See [`CallError`].
-    pub async fn in_turn<'n, C: Call>(
+    pub async fn call_in_order<'n, C: Call>(
         &self,
         nodes: impl IntoIterator<Item = &'n NodeConfig>,
         call: &C,
@@ -218,25 +221,25 @@ impl AdminClient {
                 Err(error) => return Err(error),
             }
         }
-        Err(CallError::Nobody(errors))
+        Err(CallError::AllNodesFailed(errors))
     }
 
     /// Calls all nodes concurrently, each with `call_timeout`. Returns the results in the order of the cluster file.
-    pub async fn everywhere<C: Call>(
+    pub async fn call_all<C: Call>(
         &self,
         call: &C,
-        within: Duration,
+        call_timeout: Duration,
     ) -> Vec<(&NodeConfig, Result<C::Reply, CallError>)> {
-        let asked = self.config.nodes.iter().map(|node| async move {
-            let answer = timeout(within, self.call(node, call)).await;
-            let late = |_| CallError::NoAnswer {
+        let calls = self.config.nodes.iter().map(|node| async move {
+            let answer = timeout(call_timeout, self.call(node, call)).await;
+            let timed_out = |_| CallError::NoAnswer {
                 node: node.name.to_string(),
                 is_change: C::IS_CHANGE,
-                detail: format!("not within {} s", within.as_secs()),
+                detail: format!("not within {} s", call_timeout.as_secs()),
             };
-            (node, answer.map_err(late).and_then(|answer| answer))
+            (node, answer.map_err(timed_out).and_then(|answer| answer))
         });
-        join_all(asked).await
+        join_all(calls).await
     }
 
     async fn connect(&self, node: &NodeConfig) -> anyhow::Result<TlsStream<TcpStream>> {
@@ -251,7 +254,7 @@ impl AdminClient {
             anyhow::bail!("presented the certificate of a removed node, so no request was sent");
         }
         anyhow::ensure!(
-            self.keys.counts(chain),
+            self.keys.accepts(chain),
             "presented a key that is no longer valid, so no request was sent. If it is the right machine, its log says what to do. If you \
              have restored the whole cluster from a backup, delete {}",
             self.config.admin_dir.join(INVENTORY_FILE).display()
@@ -260,7 +263,7 @@ impl AdminClient {
     }
 
     /// Explains why a node could not be called, and how to fix it.
-    fn why(&self, error: &anyhow::Error) -> String {
+    fn explain_error(&self, error: &anyhow::Error) -> String {
         let authority = self.config.admin_authority();
         let own = self.config.admin_certificate().chain;
         match (tls_error(error), io_kind(error)) {
@@ -290,7 +293,8 @@ impl AdminClient {
 pub(crate) fn credentials(config: &ClusterConfig) -> anyhow::Result<(tls::Credentials, ClientConfig)> {
     let files = config.admin_certificate();
     let credentials = tls::Credentials::load(&files, &config.admin_authority());
-    let credentials = credentials.map_err(|error| anyhow!("{error}; {}", advice(config, error.read_kind())))?;
+    let credentials =
+        credentials.map_err(|error| anyhow!("{error}; {}", certificate_advice(config, error.read_kind())))?;
     let tls = tls::admin_client_config(&credentials)
         .with_context(|| format!("use {} with {}", files.chain.display(), files.key.display()))?;
     credentials.admin().map_err(|_| {
@@ -301,14 +305,14 @@ pub(crate) fn credentials(config: &ClusterConfig) -> anyhow::Result<(tls::Creden
 }
 
 /// Formats the address of a node's admin listener.
-pub(crate) fn shown_at(node: &NodeConfig) -> String {
+pub(crate) fn format_admin_address(node: &NodeConfig) -> String {
     let port = node.listeners.get(&Listener::Admin).map(|at| at.port);
     port.map_or_else(|| node.host.clone(), |port| format!("{} port {port}", node.host))
 }
 
 /// Advice for an unreadable administrator certificate. It never suggests bootstrapping again, which would create a second
 /// cluster.
-fn advice(config: &ClusterConfig, kind: Option<io::ErrorKind>) -> String {
+fn certificate_advice(config: &ClusterConfig, kind: Option<io::ErrorKind>) -> String {
     let (dir, file) = (config.admin_dir.display(), config.file.display());
     match kind {
         Some(io::ErrorKind::NotFound) => format!(
@@ -340,7 +344,7 @@ fn alert(error: &anyhow::Error) -> Option<rustls::AlertDescription> {
 }
 
 /// Whether the peer closed or reset the connection.
-fn has_ended(error: &anyhow::Error) -> bool {
+fn is_connection_closed(error: &anyhow::Error) -> bool {
     let ends = [
         io::ErrorKind::UnexpectedEof,
         io::ErrorKind::ConnectionReset,
@@ -363,12 +367,12 @@ impl CallError {
             Self::Unreachable { .. } => true,
             Self::Failed { failure } => failure.kind == FailureKind::Unavailable,
             Self::NoAnswer { is_change, .. } => !is_change,
-            Self::Nobody(_) => false,
+            Self::AllNodesFailed(_) => false,
         }
     }
 
     /// Appends `advice` to the message if the node refused the call.
-    pub(crate) fn advised(mut self, advice: &str) -> Self {
+    pub(crate) fn with_advice(mut self, advice: &str) -> Self {
         if let Self::Failed { failure } = &mut self
             && failure.kind == FailureKind::Refused
         {
@@ -380,7 +384,7 @@ impl CallError {
     /// Whether the outcome of a change is unknown.
     pub(crate) fn is_uncertain(&self) -> bool {
         match self {
-            Self::Unreachable { .. } | Self::Nobody(_) => false,
+            Self::Unreachable { .. } | Self::AllNodesFailed(_) => false,
             Self::Failed { failure } => failure.kind == FailureKind::Uncertain,
             Self::NoAnswer { is_change, .. } => *is_change,
         }
@@ -394,7 +398,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_certificate_that_others_may_not_read_is_there_and_nothing_is_to_be_founded() {
+    fn unreadable_certificate_advice_does_not_suggest_bootstrapping() {
         let shape = demo::DemoShape {
             nodes: 1,
             shelves: 1,
@@ -405,9 +409,9 @@ mod tests {
         let file = dir.path().join("cluster.toml");
         std::fs::write(&file, demo::cluster_file(&shape).unwrap()).unwrap();
         let config = ClusterConfig::load(&file).unwrap();
-        let denied = advice(&config, Some(io::ErrorKind::PermissionDenied));
+        let denied = certificate_advice(&config, Some(io::ErrorKind::PermissionDenied));
         assert!(denied.contains("sudo") && !denied.contains("copy"), "{denied}");
-        let missing = advice(&config, Some(io::ErrorKind::NotFound));
+        let missing = certificate_advice(&config, Some(io::ErrorKind::NotFound));
         assert!(missing.contains("copy") && missing.contains("admin_dir"), "{missing}");
         for advice in [denied, missing] {
             assert!(!advice.contains("holdfast init"), "{advice}");

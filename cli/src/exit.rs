@@ -14,17 +14,17 @@ pub const ERROR: Style = AnsiColor::Red.on_default().bold();
 /// The request was not carried out, and nothing changed.
 pub(crate) const NOT_DONE: u8 = 1;
 /// The command found something that needs attention; see its help.
-pub(crate) const FOUND: u8 = 3;
+pub(crate) const NEEDS_ATTENTION: u8 = 3;
 /// Some group has no leader: the mail of its accounts has to wait.
-pub(crate) const NOT_LED: u8 = 4;
+pub(crate) const NO_LEADER: u8 = 4;
 /// Some service is down on all nodes.
-pub(crate) const NOT_SERVED: u8 = 4;
+pub(crate) const SERVICE_DOWN: u8 = 4;
 /// The outcome of a change is unknown, because the node did not answer.
 pub(crate) const UNCERTAIN: u8 = 5;
 
 /// The exit status for an error.
 #[must_use]
-pub fn of(error: &anyhow::Error) -> ExitCode {
+pub fn from_error(error: &anyhow::Error) -> ExitCode {
     let mut causes = error.chain().filter_map(|cause| cause.downcast_ref::<CallError>());
     if causes.any(CallError::is_uncertain) {
         UNCERTAIN.into()

@@ -4,7 +4,7 @@
 //! - A node that answers is judged by its running program, any other by its last announcement.
 //! - Levels are sequential: none is allowed before every group has adopted the previous one.
 
-use cluster_config::admin::{AnnouncedRow, NextLevelRow, UpgradeReport};
+use cluster_config::admin::{NextLevelRow, NodeVersionRow, UpgradeReport};
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use serde::Serialize;
 
@@ -77,7 +77,7 @@ impl LevelStatus {
         let mut nodes: Vec<NodeLevel> = known.collect();
         for row in &directory.nodes {
             if nodes.iter().all(|node| node.name != row.node) {
-                nodes.push(NodeLevel::absent(row));
+                nodes.push(NodeLevel::from_announcement(row));
             }
         }
         let behind = directory.groups.iter().filter(|row| row.level < level);
@@ -92,7 +92,7 @@ impl LevelStatus {
 
     /// Whether the highest level that any node supports is active.
     #[must_use]
-    pub fn is_settled(&self) -> bool {
+    pub fn is_fully_upgraded(&self) -> bool {
         self.groups_behind.is_empty() && self.next.is_none()
     }
 
@@ -103,10 +103,13 @@ impl LevelStatus {
 
     /// The current level and the remaining work, in one line.
     #[must_use]
-    pub fn sentence(&self) -> String {
+    pub fn summary_line(&self) -> String {
         let level = self.level;
         if !self.groups_behind.is_empty() {
-            return format!("level {level} is allowed; {}", lagging(&self.groups_behind));
+            return format!(
+                "level {level} is allowed; {}",
+                describe_lagging_groups(&self.groups_behind)
+            );
         }
         let Some(next) = &self.next else {
             return format!("level {level} is in force; nothing is left to do");
@@ -120,7 +123,7 @@ impl LevelStatus {
         }
         format!(
             "level {level} is in force; every node knows level {number}: holdfast upgrade finish brings it. {}",
-            next.consequence()
+            next.irreversibility_warning()
         )
     }
 
@@ -144,7 +147,7 @@ impl LevelStatus {
                 "{} runs holdfast {}, which does not know level {level}: {}",
                 node.name,
                 node.version.as_deref().unwrap_or_default(),
-                next.installation(&waiting)
+                next.install_instructions(&waiting)
             ),
             _ => format!("level {level} waits for {}", self.remedy(next)),
         }
@@ -159,7 +162,7 @@ impl LevelStatus {
         let (down, up): (Vec<_>, Vec<_>) = self.waiting(next).partition(|node| node.state == NodeState::Down);
         let mut parts = Vec::new();
         if !up.is_empty() {
-            parts.push(format!("{}: {}", names(&up, ", "), next.installation(&up)));
+            parts.push(format!("{}: {}", names(&up, ", "), next.install_instructions(&up)));
         }
         for node in down {
             let name = &node.name;
@@ -174,13 +177,13 @@ impl LevelStatus {
 }
 
 impl NodeLevel {
-    fn of(node: &NodeStatus, announced: Option<&AnnouncedRow>) -> Self {
+    fn of(node: &NodeStatus, announced: Option<&NodeVersionRow>) -> Self {
         let (name, state) = (node.name.clone(), node.state);
         match (&node.version, announced) {
             (None, Some(row)) => Self {
                 name,
                 state,
-                ..Self::absent(row)
+                ..Self::from_announcement(row)
             },
             (version, _) => Self {
                 name,
@@ -192,7 +195,7 @@ impl NodeLevel {
     }
 
     /// The entry of a node that does not answer.
-    fn absent(row: &AnnouncedRow) -> Self {
+    fn from_announcement(row: &NodeVersionRow) -> Self {
         Self {
             name: row.node.clone(),
             state: NodeState::Down,
@@ -201,20 +204,20 @@ impl NodeLevel {
         }
     }
 
-    fn does_know(&self, level: u32) -> bool {
+    fn supports(&self, level: u32) -> bool {
         self.knows.is_some_and(|knows| knows >= level)
     }
 }
 
 impl NextLevel {
     /// `None` if no node supports the level.
-    fn of(level: u32, nodes: &[NodeLevel], told: Option<NextLevelRow>) -> Option<Self> {
-        let knowing = nodes.iter().find(|node| node.does_know(level))?;
-        let (program, brings) = match told.filter(|told| told.level == level) {
-            Some(told) => (Some(told.program), Some(told.brings)),
-            None => (knowing.version.clone(), None),
+    fn of(level: u32, nodes: &[NodeLevel], reported: Option<NextLevelRow>) -> Option<Self> {
+        let supporting = nodes.iter().find(|node| node.supports(level))?;
+        let (program, brings) = match reported.filter(|reported| reported.level == level) {
+            Some(reported) => (Some(reported.program), Some(reported.brings)),
+            None => (supporting.version.clone(), None),
         };
-        let waits_for = nodes.iter().filter(|node| !node.does_know(level));
+        let waits_for = nodes.iter().filter(|node| !node.supports(level));
         Some(Self {
             level,
             program,
@@ -224,7 +227,7 @@ impl NextLevel {
     }
 
     /// Instructions for upgrading running nodes that do not support the level.
-    fn installation(&self, nodes: &[&NodeLevel]) -> String {
+    fn install_instructions(&self, nodes: &[&NodeLevel]) -> String {
         let program = self.program.as_deref();
         let program = program.map_or_else(
             || "a newer holdfast".to_owned(),
@@ -237,7 +240,7 @@ impl NextLevel {
     }
 
     /// The warning to show before the level is allowed.
-    pub(crate) fn consequence(&self) -> String {
+    pub(crate) fn irreversibility_warning(&self) -> String {
         let older = self.program.as_deref().map_or_else(
             || "older programs".to_owned(),
             |program| format!("programs before {program}"),
@@ -256,7 +259,7 @@ fn names(nodes: &[&NodeLevel], between: &str) -> String {
 }
 
 /// Describes the groups that have not adopted the allowed level.
-fn lagging(groups: &[u32]) -> String {
+fn describe_lagging_groups(groups: &[u32]) -> String {
     let numbers: Vec<String> = groups.iter().map(u32::to_string).collect();
     match groups {
         [group] => format!("group {group} has not taken it up yet"),
@@ -297,7 +300,7 @@ mod tests {
     /// level 2.
     fn directory(nodes: [(&str, u32); 3], groups: &[u32]) -> UpgradeReport {
         let names = ["n1", "n2", "n3"].into_iter();
-        let announced = names.zip(nodes).map(|(node, (program, knows))| AnnouncedRow {
+        let announced = names.zip(nodes).map(|(node, (program, knows))| NodeVersionRow {
             node: node.to_owned(),
             knows: Some(knows),
             program: Some(program.to_owned()),
@@ -349,20 +352,20 @@ mod tests {
     const NEW: (&str, u32) = ("0.3.0", 2);
 
     #[test]
-    fn when_all_programs_know_no_more_than_is_in_force_nothing_is_left_to_do() {
+    fn upgrade_is_done_when_no_node_supports_a_higher_level() {
         let status = status([Some(OLD); 3]);
-        assert!(status.is_settled());
-        assert_eq!(status.sentence(), "level 1 is in force; nothing is left to do");
+        assert!(status.is_fully_upgraded());
+        assert_eq!(status.summary_line(), "level 1 is in force; nothing is left to do");
         // Even with nodes down, there is no level to activate.
         assert_eq!(status.step(false), Step::Done);
     }
 
     #[test]
-    fn a_level_that_every_node_knows_is_offered_with_what_it_brings_and_costs() {
+    fn level_supported_by_all_nodes_is_offered_with_its_effects() {
         let status = status([Some(NEW); 3]);
-        assert!(!status.is_settled());
+        assert!(!status.is_fully_upgraded());
         assert_eq!(
-            status.sentence(),
+            status.summary_line(),
             "level 1 is in force; every node knows level 2: holdfast upgrade finish brings it. There is no way back to \
              programs before 0.3.0 then. Level 2 brings faster searches"
         );
@@ -372,11 +375,11 @@ mod tests {
     }
 
     #[test]
-    fn a_level_waits_for_a_node_with_an_older_program_and_says_what_to_do() {
+    fn older_node_blocks_the_level_with_upgrade_advice() {
         let status = status([Some(NEW), Some(NEW), Some(OLD)]);
-        assert!(!status.is_settled());
+        assert!(!status.is_fully_upgraded());
         assert_eq!(
-            status.sentence(),
+            status.summary_line(),
             "level 1 is in force; level 2 waits for n3: install holdfast 0.3.0 there, then holdfast node restart n3"
         );
         let Step::Blocked(reason) = status.step(true) else {
@@ -389,7 +392,7 @@ mod tests {
     }
 
     #[test]
-    fn what_runs_counts_and_not_what_was_announced_before() {
+    fn running_version_overrides_the_announced_version() {
         let back = LevelStatus::of(
             &cluster([Some(NEW), Some(NEW), Some(OLD)]),
             directory([NEW, NEW, NEW], &[1, 1]),
@@ -398,10 +401,10 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_is_down_blocks_by_what_it_announced_last() {
+    fn down_node_is_judged_by_its_last_announcement() {
         let waits = status([Some(NEW), Some(NEW), None]);
         assert_eq!(
-            waits.sentence(),
+            waits.summary_line(),
             "level 1 is in force; level 2 waits for n3, which is down: start it, or bring it back with holdfast node \
              restore n3; it needs holdfast 0.3.0 or later"
         );
@@ -411,15 +414,15 @@ mod tests {
     }
 
     #[test]
-    fn nodes_that_are_down_and_up_are_told_apart() {
-        let line = status([Some(NEW), Some(OLD), None]).sentence();
+    fn down_and_running_nodes_get_different_advice() {
+        let line = status([Some(NEW), Some(OLD), None]).summary_line();
         let (up, down) = line.split_once("; and for ").unwrap();
         assert!(
             up.ends_with("waits for n2: install holdfast 0.3.0 there, then holdfast node restart n2"),
             "{line}"
         );
         assert!(down.starts_with("n3, which is down: start it"), "{line}");
-        let line = status([Some(NEW), Some(OLD), Some(OLD)]).sentence();
+        let line = status([Some(NEW), Some(OLD), Some(OLD)]).summary_line();
         assert!(
             line.ends_with("waits for n2, n3: install holdfast 0.3.0 there, then holdfast node restart n2 n3"),
             "{line}"
@@ -427,27 +430,27 @@ mod tests {
     }
 
     #[test]
-    fn a_level_that_is_allowed_waits_for_its_groups_before_the_next_one_is_looked_at() {
+    fn next_level_waits_until_all_groups_adopt_the_current_one() {
         let of = |groups: &[u32]| LevelStatus::of(&cluster([Some(NEW); 3]), directory([NEW; 3], groups));
         let behind = of(&[1, 1, 1, 0, 1, 1, 1, 0]);
         assert_eq!(behind.groups_behind, [3, 7]);
-        assert!(!behind.is_settled());
+        assert!(!behind.is_fully_upgraded());
         assert_eq!(
-            behind.sentence(),
+            behind.summary_line(),
             "level 1 is allowed; groups 3, 7 have not taken it up yet"
         );
         assert_eq!(behind.step(true), Step::Wait);
         assert_eq!(
-            of(&[1, 0]).sentence(),
+            of(&[1, 0]).summary_line(),
             "level 1 is allowed; group 1 has not taken it up yet"
         );
         let many = vec![0; GROUPS_NAMED_MAX + 1];
         let all = format!("level 1 is allowed; {} groups have not taken it up yet", many.len());
-        assert_eq!(of(&many).sentence(), all);
+        assert_eq!(of(&many).summary_line(), all);
     }
 
     #[test]
-    fn a_program_of_before_there_were_levels_knows_none() {
+    fn release_that_predates_levels_supports_none() {
         let mut cluster = cluster([Some(NEW), Some(NEW), Some(OLD)]);
         cluster.nodes[2].knows = None;
         let status = LevelStatus::of(&cluster, directory([NEW; 3], &[1]));
@@ -455,7 +458,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_only_the_directory_has_counts_too() {
+    fn node_known_only_to_the_directory_is_included() {
         let mut cluster = cluster([Some(NEW), Some(NEW), Some(NEW)]);
         cluster.nodes.pop();
         let status = LevelStatus::of(&cluster, directory([NEW, NEW, OLD], &[1]));
@@ -467,12 +470,12 @@ mod tests {
     }
 
     #[test]
-    fn where_nobody_can_tell_of_the_next_level_whoever_knows_it_is_the_example() {
+    fn undescribed_level_uses_the_version_of_a_supporting_node() {
         // Only n3 supports it, and n3 is down.
         let mut report = directory([OLD, OLD, NEW], &[1]);
         report.next = None;
         let status = LevelStatus::of(&cluster([Some(OLD), Some(OLD), None]), report);
-        let line = status.sentence();
+        let line = status.summary_line();
         assert!(
             line.contains("waits for n1, n2: install holdfast 0.3.0 there"),
             "{line}"

@@ -3,11 +3,11 @@
 //! Must not know: RocksDB, Raft. It learns the state of a running cluster by querying its nodes.
 
 pub mod admin_client;
+pub mod bootstrap;
 pub mod command;
 mod demo;
 mod dns;
 pub mod exit;
-pub mod found;
 pub mod levels;
 pub mod limits;
 mod output;

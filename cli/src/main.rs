@@ -7,13 +7,13 @@ use cli::command::{Cli, run};
 use cli::exit;
 
 fn main() -> ExitCode {
-    match run(&Cli::of_this_process()) {
+    match run(&Cli::from_process_args()) {
         Ok(code) => code,
         // The reader closed the pipe, which is not an error.
         Err(error) if is_broken_pipe(&error) => ExitCode::SUCCESS,
         Err(error) => {
             anstream::eprintln!("{}holdfast:{} {error:#}", exit::ERROR, exit::ERROR.render_reset());
-            exit::of(&error)
+            exit::from_error(&error)
         }
     }
 }

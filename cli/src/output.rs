@@ -107,7 +107,7 @@ pub(crate) struct Rows<'a> {
     /// The records.
     pub(crate) rows: &'a [Vec<Cell>],
     /// The text shown on a terminal when there are no rows.
-    pub(crate) none: &'a str,
+    pub(crate) empty_text: &'a str,
 }
 
 /// Shows rows.
@@ -117,7 +117,7 @@ pub(crate) struct Rows<'a> {
 pub(crate) fn rows(list: &Rows<'_>) -> io::Result<()> {
     let mut out = io::stdout().lock();
     match (is_terminal(), list.rows.is_empty()) {
-        (true, true) => writeln!(out, "{}", list.none)?,
+        (true, true) => writeln!(out, "{}", list.empty_text)?,
         (true, false) => writeln!(out, "{}", table(list.header, list.rows, width(), has_colors()))?,
         (false, _) => {
             for row in list.rows {
@@ -298,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn a_table_is_as_narrow_as_the_terminal_and_loses_no_word() {
+    fn table_wraps_to_terminal_width_without_losing_text() {
         for width in [200, 79, 60, 45, 40] {
             let table = table(&["NODE", "STATE", "NOTE"], &sample(), width, false);
             assert!(longest_line(&table) <= usize::from(width), "{width}:\n{table}");
@@ -310,14 +310,14 @@ mod tests {
     }
 
     #[test]
-    fn where_a_table_has_no_room_each_field_has_a_line() {
+    fn too_wide_table_falls_back_to_one_line_per_field() {
         let shown = table(&["NODE", "STATE", "NOTE"], &sample(), 20, false);
         let lines: Vec<&str> = shown.lines().collect();
         assert_eq!(lines[..4], ["NODE   n1", "STATE  up", "", "NODE   n2"], "{shown}");
     }
 
     #[test]
-    fn colors_add_nothing_but_colors() {
+    fn colors_do_not_change_the_text() {
         let plain = table(&["NODE", "STATE", "NOTE"], &sample(), 120, false);
         let colored = table(&["NODE", "STATE", "NOTE"], &sample(), 120, true);
         assert!(!plain.contains('\x1b') && colored.contains("\x1b["));
@@ -327,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn long_lines_take_several_rows_and_colors_none() {
+    fn terminal_rows_counts_wrapping_and_ignores_colors() {
         let rows = ["", "a", "12345678", "123456789", "\x1b[31m12345678\x1b[0m"].map(|line| terminal_rows(line, 8));
         assert_eq!(rows, [1, 1, 1, 2, 1]);
     }

@@ -9,21 +9,21 @@ use crate::limits::PROGRESS_EVERY;
 /// A progress indicator. Hidden until [`Progress::reveal`] is called.
 pub(crate) struct Progress {
     bar: ProgressBar,
-    is_wanted: bool,
+    is_enabled: bool,
 }
 
 impl Progress {
     /// Creates a hidden indicator. It never shows unless `is_enabled`.
-    pub(crate) fn new(is_wanted: bool) -> Self {
+    pub(crate) fn new(is_enabled: bool) -> Self {
         let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::hidden());
         bar.set_style(spinner());
         bar.set_message("waiting for the nodes");
-        Self { bar, is_wanted }
+        Self { bar, is_enabled }
     }
 
     /// Makes the indicator visible.
     pub(crate) fn reveal(&self) {
-        if self.is_wanted && self.bar.is_hidden() {
+        if self.is_enabled && self.bar.is_hidden() {
             // This target is hidden too if there is no terminal.
             self.bar.set_draw_target(ProgressDrawTarget::stderr());
             self.bar.enable_steady_tick(PROGRESS_EVERY);
@@ -31,12 +31,12 @@ impl Progress {
     }
 
     /// Sets the message for an operation of unknown length.
-    pub(crate) fn say(&self, what: impl Into<String>) {
+    pub(crate) fn set_message(&self, what: impl Into<String>) {
         self.bar.set_message(what.into());
     }
 
     /// Sets the message, and shows `done` of `all` steps.
-    pub(crate) fn count(&self, what: &str, done: usize, all: usize) {
+    pub(crate) fn set_count(&self, what: &str, done: usize, all: usize) {
         if self.bar.length() != Some(all as u64) {
             self.bar.set_style(counter());
             self.bar.set_length(all as u64);
@@ -46,7 +46,7 @@ impl Progress {
     }
 
     /// Hides the progress line while `write` runs.
-    pub(crate) fn aside<T>(&self, write: impl FnOnce() -> T) -> T {
+    pub(crate) fn suspend<T>(&self, write: impl FnOnce() -> T) -> T {
         self.bar.suspend(write)
     }
 }
@@ -72,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_templates_are_legal() {
+    fn progress_templates_are_valid() {
         assert!(ProgressStyle::with_template("{spinner} {wide_msg} {elapsed}").is_ok());
         assert!(ProgressStyle::with_template("{spinner} {msg} [{wide_bar}] {pos} of {len} {elapsed}").is_ok());
     }
@@ -80,9 +80,9 @@ mod tests {
     #[test]
     fn steps_are_counted_and_their_number_may_change() {
         let progress = Progress::new(false);
-        progress.count("checking", 1, 3);
+        progress.set_count("checking", 1, 3);
         assert_eq!((progress.bar.position(), progress.bar.length()), (1, Some(3)));
-        progress.count("checking", 2, 5);
+        progress.set_count("checking", 2, 5);
         assert_eq!((progress.bar.position(), progress.bar.length()), (2, Some(5)));
         progress.reveal();
         assert!(progress.bar.is_hidden(), "nobody wanted it");

@@ -50,72 +50,72 @@ mod deleted;
 mod dkim;
 mod dns;
 mod filters;
+mod formatting;
 mod lists;
 mod machines;
-mod outward;
+mod outbound;
 mod passwords;
 mod plan;
 mod policy;
 mod queue;
 mod removed;
 mod restore;
+mod screening_test;
 mod seats;
 mod send_as;
 mod sessions;
 mod shelves;
 mod sizes;
-mod trial;
 mod upgrade;
-mod words;
 mod workers;
 
 pub use addresses::{AddAddress, RemoveAddress};
 pub use announcements::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
 pub use backup::{
     ArchiveRow, BackupAccess, BackupBaseRow, BackupErrorRow, BackupGapRow, BackupGroupRow, BackupReport,
-    BackupRunningRow, BackupScheduleRow, GetBackup, MakeArchive, ReachArchive, RunBackup, ScheduleBackup,
-    SetBackupPlace, StopBackup,
+    BackupRunningRow, BackupScheduleRow, CreateArchive, GetBackup, ProbeArchive, RunBackup, ScheduleBackup,
+    SetBackupDestination, StopBackup,
 };
 pub use certificates::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
 pub use check::{
-    CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupLeft, MailCheckRow,
-    RecoverGroup,
+    CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupRecoveryReport,
+    MailCheckRow, RecoverGroup,
 };
 pub use deleted::{
-    DeletedChanged, DeletedFilter, DeletedFolderRow, DeletedReport, DeletedRow, ForgetDeleted, LeftOut, ListDeleted,
-    StillThereRow, Undelete,
+    DeletedFilter, DeletedFolderRow, DeletedMailOutcome, DeletedReport, DeletedRow, ExcludedMail, ForgetDeleted,
+    ListDeleted, RemainingCopiesRow, Undelete,
 };
 pub use dkim::{DkimDomainRow, DkimKeyRow, DkimReport, GetDkim, RotateDkim};
-pub use dns::{FloatingConnection, GetPublic, ListFloating, PublicReport};
+pub use dns::{FloatingConnection, GetPublicAddresses, ListFloatingConnections, PublicAddressReport};
 pub use filters::FilterRow;
+pub use formatting::group_list;
 pub use lists::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
-pub use outward::{Allowance, ListOutward, OutwardRow, SetAllowance, SetForwarding};
-pub use passwords::{AppPasswordRow, ListAppPasswords, ListWithoutScram, RevokeAppPasswords, WithoutScram};
-pub use plan::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
-pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
+pub use outbound::{Allowance, ListOutboundSettings, OutboundSettingsRow, SetAllowance, SetForwarding};
+pub use passwords::{AppPasswordRow, ListAppPasswords, ListWithoutScram, RevokeAppPasswords, WithoutScramPage};
+pub use plan::{ControlRebalance, GetPlan, MoveRow, PlanReport, ShareRow, StuckRow};
+pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetPolicy, SetSubaddressing};
 pub use queue::{
     ChangeQueue, HeldRow, ListQueue, QueueAction, QueueChanged, QueueFilter, QueuePage, QueueReason, QueueRow,
     QueueSum, SumBy, SumQueue, UndeliverableMail,
 };
 pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
 pub use restore::{
-    GetLabel, GetRestore, LabelRow, LackingRow, ReplayOrder, Replayed, RestoreOrder, RestoreReport, RestoredAccount,
-    RestoredFolder, StartRestore,
+    BackupCheckInput, BackupCheckOutput, GetLabel, GetRestore, LabelRow, MissingBodyRow, RestoreReport, RestoreSpec,
+    RestoredAccount, RestoredFolder, StartRestore,
 };
+pub use screening_test::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
 pub use seats::{ResizeGroups, SeatGoalRow, SeatsReport};
 pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 pub use sessions::{EndSessions, ListSessions, SessionRow, SessionsEnded};
 pub use shelves::{
-    DrainShelf, Drained, GetShelf, LookAtShelf, ProbeRow, ProbeShelf, Probed, ReplaceShelf, ScrubShelf, ShelfReport,
-    TrustShelf,
+    DrainReply, DrainShelf, GetShelf, ProbeRow, ProbeShelf, RecheckShelf, ReplaceShelf, ScrubShelf, ShelfProbeReport,
+    ShelfReport, TrustShelf,
 };
-pub use sizes::{ChooseUse, FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
-pub use trial::{FindingRow, Trial, TryMessage, VerdictRow};
+pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, SetSpecialUse, UsageRow};
 pub use upgrade::{
-    AnnouncedRow, GetUpgrade, GroupLevelRow, LevelRow, NextLevelRow, RaiseLevel, RestartNode, UpgradeReport,
+    GetUpgrade, GroupLevelRow, LevelRow, NextLevelRow, NodeVersionRow, RaiseLevel, RestartNode, UpgradeReport,
 };
-pub use words::group_list;
 pub use workers::{WorkerRow, WorkerState};
 
 /// A password in a request. `Debug` prints `Password(..)`. The field's name must contain `password` or `secret`, because the
@@ -467,11 +467,11 @@ pub struct AddAccount {
     #[serde(default)]
     pub quota_bytes: Option<u64>,
 }
-call!(change AddAccount, "account/add", AccountMade);
+call!(change AddAccount, "account/add", AccountCreated);
 
 /// The reply to [`AddAccount`] and [`RestoreAccount`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AccountMade {
+pub struct AccountCreated {
     /// Its id.
     pub account: u64,
     /// The mail group that holds it.
@@ -700,7 +700,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn passwords_do_not_show() {
+    fn debug_output_redacts_passwords() {
         let call = AddAccount {
             address: "a@b.c".to_owned(),
             password: Password("sesame".to_owned()),
@@ -710,7 +710,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_of_before_there_were_levels_knows_none() {
+    fn report_from_a_node_that_predates_levels_has_no_level() {
         let report = "cluster = 'c'\nnode = 'n1'\nversion = '0.1.0'\npid = 1\nuptime_s = 1\nshelves = []\nreplicas = []\n\
                       dead_nodes = []\n";
         let report: NodeReport = toml::from_str(report).unwrap();
@@ -718,7 +718,7 @@ mod tests {
     }
 
     #[test]
-    fn every_call_has_a_path_of_its_own() {
+    fn call_paths_are_unique() {
         let paths = [
             GetNode::PATH,
             ListAccounts::PATH,
@@ -732,7 +732,7 @@ mod tests {
             SetQuota::PATH,
             SetForwarding::PATH,
             SetAllowance::PATH,
-            ListOutward::PATH,
+            ListOutboundSettings::PATH,
             ListDomains::PATH,
             AddDomain::PATH,
             RemoveDomain::PATH,
@@ -752,7 +752,7 @@ mod tests {
             FindAccount::PATH,
             GetUsage::PATH,
             ListMailboxes::PATH,
-            ChooseUse::PATH,
+            SetSpecialUse::PATH,
             ListDeleted::PATH,
             Undelete::PATH,
             ForgetDeleted::PATH,
@@ -762,7 +762,7 @@ mod tests {
             ListEvents::PATH,
             ListPendingEvents::PATH,
             GetShelf::PATH,
-            LookAtShelf::PATH,
+            RecheckShelf::PATH,
             ScrubShelf::PATH,
             TrustShelf::PATH,
             ReplaceShelf::PATH,

@@ -30,7 +30,7 @@ pub enum CertificateError {
     },
     /// The key does not match the certificate.
     #[error("the key in {key} does not match the certificate in {chain}")]
-    OtherKey {
+    KeyMismatch {
         /// The key's file.
         key: String,
         /// The certificate's file.
@@ -38,7 +38,7 @@ pub enum CertificateError {
     },
     /// Clients that connect by this name will warn.
     #[error("the certificate in {file} does not cover {name}")]
-    Uncovered {
+    NameNotCovered {
         /// The file.
         file: String,
         /// The name.
@@ -52,7 +52,7 @@ pub enum CertificateError {
     },
     /// It is not valid yet.
     #[error("the certificate in {file} is not valid yet")]
-    NotYet {
+    NotYetValid {
         /// The file.
         file: String,
     },
@@ -62,7 +62,7 @@ impl CertificateError {
     /// Whether the error makes TLS impossible. For other errors, clients only warn.
     #[must_use]
     pub fn is_fatal(&self) -> bool {
-        matches!(self, Self::Read(_) | Self::Unusable { .. } | Self::OtherKey { .. })
+        matches!(self, Self::Read(_) | Self::Unusable { .. } | Self::KeyMismatch { .. })
     }
 }
 
@@ -77,14 +77,16 @@ pub fn check_service_certificate(
 ) -> Result<Duration, Vec<CertificateError>> {
     let (chain, key) = files.read().map_err(|error| vec![error.into()])?;
     let file = files.chain.display().to_string();
-    let mut wrong = Vec::new();
-    let left = match first(&file, &chain).and_then(|leaf| covers(&file, leaf, names, &mut wrong).map(|()| leaf)) {
-        Ok(leaf) => time_left(&file, leaf, now),
+    let mut errors = Vec::new();
+    let remaining = match leaf_certificate(&file, &chain)
+        .and_then(|leaf| check_name_coverage(&file, leaf, names, &mut errors).map(|()| leaf))
+    {
+        Ok(leaf) => remaining_validity(&file, leaf, now),
         Err(error) => Err(error),
     };
     if let Err(error) = CertifiedKey::from_der(chain.clone(), key, &provider()) {
-        wrong.push(match error {
-            rustls::Error::InconsistentKeys(_) => CertificateError::OtherKey {
+        errors.push(match error {
+            rustls::Error::InconsistentKeys(_) => CertificateError::KeyMismatch {
                 key: files.key.display().to_string(),
                 chain: file.clone(),
             },
@@ -94,12 +96,12 @@ pub fn check_service_certificate(
             },
         });
     }
-    match left {
-        Ok(left) if wrong.is_empty() => Ok(left),
-        Ok(_) => Err(wrong),
+    match remaining {
+        Ok(remaining) if errors.is_empty() => Ok(remaining),
+        Ok(_) => Err(errors),
         Err(error) => {
-            wrong.push(error);
-            Err(wrong)
+            errors.push(error);
+            Err(errors)
         }
     }
 }
@@ -108,21 +110,21 @@ pub fn check_service_certificate(
 ///
 /// # Errors
 /// When the files cannot be read, or the first section is not a certificate.
-pub fn certificate_end(files: &CertificateFiles) -> Result<SystemTime, CertificateError> {
+pub fn certificate_file_expiry(files: &CertificateFiles) -> Result<SystemTime, CertificateError> {
     let (chain, _) = files.read()?;
     let file = files.chain.display().to_string();
-    end_of(first(&file, &chain)?).ok_or_else(|| unusable(&file, "it is not X.509"))
+    certificate_der_expiry(leaf_certificate(&file, &chain)?).ok_or_else(|| unusable(&file, "it is not X.509"))
 }
 
 /// Returns the expiry time of a certificate, or `None` if the bytes are not a certificate.
 #[must_use]
-pub fn end_of(certificate: &CertificateDer<'_>) -> Option<SystemTime> {
+pub fn certificate_der_expiry(certificate: &CertificateDer<'_>) -> Option<SystemTime> {
     let (_, certificate) = X509Certificate::from_der(certificate).ok()?;
     let end = u64::try_from(certificate.validity().not_after.timestamp()).unwrap_or(0);
     Some(UNIX_EPOCH + Duration::from_secs(end))
 }
 
-fn first<'a>(
+fn leaf_certificate<'a>(
     file: &str,
     chain: &'a [CertificateDer<'static>],
 ) -> Result<&'a CertificateDer<'static>, CertificateError> {
@@ -137,17 +139,17 @@ fn unusable(file: &str, detail: impl ToString) -> CertificateError {
 }
 
 /// Verifies the names in the same way as mail clients.
-fn covers(
+fn check_name_coverage(
     file: &str,
     leaf: &CertificateDer<'_>,
     names: &[Domain],
-    wrong: &mut Vec<CertificateError>,
+    errors: &mut Vec<CertificateError>,
 ) -> Result<(), CertificateError> {
     let parsed = ParsedCertificate::try_from(leaf).map_err(|error| unusable(file, error))?;
     for name in names {
-        let asked = ServerName::try_from(name.as_str());
-        if !asked.is_ok_and(|asked| verify_server_name(&parsed, &asked).is_ok()) {
-            wrong.push(CertificateError::Uncovered {
+        let server_name = ServerName::try_from(name.as_str());
+        if !server_name.is_ok_and(|server_name| verify_server_name(&parsed, &server_name).is_ok()) {
+            errors.push(CertificateError::NameNotCovered {
                 file: file.to_owned(),
                 name: name.clone(),
             });
@@ -156,13 +158,13 @@ fn covers(
     Ok(())
 }
 
-fn time_left(file: &str, leaf: &CertificateDer<'_>, now: SystemTime) -> Result<Duration, CertificateError> {
+fn remaining_validity(file: &str, leaf: &CertificateDer<'_>, now: SystemTime) -> Result<Duration, CertificateError> {
     let (_, certificate) = X509Certificate::from_der(leaf).map_err(|error| unusable(file, error))?;
     let now = now.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
     let second = |time: i64| u64::try_from(time).unwrap_or(0);
     let validity = certificate.validity();
     if now < second(validity.not_before.timestamp()) {
-        return Err(CertificateError::NotYet { file: file.to_owned() });
+        return Err(CertificateError::NotYetValid { file: file.to_owned() });
     }
     match second(validity.not_after.timestamp()).checked_sub(now) {
         Some(left) => Ok(Duration::from_secs(left)),

@@ -15,10 +15,10 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use mail_model::{ClusterId, Domain, NodeId};
 use placement::Labels;
 
-use crate::certificate::{certificate_end, check_service_certificate};
+use crate::certificate::{certificate_file_expiry, check_service_certificate};
 use crate::error::{ConfigError, Problem};
 use crate::inbound::InboundConfig;
-use crate::listener::{ListenAt, Listener, https_origin};
+use crate::listener::{Listener, ListenerBinding, https_origin};
 use crate::mail_role::MailRole;
 use crate::name::Name;
 use crate::network::Networks;
@@ -33,9 +33,10 @@ pub const LOCK_FILE: &str = "lock";
 /// The file in a node's state directory that holds the running node's process id.
 pub const PID_FILE: &str = "pid";
 /// A marker in a node's state directory: its shelves were created, so a missing shelf is never mistaken for a new one.
-pub const SHELVES_MADE_FILE: &str = "shelves-made";
+pub const SHELVES_CREATED_FILE: &str = "shelves-made";
 /// The content of [`SHELVES_CREATED_FILE`].
-pub const SHELVES_MADE_NOTE: &str = "The shelves of this node were made. One that is missing now is lost, not new.\n";
+pub const SHELVES_CREATED_NOTE: &str =
+    "The shelves of this node were made. One that is missing now is lost, not new.\n";
 /// The identity file in a shelf's directory. It contains the id of the shelf's node.
 pub const SHELF_IDENTITY_FILE: &str = "holdfast-shelf";
 /// A marker in a shelf's directory that requests a new shelf to replace the lost one.
@@ -162,7 +163,7 @@ pub struct Limits {
     /// The sustained rate of new connections allowed per client address, per second.
     pub connections_per_client_per_second: u32,
     /// Whether the file sets one of the two per-client limits. If so, they also count logged-in connections.
-    pub is_per_client_written: bool,
+    pub has_explicit_per_client_limit: bool,
     /// The file system usage of a shelf, in percent, above which its groups reject writes that make them grow.
     pub shelf_full_percent: u32,
     /// Seconds that a shelf must stay healthy after a problem before it leads groups again.
@@ -174,7 +175,7 @@ pub struct Limits {
 impl Limits {
     /// [`Limits::removed_mail_days`] as a duration.
     #[must_use]
-    pub fn removed_mail_kept(&self) -> Duration {
+    pub fn removed_mail_retention(&self) -> Duration {
         Duration::from_secs(u64::from(self.removed_mail_days) * 24 * 3_600)
     }
 }
@@ -199,7 +200,7 @@ pub struct NodeConfig {
     /// The offset added to the standard port of a listener without an explicit port.
     pub base_port: u16,
     /// The enabled listeners.
-    pub listeners: BTreeMap<Listener, ListenAt>,
+    pub listeners: BTreeMap<Listener, ListenerBinding>,
     /// At least one, in the order of the file.
     pub shelves: Vec<ShelfDir>,
 }
@@ -244,13 +245,13 @@ impl ClusterConfig {
     /// When the file cannot be read or is invalid. The error lists all problems.
     pub fn load(file: &Path) -> Result<Self, ConfigError> {
         let absolute = std::path::absolute(file);
-        let named = absolute.as_deref().unwrap_or(file);
-        let system = |error: &io::Error| ConfigError::Read {
-            file: named.to_owned(),
-            detail: unreadable(error),
+        let display_path = absolute.as_deref().unwrap_or(file);
+        let read_error = |error: &io::Error| ConfigError::Read {
+            file: display_path.to_owned(),
+            detail: describe_read_error(error),
         };
-        let file = absolute.as_ref().map_err(system)?;
-        let text = text::read_file(file).map_err(|error| system(&error))?;
+        let file = absolute.as_ref().map_err(read_error)?;
+        let text = text::read_file(file).map_err(|error| read_error(&error))?;
         Self::parse(file, &text)
     }
 
@@ -291,7 +292,7 @@ impl ClusterConfig {
     pub fn service_certificate(&self, node: &NodeConfig) -> CertificateFiles {
         match &self.service.certificate {
             Some(files) => files.clone(),
-            None => node.service_certificate_made(),
+            None => node.generated_service_certificate(),
         }
     }
 
@@ -335,14 +336,14 @@ impl ClusterConfig {
         }
         let Some(files) = &self.service.certificate else {
             let mut of_nodes = self.nodes.iter().map(|node| self.service_certificate(node));
-            let end = of_nodes.find_map(|files| certificate_end(&files).ok());
+            let end = of_nodes.find_map(|files| certificate_file_expiry(&files).ok());
             return Ok(end.map(|end| end.duration_since(now).unwrap_or_default()));
         };
         let names = [self.service.certificate_names(), self.service.policy_hosts()].concat();
         let checked = check_service_certificate(files, &names, now);
-        checked.map(Some).map_err(|wrong| ConfigError::Problems {
+        checked.map(Some).map_err(|errors| ConfigError::Problems {
             file: self.file.clone(),
-            problems: wrong.iter().map(Problem::of_certificate).collect(),
+            problems: errors.iter().map(Problem::of_certificate).collect(),
         })
     }
 
@@ -350,10 +351,10 @@ impl ClusterConfig {
     ///
     /// # Errors
     /// All problems found with those files.
-    pub fn check_named_files(&self) -> Result<(), ConfigError> {
-        let mut problems = Vec::from_iter(self.outbound.iter().flat_map(OutboundConfig::problems_of_files));
-        problems.extend(self.inbound.iter().flat_map(InboundConfig::problems_of_files));
-        problems.extend(self.oauth.iter().flat_map(OauthConfig::problems_of_files));
+    pub fn check_referenced_files(&self) -> Result<(), ConfigError> {
+        let mut problems = Vec::from_iter(self.outbound.iter().flat_map(OutboundConfig::file_problems));
+        problems.extend(self.inbound.iter().flat_map(InboundConfig::file_problems));
+        problems.extend(self.oauth.iter().flat_map(OauthConfig::file_problems));
         let file = self.file.clone();
         match problems.is_empty() {
             true => Ok(()),
@@ -363,8 +364,8 @@ impl ClusterConfig {
 
     fn check_acme_files(&self, acme: &AcmeConfig, now: SystemTime) -> Result<(), ConfigError> {
         let own = self.service.certificate.as_ref();
-        let wrong = own.and_then(|files| check_service_certificate(files, &[], now).err());
-        let wrong = wrong.iter().flatten().filter(|error| error.is_fatal());
+        let errors = own.and_then(|files| check_service_certificate(files, &[], now).err());
+        let errors = errors.iter().flatten().filter(|error| error.is_fatal());
         let root = acme.root.as_deref().and_then(|root| crate::tls::roots(root).err());
         let root = root.map(|error| Problem {
             line: None,
@@ -381,7 +382,7 @@ impl ClusterConfig {
         });
         let (file, problems) = (
             self.file.clone(),
-            Vec::from_iter(wrong.map(Problem::of_certificate).chain(root).chain(binding)),
+            Vec::from_iter(errors.map(Problem::of_certificate).chain(root).chain(binding)),
         );
         match problems.is_empty() {
             true => Ok(()),
@@ -391,7 +392,7 @@ impl ClusterConfig {
 }
 
 /// Formats the OS error, with advice on how to fix it.
-fn unreadable(error: &io::Error) -> String {
+fn describe_read_error(error: &io::Error) -> String {
     let advice = match error.kind() {
         io::ErrorKind::NotFound => &format!(
             "create one as described in {}, or specify the path of an existing one",
@@ -413,7 +414,7 @@ impl NodeConfig {
 
     /// The certificate for mail clients that bootstrap generates if the operator provides none.
     #[must_use]
-    pub fn service_certificate_made(&self) -> CertificateFiles {
+    pub fn generated_service_certificate(&self) -> CertificateFiles {
         CertificateFiles::named(&self.state_dir, "service")
     }
 

@@ -15,13 +15,13 @@ const ZONE: &str = "zone = \"mail.demo.test\"\n";
 /// This zone contains the DKIM records of the demo's domain.
 const ZONE_WITH_RELAY: &str = "zone = \"demo.test\" # for --relay\n";
 /// Markers around the tables of a relay.
-const RELAY_MARKS: [&str; 2] = [
+const RELAY_MARKERS: [&str; 2] = [
     "\n# From here: holdfast demo --relay\n",
     "# Up to here: holdfast demo --relay\n",
 ];
 
 /// Markers around the tables that check senders.
-const SCREEN_MARKS: [&str; 2] = [
+const SCREENING_MARKERS: [&str; 2] = [
     "\n# From here: holdfast demo --screen\n",
     "# Up to here: holdfast demo --screen\n",
 ];
@@ -110,12 +110,15 @@ impl FromStr for Relay {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let named = || {
+        let parse_host_name = || {
             let (host, port) = text.split_once(':')?;
             Some((Domain::new(host).ok()?.to_string(), port.parse().ok()?))
         };
         let address = text.parse::<SocketAddr>().ok();
-        match address.map(|at| (at.ip().to_string(), at.port())).or_else(named) {
+        match address
+            .map(|at| (at.ip().to_string(), at.port()))
+            .or_else(parse_host_name)
+        {
             Some((host, port @ 1..)) => Ok(Self { host, port }),
             _ => Err("expected a host and a port, such as localhost:2525, 192.0.2.7:25 or [::1]:2525"),
         }
@@ -125,8 +128,8 @@ impl FromStr for Relay {
 /// Sets or removes the relay in the text of a demo's cluster file. Leaves everything else unchanged.
 #[must_use]
 pub fn with_relay(text: &str, relay: Option<&Relay>) -> String {
-    let [from, to] = RELAY_MARKS;
-    let plain = without(text, RELAY_MARKS).replace(ZONE_WITH_RELAY, ZONE);
+    let [from, to] = RELAY_MARKERS;
+    let plain = strip_marked_section(text, RELAY_MARKERS).replace(ZONE_WITH_RELAY, ZONE);
     match relay {
         None => plain,
         Some(Relay { host, port }) => format!(
@@ -139,7 +142,7 @@ pub fn with_relay(text: &str, relay: Option<&Relay>) -> String {
 /// Adds sender checks that use this resolver to the text of a demo's cluster file, or removes them.
 #[must_use]
 pub fn with_screening(text: &str, resolver: Option<SocketAddr>) -> String {
-    let ([from, to], plain) = (SCREEN_MARKS, without(text, SCREEN_MARKS));
+    let ([from, to], plain) = (SCREENING_MARKERS, strip_marked_section(text, SCREENING_MARKERS));
     match resolver {
         None => plain,
         Some(resolver) => format!(
@@ -150,7 +153,7 @@ pub fn with_screening(text: &str, resolver: Option<SocketAddr>) -> String {
 }
 
 /// Returns `text` without the two markers and the text between them.
-fn without(text: &str, [from, to]: [&str; 2]) -> String {
+fn strip_marked_section(text: &str, [from, to]: [&str; 2]) -> String {
     let parts = text
         .split_once(from)
         .and_then(|(front, rest)| Some([front, rest.split_once(to)?.1]));
@@ -186,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn the_demo_is_a_legal_cluster_with_ports_that_can_be_guessed() {
+    fn demo_file_is_valid_and_has_predictable_ports() {
         let config = demo(3, 20_000).unwrap();
         let node = config.node("n2").unwrap();
         assert_eq!(node.listeners[&Listener::Imap].port, 22_143);
@@ -207,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn a_relay_comes_changes_and_goes_without_a_trace() {
+    fn adding_changing_and_removing_a_relay_restores_the_file() {
         let shape = DemoShape {
             nodes: 1,
             shelves: 1,
@@ -230,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn screening_comes_and_goes_beside_a_relay() {
+    fn screening_is_toggled_independently_of_the_relay() {
         let shape = DemoShape {
             nodes: 1,
             shelves: 1,
@@ -248,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn shapes_out_of_bounds_are_refused() {
+    fn out_of_range_demo_sizes_are_rejected() {
         assert_eq!(demo(0, 20_000), Err(DemoError::Nodes));
         assert_eq!(demo(DEMO_NODES_MAX + 1, 20_000), Err(DemoError::Nodes));
         assert_eq!(demo(3, 61_600), Err(DemoError::Ports));

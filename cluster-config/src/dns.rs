@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use crate::{Listener, MailRole, ServiceConfig};
 
 /// The hosts in each mail domain that mail clients query for autoconfiguration.
-pub const SETTINGS_HOSTS: [&str; 2] = ["autoconfig", "autodiscover"];
+pub const AUTOCONFIG_HOSTS: [&str; 2] = ["autoconfig", "autodiscover"];
 /// The preference of the cluster's MX record.
 pub const MX_PREFERENCE: u16 = 10;
 
@@ -54,7 +54,7 @@ impl PublicNode {
 }
 
 /// The nodes with any of `listeners`, whatever their health.
-pub fn offering<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
+pub fn nodes_offering<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
     let offers = |node: &&PublicNode| listeners.iter().any(|listener| node.port(*listener).is_some());
     nodes.iter().filter(offers).collect()
 }
@@ -62,9 +62,9 @@ pub fn offering<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n 
 /// The offering nodes that clients are directed to: the healthy, undrained ones; if there are none, the healthy ones; otherwise
 /// all.
 #[must_use]
-pub fn named<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
+pub fn advertised_nodes<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
     let rank = |node: &PublicNode| (!node.is_healthy, node.is_healthy && node.is_drained);
-    let mut nodes = offering(nodes, listeners);
+    let mut nodes = nodes_offering(nodes, listeners);
     let best = nodes.iter().map(|node| rank(node)).min();
     nodes.retain(|node| Some(rank(node)) == best);
     nodes
@@ -84,7 +84,7 @@ pub fn ports(nodes: &[&PublicNode], listener: Listener) -> BTreeSet<u16> {
 
 /// Whether `name` is `zone`, or lies below it.
 #[must_use]
-pub fn is_inside(name: &str, zone: &Domain) -> bool {
+pub fn is_within_zone(name: &str, zone: &Domain) -> bool {
     let front = name.strip_suffix(zone.as_str());
     front.is_some_and(|front| front.is_empty() || front.ends_with('.'))
 }
@@ -93,7 +93,9 @@ impl crate::ServiceConfig {
     /// Whether the nodes answer DNS for this name.
     #[must_use]
     pub fn is_in_zone(&self, name: &Domain) -> bool {
-        self.zone.as_ref().is_some_and(|zone| is_inside(name.as_str(), zone))
+        self.zone
+            .as_ref()
+            .is_some_and(|zone| is_within_zone(name.as_str(), zone))
     }
 }
 
@@ -115,8 +117,8 @@ impl ServiceConfig {
     pub fn listeners_of(&self, name: &Domain) -> Vec<Listener> {
         let has = |role: &MailRole| self.role_names.get(role).is_some_and(|names| names.contains(name));
         let is_general = !MailRole::ALL.iter().any(has);
-        let is_meant = |listener: &Listener| MailRole::of(*listener).is_some_and(|role| is_general || has(&role));
-        Listener::ALL.into_iter().filter(is_meant).collect()
+        let is_served = |listener: &Listener| MailRole::of(*listener).is_some_and(|role| is_general || has(&role));
+        Listener::ALL.into_iter().filter(is_served).collect()
     }
 
     /// The target in the SRV record of a listener. Names inside the zone are preferred, because a name outside is an alias, which
@@ -125,7 +127,11 @@ impl ServiceConfig {
     pub fn srv_target(&self, listener: Listener) -> &Domain {
         let own = MailRole::of(listener).and_then(|role| self.role_names.get(&role));
         let names = || own.into_iter().flatten().chain(&self.names);
-        let inside = names().find(|name| self.zone.as_ref().is_some_and(|zone| is_inside(name.as_str(), zone)));
+        let inside = names().find(|name| {
+            self.zone
+                .as_ref()
+                .is_some_and(|zone| is_within_zone(name.as_str(), zone))
+        });
         inside.or_else(|| names().next()).unwrap_or(&self.names[0])
     }
 }

@@ -30,7 +30,7 @@ pub enum ConfigError {
         detail: String,
     },
     /// The file is malformed or invalid. The list is never empty, and is in file order.
-    #[error("{}", listed(file, problems))]
+    #[error("{}", format_problems(file, problems))]
     Problems {
         /// The file.
         file: PathBuf,
@@ -57,12 +57,12 @@ impl Problem {
     pub(crate) fn of_certificate(error: &CertificateError) -> Self {
         let advice = match error {
             CertificateError::Read(_) | CertificateError::Unusable { .. } => "specify readable PEM files",
-            CertificateError::OtherKey { .. } => "specify the key that matches the certificate",
-            CertificateError::Uncovered { .. } => {
+            CertificateError::KeyMismatch { .. } => "specify the key that matches the certificate",
+            CertificateError::NameNotCovered { .. } => {
                 "get a certificate for all names of [service] and [mta_sts], or remove the name there"
             }
             CertificateError::Expired { .. } => "renew it",
-            CertificateError::NotYet { .. } => "check the clock of this machine, or use the certificate later",
+            CertificateError::NotYetValid { .. } => "check the clock of this machine, or use the certificate later",
         };
         Self {
             line: None,
@@ -73,7 +73,7 @@ impl Problem {
     }
 }
 
-fn listed(file: &std::path::Path, problems: &[Problem]) -> String {
+fn format_problems(file: &std::path::Path, problems: &[Problem]) -> String {
     let lines = problems.iter().map(|problem| match problem.line {
         Some(line) => format!("{}:{line}: {problem}", file.display()),
         None => format!("{}: {problem}", file.display()),

@@ -195,7 +195,7 @@ words! {
 
 impl InboundConfig {
     /// Checks the files that it names. A missing list is not an error: another program may write it later.
-    pub(crate) fn problems_of_files(&self) -> Vec<Problem> {
+    pub(crate) fn file_problems(&self) -> Vec<Problem> {
         let problem = |key: String, what: String, advice: &str| Problem {
             line: None,
             key,

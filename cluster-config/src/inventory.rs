@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::keys::KeyEntry;
 use crate::limits::SHELF_WEIGHT_DEFAULT;
-use crate::{FoundingPlan, Listener, NodeConfig, NodePlan, ShelfDir, ShelfPlan, id_text, text};
+use crate::{BootstrapPlan, Listener, NodeConfig, NodePlan, ShelfDir, ShelfPlan, id_text, text};
 
 /// The name of the file in a state directory, on a shelf, and in an administrator's directory.
 pub const INVENTORY_FILE: &str = "inventory.toml";
@@ -34,7 +34,7 @@ pub struct Inventory {
     /// The original nodes come first.
     pub nodes: Vec<NodeEntry>,
     /// Removed nodes, whose certificates are rejected.
-    pub removed: Vec<FormerNode>,
+    pub removed: Vec<RemovedNodeEntry>,
     /// The keys that nodes have registered, from level 5 on.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<KeyEntry>,
@@ -82,7 +82,7 @@ pub struct ShelfEntry {
 
 /// A node that was removed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FormerNode {
+pub struct RemovedNodeEntry {
     /// The id in its certificate.
     #[serde(with = "id_text")]
     pub id: NodeId,
@@ -103,7 +103,7 @@ pub struct InventoryError {
 impl Inventory {
     /// The inventory of a newly bootstrapped cluster.
     #[must_use]
-    pub fn of(plan: &FoundingPlan) -> Self {
+    pub fn of(plan: &BootstrapPlan) -> Self {
         let shelf = |shelf: &ShelfPlan| ShelfEntry {
             id: shelf.id,
             name: shelf.name.clone(),
@@ -146,7 +146,7 @@ impl Inventory {
     ///
     /// # Errors
     /// When the file is unreadable or damaged.
-    pub fn load_or(dir: &Path, plan: &FoundingPlan) -> Result<Self, InventoryError> {
+    pub fn load_or(dir: &Path, plan: &BootstrapPlan) -> Result<Self, InventoryError> {
         let saved = Self::load(dir)?.filter(|saved| saved.cluster == plan.cluster);
         Ok(saved.unwrap_or_else(|| Self::of(plan)))
     }
@@ -164,11 +164,11 @@ impl Inventory {
 
     /// The newer of the two, without any node that either has removed, and with the later key of each node.
     #[must_use]
-    pub fn merged(&self, heard: &Self) -> Self {
-        let (mut newer, older) = if heard.revision >= self.revision {
-            (heard.clone(), self)
+    pub fn merged(&self, received: &Self) -> Self {
+        let (mut newer, older) = if received.revision >= self.revision {
+            (received.clone(), self)
         } else {
-            (self.clone(), heard)
+            (self.clone(), received)
         };
         for former in &older.removed {
             if !newer.has_removed(former.id) {
@@ -212,7 +212,7 @@ impl Inventory {
 
     /// The node that had this name, unless another one has it now.
     #[must_use]
-    pub fn former(&self, name: &str) -> Option<&FormerNode> {
+    pub fn removed_node(&self, name: &str) -> Option<&RemovedNodeEntry> {
         self.removed
             .iter()
             .find(|former| former.name == name && self.node(name).is_none())
@@ -226,7 +226,7 @@ impl Inventory {
 
     /// All shelves, as placement sees them.
     #[must_use]
-    pub fn spots(&self) -> Vec<ShelfSite> {
+    pub fn shelf_sites(&self) -> Vec<ShelfSite> {
         let shelves = self
             .nodes
             .iter()

@@ -77,7 +77,7 @@ impl<'a> Lineage<'a> {
 
     /// When the CA's certificate became valid, in seconds since 1970.
     pub(crate) fn admitted_s(&self) -> u64 {
-        start_s(&self.certificates[0])
+        not_before_s(&self.certificates[0])
     }
 
     /// The number of key renewals. The certificate that the CA issued is at this index of the chain.
@@ -88,8 +88,8 @@ impl<'a> Lineage<'a> {
 
     /// When the current key was created, in seconds since 1970.
     #[must_use]
-    pub fn made_s(&self) -> u64 {
-        start_s(self.present())
+    pub fn key_created_s(&self) -> u64 {
+        not_before_s(self.current())
     }
 
     /// The directory entry for the current key.
@@ -99,13 +99,13 @@ impl<'a> Lineage<'a> {
             node: self.node,
             admission: self.admission(),
             renewals: self.renewals(),
-            fingerprint: fingerprint(self.present()),
+            fingerprint: fingerprint(self.current()),
         }
     }
 
     /// Whether each key has signed the next one.
     #[must_use]
-    pub fn is_unbroken(&self) -> bool {
+    pub fn has_valid_signatures(&self) -> bool {
         self.certificates.windows(2).all(|pair| {
             let key = UnparsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, &pair[0].public_key().subject_public_key.data);
             let (signed, signature) = (pair[1].tbs_certificate.as_ref(), &pair[1].signature_value.data);
@@ -115,18 +115,18 @@ impl<'a> Lineage<'a> {
 
     /// Whether this lineage is accepted, given the node's `registered` key. TLS must verify it, too.
     #[must_use]
-    pub fn counts(&self, entered: &KeyEntry) -> bool {
-        let then = self.certificates.get(entered.renewals as usize);
-        let contains = then.is_some_and(|then| fingerprint(then) == entered.fingerprint);
-        self.admission() > entered.admission || self.admission() == entered.admission && contains
+    pub fn is_accepted(&self, registered: &KeyEntry) -> bool {
+        let at_renewal = self.certificates.get(registered.renewals as usize);
+        let contains = at_renewal.is_some_and(|at_renewal| fingerprint(at_renewal) == registered.fingerprint);
+        self.admission() > registered.admission || self.admission() == registered.admission && contains
     }
 
-    fn present(&self) -> &X509Certificate<'a> {
+    fn current(&self) -> &X509Certificate<'a> {
         &self.certificates[self.certificates.len() - 1]
     }
 }
 
-fn start_s(certificate: &X509Certificate<'_>) -> u64 {
+fn not_before_s(certificate: &X509Certificate<'_>) -> u64 {
     u64::try_from(certificate.validity().not_before.timestamp()).unwrap_or(0)
 }
 
@@ -149,17 +149,20 @@ impl KnownKeys {
 
     /// Whether to accept a chain that TLS has verified. For a node without a registered key, the CA's signature is enough.
     #[must_use]
-    pub fn counts(&self, chain: &[CertificateDer<'_>]) -> bool {
-        Lineage::of(chain).is_some_and(|lineage| self.of(&lineage).is_none_or(|entered| lineage.counts(&entered)))
+    pub fn accepts(&self, chain: &[CertificateDer<'_>]) -> bool {
+        Lineage::of(chain).is_some_and(|lineage| {
+            self.registered_key(&lineage)
+                .is_none_or(|registered| lineage.is_accepted(&registered))
+        })
     }
 
     /// Whether the cluster has seen this admission, or a later one.
     pub(crate) fn has_admitted(&self, lineage: &Lineage<'_>) -> bool {
-        self.of(lineage)
-            .is_some_and(|entered| lineage.admission() <= entered.admission)
+        self.registered_key(lineage)
+            .is_some_and(|registered| lineage.admission() <= registered.admission)
     }
 
-    fn of(&self, lineage: &Lineage<'_>) -> Option<KeyEntry> {
+    fn registered_key(&self, lineage: &Lineage<'_>) -> Option<KeyEntry> {
         let keys = self.0.read().unwrap_or_else(PoisonError::into_inner);
         keys.get(&lineage.node).copied()
     }

@@ -7,13 +7,13 @@
 //! Must not know: sockets, tasks, shelves' contents, Raft. Reads files, writes none.
 
 pub mod admin;
+mod bootstrap_plan;
 mod certificate;
 mod config;
 pub mod demo;
 pub mod dns;
 mod error;
 mod file;
-mod founding;
 mod id_text;
 mod inbound;
 mod inventory;
@@ -28,6 +28,7 @@ mod new_address;
 mod oauth;
 mod outbound;
 mod page;
+mod password_strength;
 mod pem;
 pub mod restored;
 pub mod sending;
@@ -35,23 +36,22 @@ mod settings;
 pub mod text;
 pub mod tls;
 mod validate;
-mod weakness;
 
-pub use certificate::{CertificateError, certificate_end, check_service_certificate, end_of};
+pub use bootstrap_plan::{
+    BootstrapGroup, BootstrapPlan, NodePlan, PLAN_FILE, PlanError, PolicyPlan, ReplicaPlan, Role, ShelfPlan,
+};
+pub use certificate::{CertificateError, certificate_der_expiry, certificate_file_expiry, check_service_certificate};
 pub use config::{
     AccountBinding, AcmeConfig, ClusterConfig, LOCK_FILE, Limits, LmtpSocket, NEW_SHELF_FILE, NodeConfig, PID_FILE,
-    Peer, SHELF_IDENTITY_FILE, SHELVES_MADE_FILE, SHELVES_MADE_NOTE, ServiceConfig, ShelfDir,
+    Peer, SHELF_IDENTITY_FILE, SHELVES_CREATED_FILE, SHELVES_CREATED_NOTE, ServiceConfig, ShelfDir,
 };
 pub use error::{ConfigError, Problem};
-pub use founding::{
-    FoundedGroup, FoundingPlan, NodePlan, PLAN_FILE, PlanError, PolicyPlan, ReplicaPlan, Role, ShelfPlan,
-};
 pub use inbound::{
     AtMost, BlockAction, BlockList, FilterConfig, FilterHost, FilterKind, InboundConfig, ListKind, ListSource,
     Subscription, WhenAbsent,
 };
-pub use inventory::{FormerNode, INVENTORY_FILE, Inventory, InventoryError, NodeEndpoint, NodeEntry, ShelfEntry};
-pub use listener::{ListenAt, Listener, Transport, https_origin};
+pub use inventory::{INVENTORY_FILE, Inventory, InventoryError, NodeEndpoint, NodeEntry, RemovedNodeEntry, ShelfEntry};
+pub use listener::{Listener, ListenerBinding, Transport, https_origin};
 pub use mail_role::MailRole;
 pub use name::{InvalidName, Name};
 pub use network::{InvalidNetwork, Network, Networks};
@@ -61,5 +61,5 @@ pub use outbound::{
     DkimConfig, OutboundConfig, SenderConfig, Smarthost, SmarthostLogin, SmarthostOauth, SmarthostSecret, SmarthostTls,
 };
 pub use page::page;
+pub use password_strength::password_weakness;
 pub use settings::Setting;
-pub use weakness::weakness;

@@ -48,7 +48,7 @@ pub enum Transport {
 
 /// The addresses and port of an enabled listener.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ListenAt {
+pub struct ListenerBinding {
     /// Local addresses, at least one.
     pub bind: Vec<IpAddr>,
     /// The port on each of them.

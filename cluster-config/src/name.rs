@@ -34,10 +34,10 @@ impl FromStr for Name {
     type Err = InvalidName;
 
     fn from_str(text: &str) -> Result<Self, InvalidName> {
-        let inner = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
+        let is_alphanumeric = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
         let legal = !text.is_empty()
             && text.len() <= NAME_BYTES_MAX
-            && text.bytes().all(|byte| inner(byte) || byte == b'-')
+            && text.bytes().all(|byte| is_alphanumeric(byte) || byte == b'-')
             && !text.starts_with('-')
             && !text.ends_with('-');
         if legal {
@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_plain_names_are_legal() {
+    fn invalid_names_are_rejected() {
         for text in ["n1", "sun0", "a", "rack-2-left", &"x".repeat(NAME_BYTES_MAX)] {
             assert_eq!(text.parse::<Name>().map(|name| name.to_string()), Ok(text.to_owned()));
         }

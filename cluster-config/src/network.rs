@@ -25,7 +25,7 @@ pub enum InvalidNetwork {
     HostBits(String, Network),
     /// It would match every client of a family.
     #[error("together these networks match everyone")]
-    Everyone,
+    MatchesAll,
 }
 
 impl Network {
@@ -47,7 +47,7 @@ impl Network {
     }
 
     /// Every network that contains `address`.
-    pub fn all_around(address: IpAddr) -> impl Iterator<Item = Self> {
+    pub fn all_containing(address: IpAddr) -> impl Iterator<Item = Self> {
         let address = address.to_canonical();
         let bits = if address.is_ipv4() { 32 } else { 128 };
         (0..=bits).map(move |prefix| Self::masked(address, prefix))
@@ -145,7 +145,7 @@ impl Networks {
     /// [`InvalidNetwork::MatchesAll`] when it covers all of IPv4 or all of IPv6.
     pub fn new(list: Vec<Network>) -> Result<Self, InvalidNetwork> {
         if covers_all(&list, 32) || covers_all(&list, 128) {
-            return Err(InvalidNetwork::Everyone);
+            return Err(InvalidNetwork::MatchesAll);
         }
         Ok(Self(list))
     }
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn a_network_holds_what_shares_its_prefix() {
+    fn network_contains_addresses_with_its_prefix() {
         let listed = networks(&["10.1.0.0/16", "2001:db8::/32", "192.0.2.7"]).unwrap();
         for inside in ["10.1.255.255", "::ffff:10.1.2.3", "2001:db8:ffff::1", "192.0.2.7"] {
             assert!(listed.contains(inside.parse().unwrap()), "{inside}");
@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_that_matches_everyone_is_refused_however_it_is_split() {
+    fn networks_that_together_cover_a_whole_family_are_rejected() {
         for everyone in [
             &["0.0.0.0/0"][..],
             &["::/0"],
@@ -212,7 +212,7 @@ mod tests {
             &["::/1", "8000::/1"],
             &["10.0.0.0/8", "0.0.0.0/2", "64.0.0.0/2", "128.0.0.0/1", "64.0.0.0/2"],
         ] {
-            assert_eq!(networks(everyone), Err(InvalidNetwork::Everyone), "{everyone:?}");
+            assert_eq!(networks(everyone), Err(InvalidNetwork::MatchesAll), "{everyone:?}");
         }
         for some in [
             &["0.0.0.0/1", "8000::/1"][..],
@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_network_is_refused() {
+    fn malformed_networks_are_rejected() {
         for text in [
             "",
             "localhost",

@@ -5,7 +5,7 @@
 
 use mail_model::{Address, is_atom_byte};
 
-use crate::text::lookalike;
+use crate::text::describe_lookalike;
 
 /// An address that some or all senders cannot write to.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -25,8 +25,8 @@ pub fn new_address(text: &str) -> Result<Address, UnusableAddress> {
         cause,
     };
     let (local, _) = text.rsplit_once('@').unwrap_or_default();
-    if let Some(odd) = lookalike(local) {
-        return Err(unusable(format!("it has {odd}; type it again")));
+    if let Some(character) = describe_lookalike(local) {
+        return Err(unusable(format!("it has {character}; type it again")));
     }
     if let Some(letter) = local.chars().find(|letter| !letter.is_ascii()) {
         return Err(unusable(format!(
@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_new_address_is_one_that_smtp_carries() {
+    fn new_address_must_be_valid_without_smtputf8() {
         for text in ["Ann.O'Neil+x@example.org", "ann@bücher.example", "\"a b\"@example.org"] {
             assert_eq!(new_address(text), Ok(Address::new(text).unwrap()));
         }

@@ -53,7 +53,7 @@ impl OauthConfig {
     }
 
     /// Checks the files that it names on this machine.
-    pub(crate) fn problems_of_files(&self) -> Vec<Problem> {
+    pub(crate) fn file_problems(&self) -> Vec<Problem> {
         let problem = |key: &str, what: String, advice: &str| Problem {
             line: None,
             key: format!("oauth: {key}"),

@@ -133,7 +133,7 @@ impl OutboundConfig {
     }
 
     /// Checks the files that the smarthosts name.
-    pub(crate) fn problems_of_files(&self) -> Vec<Problem> {
+    pub(crate) fn file_problems(&self) -> Vec<Problem> {
         let mut problems = Vec::new();
         for smarthost in &self.smarthosts {
             let mut add = |key: &str, what: String, advice: &str| {
@@ -151,7 +151,11 @@ impl OutboundConfig {
                 ("oauth: root", of_oauth(|it| &it.root)),
             ] {
                 if let Some(Err(error)) = file.map(|file| crate::tls::roots(file)) {
-                    add(key, error.to_string(), "specify a PEM file with the certificate of its CA");
+                    add(
+                        key,
+                        error.to_string(),
+                        "specify a PEM file with the certificate of its CA",
+                    );
                 }
             }
             for (key, file, what) in [

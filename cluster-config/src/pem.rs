@@ -40,10 +40,10 @@ pub(crate) fn certificates(file: &Path) -> io::Result<Vec<CertificateDer<'static
     if let Some(chain) = der_chain(&bytes) {
         return Ok(chain);
     }
-    let text = sections(&bytes)?;
+    let text = normalize_pem(&bytes)?;
     match CertificateDer::pem_slice_iter(text.as_bytes()).collect::<Result<Vec<_>, _>>() {
-        Ok(chain) if chain.is_empty() => Err(cause(&text, &Error::NoItemsFound)),
-        chain => chain.map_err(|error| cause(&text, &error)),
+        Ok(chain) if chain.is_empty() => Err(explain_pem_error(&text, &Error::NoItemsFound)),
+        chain => chain.map_err(|error| explain_pem_error(&text, &error)),
     }
 }
 
@@ -56,10 +56,10 @@ pub(crate) fn key(file: &Path) -> io::Result<PrivateKeyDer<'static>> {
     {
         return Ok(key.clone_key());
     }
-    let text = sections(&bytes)?;
+    let text = normalize_pem(&bytes)?;
     PrivateKeyDer::from_pem_slice(text.as_bytes()).map_err(|error| match text.contains("ENCRYPTED") {
         true => invalid("it has a passphrase; openssl pkey -in FILE writes the key without one"),
-        false => cause(&text, &error),
+        false => explain_pem_error(&text, &error),
     })
 }
 
@@ -76,7 +76,7 @@ fn der_chain(mut bytes: &[u8]) -> Option<Vec<CertificateDer<'static>>> {
 }
 
 /// Returns the text with each marker at the start of a line. The PEM reader silently skips a section that begins anywhere else.
-fn sections(bytes: &[u8]) -> io::Result<String> {
+fn normalize_pem(bytes: &[u8]) -> io::Result<String> {
     let text = match (text::decode(bytes), String::from_utf8_lossy(bytes)) {
         (Ok(text), _) => text,
         // Comments between the sections may be in any encoding.
@@ -98,13 +98,15 @@ fn sections(bytes: &[u8]) -> io::Result<String> {
     Ok(lines.collect())
 }
 
-fn cause(text: &str, error: &Error) -> io::Error {
+fn explain_pem_error(text: &str, error: &Error) -> io::Error {
     let other = OTHER_SECTIONS.iter().find(|(mark, _)| text.contains(mark));
     let mut marks = text
         .lines()
         .filter(|line| line.contains("BEGIN ") || line.contains("END "));
-    if let Some(odd) = marks.find_map(text::lookalike) {
-        return invalid(format!("a BEGIN or END line has {odd}; copy the file itself again"));
+    if let Some(character) = marks.find_map(text::describe_lookalike) {
+        return invalid(format!(
+            "a BEGIN or END line has {character}; copy the file itself again"
+        ));
     }
     invalid(match error {
         Error::NoItemsFound

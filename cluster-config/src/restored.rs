@@ -6,7 +6,7 @@ use std::path::Path;
 use mail_model::{ClusterId, EntryId, GroupId, LogIndex, LogPosition, ReplicaId};
 use serde::{Deserialize, Serialize};
 
-use crate::founding::number_text;
+use crate::bootstrap_plan::number_text;
 use crate::id_text;
 
 /// The file with the [`BackupSource`]. It stays in a node's state directory until the node's shelves are created.
@@ -15,7 +15,7 @@ pub const SOURCE_FILE: &str = "restore.toml";
 /// The initial state of the groups of a plan. Every node derives the same states from it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Restored {
+pub struct RestorePlan {
     /// The cluster that wrote the backup.
     #[serde(with = "id_text")]
     pub former_cluster: ClusterId,
@@ -120,7 +120,7 @@ pub struct NewClusterKeys {
 
 /// The data of one group that is missing from a backup.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub struct Loss {
+pub struct BackupLoss {
     /// Whether the group had changes after the end of its archived log, and that end is before the wanted moment.
     pub ends_early: bool,
     /// Pieces of bodies that its state refers to and that are missing or damaged in the backup.
@@ -133,11 +133,11 @@ pub struct Loss {
 
 /// The JSON output of `holdfast-node --survey-backup`.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Survey {
+pub struct BackupSurvey {
     /// The restore data for the bootstrap plan.
-    pub restored: Restored,
+    pub restored: RestorePlan,
     /// The missing data of each group of the plan, in the same order.
-    pub losses: Vec<Loss>,
+    pub losses: Vec<BackupLoss>,
     /// An id above those of all former replicas.
     #[serde(with = "number_text::replica")]
     pub first_replica: ReplicaId,

@@ -63,14 +63,16 @@ pub enum Signatures {
 impl Signatures {
     /// Whether the set includes a signature by `algorithm`.
     #[must_use]
-    pub fn has(self, algorithm: Algorithm) -> bool {
+    pub fn includes(self, algorithm: Algorithm) -> bool {
         self == Self::Both || (self, algorithm) == (Self::Rsa, Algorithm::Rsa)
     }
 
     /// The selectors that they use.
     pub fn selectors(self) -> impl Iterator<Item = String> {
         let of_pair = move |pair| {
-            let used = Algorithm::ALL.into_iter().filter(move |algorithm| self.has(*algorithm));
+            let used = Algorithm::ALL
+                .into_iter()
+                .filter(move |algorithm| self.includes(*algorithm));
             used.map(move |algorithm| algorithm.selector(pair))
         };
         [1, 2].into_iter().flat_map(of_pair)
@@ -177,7 +179,7 @@ pub struct OutboundRoutes {
 impl ClusterConfig {
     /// The outbound routes; `None` if the cluster sends no mail.
     #[must_use]
-    pub fn exits(&self) -> Option<OutboundRoutes> {
+    pub fn outbound_routes(&self) -> Option<OutboundRoutes> {
         Some(OutboundRoutes {
             has_smarthost: !self.outbound.as_ref()?.smarthosts.is_empty(),
             senders: self.nodes.iter().flat_map(NodeConfig::senders).collect(),
@@ -249,7 +251,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_has_the_key_however_it_is_spaced() {
+    fn dkim_key_match_ignores_whitespace() {
         let has = |found: &[&str]| {
             let found = Vec::from_iter(found.iter().map(ToString::to_string));
             has_key(&found, "v=DKIM1; k=rsa; p=AB+c==")
@@ -268,13 +270,13 @@ mod tests {
     }
 
     #[test]
-    fn parents_end_below_the_top_level() {
+    fn parent_domains_exclude_the_top_level_domain() {
         assert!(with_parents("a.b.org").eq(["a.b.org", "b.org"]));
         assert_eq!(with_parents("localhost").count(), 0);
     }
 
     #[test]
-    fn behind_nat_other_sites_see_the_public_address() {
+    fn sender_behind_nat_uses_the_public_address() {
         let file = r#"
             cluster = { name = "c" }
             service = { names = ["mail.example.org"] }
@@ -288,7 +290,7 @@ mod tests {
             shelf = [{ name = "a", path = "a" }]
         "#;
         let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), file).unwrap();
-        let spf = config.exits().unwrap().spf().unwrap();
+        let spf = config.outbound_routes().unwrap().spf().unwrap();
         assert_eq!(spf, "v=spf1 ip4:192.0.2.1 ip4:192.0.2.7 ip6:2001:db8::7 ~all");
     }
 }

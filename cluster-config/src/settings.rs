@@ -31,7 +31,7 @@ pub struct Setting {
 
 const DEFAULT: &str = "default";
 const NONE: &str = "default: none";
-const MADE: &str = "made by holdfast init";
+const GENERATED: &str = "made by holdfast init";
 
 /// All settings of `config`, which was read from `text`, whose tables are `file`.
 pub(crate) fn settings(config: &ClusterConfig, file: &ClusterFile, text: &str) -> Vec<Setting> {
@@ -56,10 +56,10 @@ struct Rows<'a> {
 }
 
 impl Rows<'_> {
-    fn add(&mut self, key: impl Into<String>, value: impl Display, given: Option<Range<usize>>, without: &str) {
+    fn add(&mut self, key: impl Into<String>, value: impl Display, given: Option<Range<usize>>, default_source: &str) {
         let from = match given {
             Some(span) => format!("line {}", line_of(self.text, span.start)),
-            None => without.to_owned(),
+            None => default_source.to_owned(),
         };
         self.rows.push(Setting {
             key: key.into(),
@@ -82,7 +82,7 @@ fn or_empty(value: Option<impl Display>) -> String {
     value.map(|value| value.to_string()).unwrap_or_default()
 }
 
-fn listed<T: Display>(all: impl IntoIterator<Item = T>) -> String {
+fn join_with_commas<T: Display>(all: impl IntoIterator<Item = T>) -> String {
     let all: Vec<String> = all.into_iter().map(|one| one.to_string()).collect();
     all.join(", ")
 }
@@ -90,20 +90,20 @@ fn listed<T: Display>(all: impl IntoIterator<Item = T>) -> String {
 fn cluster(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     let given = &file.cluster;
     rows.add("cluster: name", &config.name, Some(given.name.span()), DEFAULT);
-    rows.add("cluster: id", or_empty(config.id), span(&given.id), MADE);
+    rows.add("cluster: id", or_empty(config.id), span(&given.id), GENERATED);
     rows.add("cluster: groups", config.groups, span(&given.groups), DEFAULT);
-    let without = "default: 3 with three shelves or more, else 1";
+    let default_source = "default: 3 with three shelves or more, else 1";
     rows.add(
         "cluster: replication",
         config.replication,
         span(&given.replication),
-        without,
+        default_source,
     );
     let admin_dir = config.admin_dir.display();
     rows.add("cluster: admin_dir", admin_dir, span(&given.admin_dir), DEFAULT);
     rows.add(
         "cluster: refused_admins",
-        listed(&config.refused_admins),
+        join_with_commas(&config.refused_admins),
         span(&given.refused_admins),
         NONE,
     );
@@ -119,13 +119,13 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     let (service, given) = (&config.service, &file.service);
     rows.add(
         "service: names",
-        listed(&service.names),
+        join_with_commas(&service.names),
         Some(given.names.span()),
         DEFAULT,
     );
     for (role, names) in &service.role_names {
         let key = format!("service: {}", role.key());
-        rows.add(key, listed(names), span(given.names_of(*role)), NONE);
+        rows.add(key, join_with_commas(names), span(given.names_of(*role)), NONE);
     }
     rows.add(
         "service: zone",
@@ -133,13 +133,16 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         span(&given.zone),
         NONE,
     );
-    let (floating, from) = (listed(&service.floating_addresses), span(&given.floating_addresses));
+    let (floating, from) = (
+        join_with_commas(&service.floating_addresses),
+        span(&given.floating_addresses),
+    );
     rows.add("service: floating_addresses", floating, from, NONE);
     let files = service.certificate.as_ref();
     let certificate = or_empty(files.map(|files| files.chain.display()));
-    rows.add("service: certificate", certificate, span(&given.certificate), MADE);
+    rows.add("service: certificate", certificate, span(&given.certificate), GENERATED);
     let key = or_empty(files.map(|files| files.key.display()));
-    rows.add("service: key", key, span(&given.key), MADE);
+    rows.add("service: key", key, span(&given.key), GENERATED);
     rows.add("service: web", service.web, span(&given.web), DEFAULT);
     let loopback = "default: loopback";
     let from = span(&given.plaintext_passwords_from);
@@ -197,14 +200,14 @@ fn mta_sts(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     };
     rows.add(
         "mta_sts: domains",
-        listed(&policy.domains),
+        join_with_commas(&policy.domains),
         Some(given.domains.span()),
         NONE,
     );
     rows.add("mta_sts: mode", policy.mode, span(&given.mode), DEFAULT);
     rows.add(
         "mta_sts: mx",
-        listed(&policy.mx),
+        join_with_commas(&policy.mx),
         span(&given.mx),
         "default: the names of the service",
     );
@@ -230,12 +233,12 @@ fn oauth(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     if let Some(scope) = &oauth.scope {
         rows.add("oauth: scope", scope, span(&given.scope), NONE);
     }
-    let (url, path, without) = match &oauth.keys {
+    let (url, path, default_source) = match &oauth.keys {
         KeySource::Discovery => (None, None, "default: as the issuer says"),
         KeySource::Url(url) => (Some(url), None, NONE),
         KeySource::File(path) => (None, Some(path.display()), NONE),
     };
-    rows.add("oauth: keys_url", or_empty(url), span(&given.keys_url), without);
+    rows.add("oauth: keys_url", or_empty(url), span(&given.keys_url), default_source);
     rows.add("oauth: keys_file", or_empty(path), span(&given.keys_file), NONE);
     let root = or_empty(oauth.root.as_ref().map(|root| root.display()));
     rows.add("oauth: root", root, span(&given.root), "default: those of the machine");
@@ -252,7 +255,7 @@ fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         span(&given.relay_from),
         NONE,
     );
-    let (resolvers, line) = (listed(&outbound.resolvers), span(&given.resolvers));
+    let (resolvers, line) = (join_with_commas(&outbound.resolvers), span(&given.resolvers));
     rows.add("outbound: resolvers", resolvers, line, "default: those of the machine");
     let line = span(&given.recipients_per_hour);
     rows.add(
@@ -273,7 +276,7 @@ fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         rows.add("outbound: dkim", outbound.dkim.signatures, Some(line), DEFAULT);
     }
     if let Some(line) = span(&given.dkim_skip_name_servers) {
-        let skipped = listed(&outbound.dkim.skipped_name_servers);
+        let skipped = join_with_commas(&outbound.dkim.skipped_name_servers);
         rows.add("outbound: dkim_skip_name_servers", skipped, Some(line), NONE);
     }
     for ((smarthost, given), number) in outbound.smarthosts.iter().zip(&given.smarthosts).zip(1..) {
@@ -295,7 +298,7 @@ fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         );
         rows.add(
             key("domains"),
-            listed(&smarthost.domains),
+            join_with_commas(&smarthost.domains),
             span(&given.domains),
             "default: all",
         );
@@ -321,7 +324,7 @@ fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
                 span(&given.scope),
                 NONE,
             );
-            for (name, file, given, without) in [
+            for (name, file, given, default_source) in [
                 (
                     "client_secret_file",
                     &oauth.client_secret_file,
@@ -337,7 +340,7 @@ fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
                 ("root", &oauth.root, &given.root, "default: those of the machine"),
             ] {
                 let file = or_empty(file.as_ref().map(|file| file.display()));
-                rows.add(key(&format!("oauth: {name}")), file, span(given), without);
+                rows.add(key(&format!("oauth: {name}")), file, span(given), default_source);
             }
         }
     }
@@ -347,17 +350,22 @@ fn inbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     let (Some(inbound), Some(given)) = (&config.inbound, &file.inbound) else {
         return;
     };
-    let without = "default: those of outbound, else of the machine";
+    let default_source = "default: those of outbound, else of the machine";
     rows.add(
         "inbound: resolvers",
-        listed(&inbound.resolvers),
+        join_with_commas(&inbound.resolvers),
         span(&given.resolvers),
-        without,
+        default_source,
     );
     let line = span(&given.trusted_relays);
     rows.add("inbound: trusted_relays", &inbound.trusted_relays, line, NONE);
     let line = span(&given.arc_forwarders);
-    rows.add("inbound: arc_forwarders", listed(&inbound.arc_forwarders), line, NONE);
+    rows.add(
+        "inbound: arc_forwarders",
+        join_with_commas(&inbound.arc_forwarders),
+        line,
+        NONE,
+    );
     for (list, given) in inbound.block_lists.iter().zip(&given.block_lists) {
         let key = |rest: &str| format!("inbound: block_list {}: {rest}", list.name);
         rows.add(key("name"), &list.name, Some(given.name.span()), DEFAULT);
@@ -397,7 +405,12 @@ fn filter(rows: &mut Rows<'_>, filter: &FilterConfig, given: &FilterTable) {
     let key = |rest: &str| format!("inbound: filter {}: {rest}", filter.name);
     rows.add(key("name"), &filter.name, span(&given.name), "default: its kind");
     rows.add(key("kind"), filter.kind, Some(given.kind.span()), DEFAULT);
-    rows.add(key("hosts"), listed(&filter.hosts), Some(given.hosts.span()), DEFAULT);
+    rows.add(
+        key("hosts"),
+        join_with_commas(&filter.hosts),
+        Some(given.hosts.span()),
+        DEFAULT,
+    );
     let seconds = filter.timeout.as_secs();
     rows.add(key("timeout_s"), seconds, span(&given.timeout_s), DEFAULT);
     let line = span(&given.when_absent);
@@ -407,9 +420,9 @@ fn filter(rows: &mut Rows<'_>, filter: &FilterConfig, given: &FilterTable) {
     rows.add(key("refuse_score"), score, span(&given.refuse_score), NONE);
     let line = span(&given.message_bytes_max);
     rows.add(key("message_bytes_max"), filter.message_bytes_max, line, DEFAULT);
-    let domains = listed(&filter.domains);
+    let domains = join_with_commas(&filter.domains);
     rows.add(key("domains"), domains, span(&given.domains), "default: all");
-    let hosts = listed(&filter.learn_hosts);
+    let hosts = join_with_commas(&filter.learn_hosts);
     rows.add(key("learn_hosts"), hosts, span(&given.learn_hosts), NONE);
     let file = or_empty(filter.password_file.as_ref().map(|file| file.display()));
     rows.add(key("password_file"), file, span(&given.password_file), NONE);
@@ -472,13 +485,13 @@ fn limits(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
 fn node(rows: &mut Rows<'_>, node: &NodeConfig, given: &NodeTable) {
     let key = |rest: &str| format!("node {}: {rest}", node.name);
     rows.add(key("name"), &node.name, Some(given.name.span()), DEFAULT);
-    rows.add(key("id"), or_empty(node.id), span(&given.id), MADE);
+    rows.add(key("id"), or_empty(node.id), span(&given.id), GENERATED);
     rows.add(key("host"), &node.host, Some(given.host.span()), DEFAULT);
     rows.add(key("base_port"), node.base_port, span(&given.base_port), DEFAULT);
-    let (public, from) = (listed(&node.public_addresses), span(&given.public_addresses));
+    let (public, from) = (join_with_commas(&node.public_addresses), span(&given.public_addresses));
     rows.add(key("public_addresses"), public, from, "default: those of host");
     if let (Some(sender), Some(given)) = (&node.sender, &given.sender) {
-        let addresses = listed(&sender.addresses);
+        let addresses = join_with_commas(&sender.addresses);
         rows.add(
             key("sender: addresses"),
             addresses,
@@ -520,21 +533,21 @@ fn listener(rows: &mut Rows<'_>, node: &NodeConfig, given: &NodeTable, listener:
     let Some(at) = at else { return };
     let own = own.map(Spanned::get_ref);
     let bind = own.and_then(|own| span(&own.bind));
-    let (bind, without) = match (bind, &given.bind) {
+    let (bind, default_source) = match (bind, &given.bind) {
         (Some(own), _) => (Some(own), DEFAULT),
         (None, _) if listener.is_local() => (None, "default: this machine only"),
         (None, of_node) => (span(of_node), DEFAULT),
     };
-    rows.add(key("bind"), listed(&at.bind), bind, without);
+    rows.add(key("bind"), join_with_commas(&at.bind), bind, default_source);
     let port = own.and_then(|own| span(&own.port));
-    let without = match &given.base_port {
+    let default_source = match &given.base_port {
         None => DEFAULT.to_owned(),
         Some(base) => {
             let line = line_of(rows.text, base.span().start);
             format!("default: base_port of line {line} + {}", listener.standard_port())
         }
     };
-    rows.add(key("port"), at.port, port, &without);
+    rows.add(key("port"), at.port, port, &default_source);
 }
 
 fn shelf(rows: &mut Rows<'_>, node: &NodeConfig, shelf: &ShelfDir, given: &ShelfTable, of_node: &NodeTable) {
@@ -587,13 +600,13 @@ mod tests {
     }
 
     #[test]
-    fn a_value_of_the_file_is_told_with_its_line_and_any_other_as_a_default() {
+    fn setting_source_is_its_line_or_default() {
         assert_eq!(setting("cluster: name"), pair("c", "line 2"));
         assert_eq!(setting("cluster: groups"), pair("16", "default"));
         let (value, from) = setting("cluster: replication");
         assert!(value == "1" && from.starts_with("default: 3 with"), "{value} {from}");
         assert_eq!(setting("cluster: admin_dir"), pair("/d/admin", "default"));
-        assert_eq!(setting("service: certificate"), pair("", MADE));
+        assert_eq!(setting("service: certificate"), pair("", GENERATED));
         assert_eq!(
             setting("service: lmtp_from"),
             pair("127.0.0.0/8, ::1/128", "default: loopback")
@@ -604,7 +617,7 @@ mod tests {
     }
 
     #[test]
-    fn a_listener_tells_which_of_its_values_are_its_own() {
+    fn listener_settings_distinguish_own_from_inherited_values() {
         assert_eq!(setting("node n1: listeners: imap: port"), pair("143", "line 14"));
         assert_eq!(setting("node n1: listeners: imap: bind"), pair("0.0.0.0", "default"));
         assert_eq!(
@@ -619,7 +632,7 @@ mod tests {
     }
 
     #[test]
-    fn every_key_of_the_documentation_is_shown() {
+    fn every_documented_key_has_a_setting() {
         let sending = "[node.sender]\naddresses = ['192.0.2.7']\nhelo = 'out.example.org'\n\
                        [outbound]\ndkim = 'rsa'\ndkim_skip_name_servers = ['ns2.example.org']\n\
                        [[outbound.smarthost]]\nhost = 'relay.example.net'\nuser = 'site'\n\

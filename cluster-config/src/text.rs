@@ -24,7 +24,7 @@ pub fn read_file(file: &Path) -> io::Result<String> {
 /// # Errors
 /// When it cannot be read, is too large, or is not text.
 pub fn read(source: impl Read) -> io::Result<String> {
-    Ok(unfenced(&decode(&read_bytes(source)?)?))
+    Ok(strip_markdown_fence(&decode(&read_bytes(source)?)?))
 }
 
 /// Reads the first line, without its end. In UTF-8 this does not wait for more: a program may keep its pipe open.
@@ -32,18 +32,18 @@ pub fn read(source: impl Read) -> io::Result<String> {
 /// # Errors
 /// When it cannot be read, or is not text.
 pub fn read_line(source: impl BufRead) -> io::Result<String> {
-    read_first(source, |_| true)
+    read_first_matching_line(source, |_| true)
 }
 
 /// Reads the first line that is neither blank nor a Markdown fence, as [`read_line`] does. It is empty if there is none.
 ///
 /// # Errors
 /// When it cannot be read, or is not text.
-pub fn read_filled_line(source: impl BufRead) -> io::Result<String> {
-    read_first(source, |line| !trimmed(line).is_empty() && !is_fence(line))
+pub fn read_nonblank_line(source: impl BufRead) -> io::Result<String> {
+    read_first_matching_line(source, |line| !trimmed(line).is_empty() && !is_fence(line))
 }
 
-fn read_first(source: impl BufRead, is_wanted: fn(&str) -> bool) -> io::Result<String> {
+fn read_first_matching_line(source: impl BufRead, is_wanted: fn(&str) -> bool) -> io::Result<String> {
     let mut source = source.take(FILE_BYTES_MAX);
     let mut bytes = Vec::new();
     while source.read_until(b'\n', &mut bytes)? > 0 {
@@ -117,10 +117,10 @@ fn is_fence(line: &str) -> bool {
     ["```", "~~~"].iter().any(|fence| trimmed(line).starts_with(fence))
 }
 
-fn unfenced(text: &str) -> String {
+fn strip_markdown_fence(text: &str) -> String {
     let mut lines: Vec<&str> = text.split('\n').collect();
-    let mut filled = lines.iter_mut().filter(|line| !trimmed(line).is_empty());
-    for outer in [filled.next(), filled.next_back()].into_iter().flatten() {
+    let mut nonblank = lines.iter_mut().filter(|line| !trimmed(line).is_empty());
+    for outer in [nonblank.next(), nonblank.next_back()].into_iter().flatten() {
         if is_fence(outer) {
             *outer = "";
         }
@@ -148,7 +148,7 @@ pub fn trimmed(text: &str) -> &str {
 
 /// Describes the first character that is invisible or looks like an ASCII character.
 #[must_use]
-pub fn lookalike(text: &str) -> Option<String> {
+pub fn describe_lookalike(text: &str) -> Option<String> {
     text.chars().filter(|letter| !letter.is_ascii()).find_map(|letter| {
         let name = match letter {
             '\u{feff}' => "a byte-order mark",
@@ -169,11 +169,11 @@ pub fn lookalike(text: &str) -> Option<String> {
 /// When the file cannot be read, or its first line is empty. The error names the file.
 pub fn read_password(path: &Path) -> io::Result<mail_model::Secret> {
     let line = File::open(path).and_then(|file| read_line(io::BufReader::new(file)));
-    let filled = line.and_then(|line| match line.is_empty() {
+    let password = line.and_then(|line| match line.is_empty() {
         true => Err(invalid("its first line is empty")),
         false => Ok(mail_model::Secret::new(line)),
     });
-    filled.map_err(|error| io::Error::new(error.kind(), format!("read {}: {error}", path.display())))
+    password.map_err(|error| io::Error::new(error.kind(), format!("read {}: {error}", path.display())))
 }
 
 #[cfg(test)]
@@ -181,7 +181,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn encodings_and_line_ends_give_the_same_text() {
+    fn all_encodings_and_line_endings_decode_to_the_same_text() {
         // One byte of U+4E0A is that of a line feed.
         let text = "aü\u{4e0a}b \n\nc\n";
         for (mark, end) in [("", "\n"), ("", "\r"), ("", "\r\n"), ("\u{feff}", "\r\n")] {
@@ -196,10 +196,10 @@ mod tests {
     }
 
     #[test]
-    fn a_fence_goes_and_lines_keep_their_numbers() {
+    fn markdown_fence_is_stripped_and_line_numbers_are_preserved() {
         let mut pasted = &b"\n```toml\na\n```\n"[..];
         assert_eq!(read(pasted).unwrap(), "\n\na\n\n");
-        assert_eq!(read_filled_line(&mut pasted).unwrap(), "a");
+        assert_eq!(read_nonblank_line(&mut pasted).unwrap(), "a");
         assert_eq!(
             read_line(pasted).unwrap(),
             "```",
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn what_would_need_a_guess_is_refused_with_the_cause() {
+    fn unsupported_encodings_are_rejected_with_the_cause() {
         for (bytes, cause) in [
             (&b"a\nJ\xfcrgen\n"[..], "line 2 is not in UTF-8"),
             (b"\xff\xfe\0\0a\0\0\0", "not UTF-8 or UTF-16 text"),

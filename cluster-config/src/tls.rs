@@ -11,7 +11,7 @@
 //!
 //! Must not know: sockets, QUIC, tasks.
 
-mod pass;
+mod sign_in_token;
 mod verifier;
 
 use std::io;
@@ -29,7 +29,7 @@ use rustls::{ClientConfig, ConfigBuilder, RootCertStore, ServerConfig};
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
-pub use self::pass::{Pass, PassChecker};
+pub use self::sign_in_token::{SignInToken, SignInTokenVerifier};
 use self::verifier::Verifier;
 use crate::keys::KnownKeys;
 use crate::pem;
@@ -72,7 +72,7 @@ pub enum TlsError {
     },
     /// The certificate does not have the required role.
     #[error("the peer's certificate is not that of {0}")]
-    NotA(&'static str),
+    WrongRole(&'static str),
 }
 
 impl TlsError {
@@ -81,7 +81,7 @@ impl TlsError {
     pub fn read_kind(&self) -> Option<io::ErrorKind> {
         match self {
             Self::Read { kind, .. } => *kind,
-            Self::SetUp { .. } | Self::NotA(_) => None,
+            Self::SetUp { .. } | Self::WrongRole(_) => None,
         }
     }
 }
@@ -111,13 +111,13 @@ impl CertificateFiles {
     /// When a file is missing, or contains no certificate or key.
     pub fn read(&self) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), TlsError> {
         let chain = read_certificates(&self.chain)?;
-        let key = pem::key(&self.key).map_err(|error| unreadable("private key", &self.key, &error))?;
+        let key = pem::key(&self.key).map_err(|error| read_error("private key", &self.key, &error))?;
         Ok((chain, key))
     }
 }
 
 fn read_certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, TlsError> {
-    pem::certificates(file).map_err(|error| unreadable("certificate", file, &error))
+    pem::certificates(file).map_err(|error| read_error("certificate", file, &error))
 }
 
 /// The CAs whose certificates are in `file`.
@@ -137,7 +137,7 @@ pub fn roots(file: &Path) -> Result<RootCertStore, TlsError> {
     Ok(roots)
 }
 
-fn unreadable(what: &'static str, file: &Path, error: &io::Error) -> TlsError {
+fn read_error(what: &'static str, file: &Path, error: &io::Error) -> TlsError {
     TlsError::Read {
         what,
         file: file.to_owned(),
@@ -151,7 +151,7 @@ pub struct Credentials {
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
     roots: Arc<RootCertStore>,
-    known: KnownKeys,
+    known_keys: KnownKeys,
 }
 
 impl Credentials {
@@ -167,14 +167,14 @@ impl Credentials {
             chain,
             key,
             roots,
-            known,
+            known_keys: known,
         })
     }
 
     /// The node keys that every TLS configuration built from these credentials uses. Initially empty.
     #[must_use]
     pub fn known_keys(&self) -> &KnownKeys {
-        &self.known
+        &self.known_keys
     }
 
     /// The name of the administrator whose credentials these are.
@@ -202,7 +202,7 @@ pub fn authority_certificate(file: &Path) -> Result<CertificateDer<'static>, Tls
     read_certificates(file)?
         .into_iter()
         .next()
-        .ok_or(TlsError::NotA("a CA"))
+        .ok_or(TlsError::WrongRole("a CA"))
 }
 
 /// The public key of the CA whose certificate is in `file`: a point of P-256.
@@ -211,7 +211,7 @@ pub fn authority_certificate(file: &Path) -> Result<CertificateDer<'static>, Tls
 /// When the file has no certificate.
 pub fn authority_key(file: &Path) -> Result<Vec<u8>, TlsError> {
     let der = authority_certificate(file)?;
-    let (_, certificate) = X509Certificate::from_der(&der).map_err(|_| TlsError::NotA("a CA"))?;
+    let (_, certificate) = X509Certificate::from_der(&der).map_err(|_| TlsError::WrongRole("a CA"))?;
     Ok(certificate.public_key().subject_public_key.data.to_vec())
 }
 
@@ -221,8 +221,16 @@ pub fn authority_key(file: &Path) -> Result<Vec<u8>, TlsError> {
 /// When the credentials are inconsistent.
 pub fn node_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> {
     const WHAT: &str = "TLS for other nodes";
-    let (known, authority) = (own.known.clone(), client_verifier(own, WHAT)?);
-    member_server(own, WHAT, NODE_PROTOCOL, Arc::new(Verifier { known, authority }))
+    let (known, authority) = (own.known_keys.clone(), client_verifier(own, WHAT)?);
+    member_server(
+        own,
+        WHAT,
+        NODE_PROTOCOL,
+        Arc::new(Verifier {
+            known_keys: known,
+            authority,
+        }),
+    )
 }
 
 /// The client configuration for connecting to other nodes by [`server_name`]. Each peer must still pass [`KnownKeys::accepts`].
@@ -240,8 +248,16 @@ pub fn node_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> {
 /// When the credentials are inconsistent.
 pub fn admin_server_config(own: &Credentials) -> Result<ServerConfig, TlsError> {
     const WHAT: &str = "TLS for administrators";
-    let (known, authority) = (own.known.clone(), client_verifier(own, WHAT)?);
-    member_server(own, WHAT, ADMIN_PROTOCOL, Arc::new(Verifier { known, authority }))
+    let (known, authority) = (own.known_keys.clone(), client_verifier(own, WHAT)?);
+    member_server(
+        own,
+        WHAT,
+        ADMIN_PROTOCOL,
+        Arc::new(Verifier {
+            known_keys: known,
+            authority,
+        }),
+    )
 }
 
 /// An administrator's client configuration for connecting to a node by [`server_name`]. The node must still pass
@@ -261,7 +277,7 @@ pub fn admin_client_config(own: &Credentials) -> Result<ClientConfig, TlsError> 
 pub fn anonymous_client_config(authority: CertificateDer<'_>, known: KnownKeys) -> Result<ClientConfig, TlsError> {
     const WHAT: &str = "TLS to a node";
     let mut roots = RootCertStore::empty();
-    roots.add(authority).map_err(|error| set_up(WHAT, &error))?;
+    roots.add(authority).map_err(|error| setup_error(WHAT, &error))?;
     let mut config = node_verifying_client(Arc::new(roots), known, WHAT)?.with_no_client_auth();
     config.alpn_protocols = vec![ADMIN_PROTOCOL.to_vec()];
     Ok(config)
@@ -279,18 +295,18 @@ pub fn service_config(files: &CertificateFiles) -> Result<ServerConfig, TlsError
     let (chain, key) = files.read()?;
     let mut config = ServerConfig::builder_with_provider(provider())
         .with_safe_default_protocol_versions()
-        .map_err(|error| set_up(WHAT, &error))?
+        .map_err(|error| setup_error(WHAT, &error))?
         .with_no_client_auth()
         .with_single_cert(chain, key)
-        .map_err(|error| set_up(WHAT, &error))?;
-    config.ticketer = aws_lc_rs::Ticketer::new().map_err(|error| set_up(WHAT, &error))?;
+        .map_err(|error| setup_error(WHAT, &error))?;
+    config.ticketer = aws_lc_rs::Ticketer::new().map_err(|error| setup_error(WHAT, &error))?;
     Ok(config)
 }
 
 fn client_verifier(own: &Credentials, what: &'static str) -> Result<Arc<dyn ClientCertVerifier>, TlsError> {
     WebPkiClientVerifier::builder_with_provider(own.roots.clone(), provider())
         .build()
-        .map_err(|error| set_up(what, &error))
+        .map_err(|error| setup_error(what, &error))
 }
 
 fn member_server(
@@ -301,10 +317,10 @@ fn member_server(
 ) -> Result<ServerConfig, TlsError> {
     let mut config = ServerConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
-        .map_err(|error| set_up(what, &error))?
+        .map_err(|error| setup_error(what, &error))?
         .with_client_cert_verifier(verifier)
         .with_single_cert(own.chain.clone(), own.key.clone_key())
-        .map_err(|error| set_up(what, &error))?;
+        .map_err(|error| setup_error(what, &error))?;
     config.alpn_protocols = vec![protocol.to_vec()];
     Ok(config)
 }
@@ -317,23 +333,26 @@ fn node_verifying_client(
 ) -> Result<ConfigBuilder<ClientConfig, WantsClientCert>, TlsError> {
     let authority: Arc<dyn ServerCertVerifier> = WebPkiServerVerifier::builder_with_provider(roots, provider())
         .build()
-        .map_err(|error| set_up(what, &error))?;
+        .map_err(|error| setup_error(what, &error))?;
     Ok(ClientConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
-        .map_err(|error| set_up(what, &error))?
+        .map_err(|error| setup_error(what, &error))?
         .dangerous()
-        .with_custom_certificate_verifier(Arc::new(Verifier { known, authority })))
+        .with_custom_certificate_verifier(Arc::new(Verifier {
+            known_keys: known,
+            authority,
+        })))
 }
 
 fn member_client(own: &Credentials, what: &'static str, protocol: &[u8]) -> Result<ClientConfig, TlsError> {
-    let mut config = node_verifying_client(own.roots.clone(), own.known.clone(), what)?
+    let mut config = node_verifying_client(own.roots.clone(), own.known_keys.clone(), what)?
         .with_client_auth_cert(own.chain.clone(), own.key.clone_key())
-        .map_err(|error| set_up(what, &error))?;
+        .map_err(|error| setup_error(what, &error))?;
     config.alpn_protocols = vec![protocol.to_vec()];
     Ok(config)
 }
 
-fn set_up(what: &'static str, error: &dyn std::error::Error) -> TlsError {
+fn setup_error(what: &'static str, error: &dyn std::error::Error) -> TlsError {
     let detail = error.to_string();
     TlsError::SetUp { what, detail }
 }
@@ -366,8 +385,8 @@ pub fn server_name(node: NodeId) -> ServerName<'static> {
 /// # Errors
 /// [`TlsError::WrongRole`] when it belongs to anything else.
 pub fn peer_node(chain: &[CertificateDer<'_>]) -> Result<NodeId, TlsError> {
-    let id = member(chain, NODE_SUFFIX).and_then(|id| id.parse().ok());
-    id.ok_or(TlsError::NotA("a node"))
+    let id = reserved_name(chain, NODE_SUFFIX).and_then(|id| id.parse().ok());
+    id.ok_or(TlsError::WrongRole("a node"))
 }
 
 /// The administrator that a verified certificate chain belongs to.
@@ -375,11 +394,11 @@ pub fn peer_node(chain: &[CertificateDer<'_>]) -> Result<NodeId, TlsError> {
 /// # Errors
 /// [`TlsError::WrongRole`] when it belongs to anything else.
 pub fn peer_admin(chain: &[CertificateDer<'_>]) -> Result<String, TlsError> {
-    member(chain, ADMIN_SUFFIX).ok_or(TlsError::NotA("an administrator"))
+    reserved_name(chain, ADMIN_SUFFIX).ok_or(TlsError::WrongRole("an administrator"))
 }
 
 /// Returns the certificate's only reserved name, without `suffix`.
-fn member(chain: &[CertificateDer<'_>], suffix: &str) -> Option<String> {
+fn reserved_name(chain: &[CertificateDer<'_>], suffix: &str) -> Option<String> {
     let (_, certificate) = X509Certificate::from_der(chain.first()?).ok()?;
     let names = certificate.subject_alternative_name().ok()??;
     let dns = names.value.general_names.iter().filter_map(|name| match name {

@@ -242,11 +242,11 @@ fn admin_dir(report: &mut Report<'_>, given: Option<&Spanned<PathBuf>>, nodes: &
     let dir = report.path(given.map_or(Path::new("admin"), |given| given.get_ref()));
     for node in nodes {
         let shelf = node.shelves.iter().find(|shelf| dir.starts_with(&shelf.path));
-        if let Some(taken) = shelf
+        if let Some(owner) = shelf
             .map(|shelf| &shelf.name)
             .or((dir == node.state_dir).then_some(&node.name))
         {
-            let what = format!("{} belongs to {taken}", dir.display());
+            let what = format!("{} belongs to {owner}", dir.display());
             report.add(
                 given.map(Spanned::span),
                 "cluster: admin_dir",
@@ -260,9 +260,9 @@ fn admin_dir(report: &mut Report<'_>, given: Option<&Spanned<PathBuf>>, nodes: &
 
 fn replication(report: &mut Report<'_>, cluster: &ClusterTable, nodes: &[NodeConfig]) -> usize {
     let shelves = nodes.iter().map(|node| node.shelves.len()).sum();
-    let most = replication_default(shelves);
+    let supported_max = replication_default(shelves);
     let Some(wanted) = &cluster.replication else {
-        return most;
+        return supported_max;
     };
     let key = "cluster: replication";
     let number = *wanted.get_ref();
@@ -272,7 +272,7 @@ fn replication(report: &mut Report<'_>, cluster: &ClusterTable, nodes: &[NodeCon
             "two replicas survive no loss, since both are needed for a majority".to_owned(),
             "choose 3, or 1 for a cluster that need not survive anything".to_owned(),
         ),
-        REPLICATION_MAX if number <= most => return number,
+        REPLICATION_MAX if number <= supported_max => return number,
         REPLICATION_MAX => (
             format!("{number} replicas need {number} shelves, there are {shelves}"),
             "add shelves, or choose 1 for a cluster that need not survive anything".to_owned(),
@@ -283,7 +283,7 @@ fn replication(report: &mut Report<'_>, cluster: &ClusterTable, nodes: &[NodeCon
         ),
     };
     report.add(Some(wanted.span()), key, what, advice);
-    most
+    supported_max
 }
 
 fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
@@ -419,7 +419,7 @@ fn limits(report: &mut Report<'_>, table: &LimitsTable) -> Limits {
             1..=CONNECTIONS_HIGH,
             CONNECTIONS_DEFAULT,
         ),
-        is_per_client_written: table.connections_per_client_max.is_some()
+        has_explicit_per_client_limit: table.connections_per_client_max.is_some()
             || table.connections_per_client_per_second.is_some(),
         connections_per_client_max: report.number(
             "limits: connections_per_client_max",

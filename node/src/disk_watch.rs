@@ -21,9 +21,9 @@ impl Worker for DiskWatch {
             let shelves = local.shelf_rows();
             let in_use = shelves.iter().filter(|shelf| shelf.state.is_in_use());
             let sizes = in_use.filter_map(|shelf| shelf.free_bytes.zip(shelf.total_bytes));
-            let rooms = sizes.map(|(free, total)| free.saturating_sub(total / 100 * (100 - full_percent)));
-            uploads.set_room(rooms.fold(0, u64::saturating_add));
-            let held = uploads.held();
+            let usable_bytes = sizes.map(|(free, total)| free.saturating_sub(total / 100 * (100 - full_percent)));
+            uploads.set_free_space(usable_bytes.fold(0, u64::saturating_add));
+            let held = uploads.total_charge();
             gauge!("holdfast_unfinished_bytes", "on" => "memory").set(held.memory_bytes as f64);
             gauge!("holdfast_unfinished_bytes", "on" => "disk").set(held.disk_bytes as f64);
             tokio::time::sleep(ROOM_EVERY).await;

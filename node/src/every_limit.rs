@@ -30,7 +30,7 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         web::limits::table(),
         membership::contact::limits::table(),
         ingress::dns::limits::table(),
-        outbound::courier::limits::table(),
+        outbound::smtp_client::limits::table(),
         dkim::limits::table(),
         backup_archive::limits::table(),
         inspect::limits::table(),

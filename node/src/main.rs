@@ -9,7 +9,7 @@ use std::time::Duration;
 use clap::{CommandFactory, Parser};
 use cluster_config::admin::LimitRow;
 use nix::sys::stat::fstat;
-use node::boot::{Ending, Removed};
+use node::boot::{ExitReason, Removed};
 use node::every_limit;
 use node::limits::RUNTIME_END_WITHIN;
 use tikv_jemallocator::Jemalloc;
@@ -19,7 +19,7 @@ use tracing_subscriber::fmt::MakeWriter;
 use tracing_subscriber::fmt::writer::BoxMakeWriter;
 
 /// The highest level that this binary supports.
-const KNOWN: u32 = mail_model::Level::KNOWN.0;
+const SUPPORTED_LEVEL: u32 = mail_model::Level::MAX_SUPPORTED.0;
 
 /// One node of a Holdfast mail cluster.
 ///
@@ -45,7 +45,7 @@ struct Arguments {
     #[arg(long)]
     init_shelves: bool,
     /// Act as an older version that supports levels up to this one, to test an upgrade
-    #[arg(long, value_name = "N", hide = true, value_parser = clap::value_parser!(u32).range(..=i64::from(KNOWN)), default_value_t = KNOWN)]
+    #[arg(long, value_name = "N", hide = true, value_parser = clap::value_parser!(u32).range(..=i64::from(KNOWN)), default_value_t = SUPPORTED_LEVEL)]
     knows_level: u32,
     /// Age the node's key by this many days, to test its renewal
     #[arg(long, value_name = "DAYS", hide = true, default_value_t = 0)]
@@ -78,7 +78,7 @@ fn main() -> ExitCode {
         return print_output(if arguments.man { man() } else { limits() });
     }
     let for_journal = is_read_by_journal();
-    trace(arguments.json_log, for_journal);
+    init_tracing(arguments.json_log, for_journal);
     match run(&arguments) {
         Ok(ending) => ending.status().into(),
         Err(error) => {
@@ -134,24 +134,24 @@ fn survey_backup() -> anyhow::Result<()> {
     Ok(serde_json::to_writer(io::stdout().lock(), &survey)?)
 }
 
-fn run(arguments: &Arguments) -> anyhow::Result<Ending> {
+fn run(arguments: &Arguments) -> anyhow::Result<ExitReason> {
     // Sets the default crypto provider. Only a second call in the process would fail, which would be our bug.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     if arguments.check_backup {
-        return check_backup().map(|()| Ending::Stop);
+        return check_backup().map(|()| ExitReason::Stop);
     }
     if arguments.survey_backup {
-        return survey_backup().map(|()| Ending::Stop);
+        return survey_backup().map(|()| ExitReason::Stop);
     }
     let (Some(config), Some(node)) = (&arguments.config, &arguments.node) else {
         anyhow::bail!("name the cluster file with --config FILE and the node with --node NAME");
     };
     if arguments.init_shelves {
-        return node::boot::make_shelves(config, node).map(|()| Ending::Stop);
+        return node::boot::make_shelves(config, node).map(|()| ExitReason::Stop);
     }
     let knows = mail_model::Level(arguments.knows_level);
-    if arguments.knows_level < KNOWN {
-        tracing::warn!("this program knows levels up to {KNOWN}, and runs as one that knows {knows}");
+    if arguments.knows_level < SUPPORTED_LEVEL {
+        tracing::warn!("this program knows levels up to {SUPPORTED_LEVEL}, and runs as one that knows {knows}");
     }
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     let key_ahead = Duration::from_secs(u64::from(arguments.key_clock_ahead) * 86_400);
@@ -160,7 +160,7 @@ fn run(arguments: &Arguments) -> anyhow::Result<Ending> {
     outcome
 }
 
-fn trace(as_json: bool, for_journal: bool) {
+fn init_tracing(as_json: bool, for_journal: bool) {
     // openraft warns twice a second for each unreachable replica. We log an unreachable node or shelf once instead.
     let filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new("info,openraft=error"));
     let writer = if for_journal {
@@ -233,7 +233,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_examples_of_the_help_are_taken() {
+    fn help_examples_parse() {
         let help = Arguments::command()
             .get_after_help()
             .map(ToString::to_string)
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_runs_by_a_cluster_file_and_a_name_and_tells_of_itself_without() {
+    fn config_and_node_are_required_except_for_info_options() {
         let is_taken = |line: &str| Arguments::try_parse_from(line.split(' ')).is_ok();
         assert!(is_taken("holdfast-node --limits") && is_taken("holdfast-node --man"));
         assert!(!is_taken("holdfast-node") && !is_taken("holdfast-node --config a"));
@@ -259,13 +259,13 @@ mod tests {
     }
 
     #[test]
-    fn the_journal_is_told_what_is_a_warning() {
+    fn journal_priority_marks_warnings() {
         let levels = [Level::ERROR, Level::WARN, Level::INFO, Level::DEBUG, Level::TRACE];
         assert_eq!(levels.map(priority), ["<3>", "<4>", "<6>", "<7>", "<7>"]);
     }
 
     #[test]
-    fn what_it_tells_of_itself_is_whole() {
+    fn limits_and_man_output_are_complete() {
         let limits = String::from_utf8(limits().unwrap()).unwrap();
         assert!(limits.contains("\"RECIPIENTS_MAX\"") && limits.contains("\"replication: quic\""));
         let man = String::from_utf8(man().unwrap()).unwrap();

@@ -19,7 +19,7 @@ use metrics::{counter, describe_counter, describe_gauge, describe_histogram, gau
 use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
 use net::accept::{Acceptor, Stream};
 use net::admission::Admission;
-use net::budget::Reached;
+use net::budget::ReachedLimit;
 use net::http;
 use node_base::clock::now_ms;
 use node_base::events::EventKind;
@@ -47,7 +47,7 @@ impl Worker for MetricsState {
 
     async fn work(&self) {
         loop {
-            show(&self.status);
+            update_gauges(&self.status);
             self.handle.run_upkeep();
             tokio::time::sleep(GAUGES_EVERY).await;
         }
@@ -76,10 +76,7 @@ impl Metrics {
             "holdfast_no_space_total",
             "changes refused because most shelves of their group are full"
         );
-        describe_counter!(
-            "holdfast_dns_answers_total",
-            "DNS queries, by response code"
-        );
+        describe_counter!("holdfast_dns_answers_total", "DNS queries, by response code");
         describe_counter!(
             "holdfast_dns_limited_total",
             "queries over UDP whose network was over its rate limit"
@@ -208,7 +205,7 @@ impl Metrics {
     pub(crate) async fn run(self: Arc<Self>, status: Arc<NodeStatus>, admission: Admission, mut acceptor: Acceptor) {
         let handle = self.handle.clone();
         let router = Router::new()
-            .route("/metrics", get(all))
+            .route("/metrics", get(serve_metrics))
             .route("/healthz", get(health))
             .with_state(MetricsState { handle, status });
         while let Some((stream, peer)) = acceptor.next().await {
@@ -319,14 +316,14 @@ fn describe_limits() {
         "holdfast_limit_reached_total",
         "times that a client was temporarily refused or throttled, by limit"
     );
-    for limit in Reached::ALL {
+    for limit in ReachedLimit::ALL {
         counter!("holdfast_limit_reached_total", "limit" => limit.as_str()).increment(0);
     }
 }
 
-async fn all(State(shown): State<MetricsState>) -> impl IntoResponse {
-    show(&shown.status);
-    let kept: Vec<String> = shown
+async fn serve_metrics(State(app): State<MetricsState>) -> impl IntoResponse {
+    update_gauges(&app.status);
+    let shelf_names: Vec<String> = app
         .status
         .local
         .shelves
@@ -338,31 +335,31 @@ async fn all(State(shown): State<MetricsState>) -> impl IntoResponse {
         let shelf = line
             .strip_prefix("holdfast_shelf_")
             .and_then(|rest| rest.split_once("shelf=\"")?.1.split_once('"'));
-        shelf.is_none_or(|(name, _)| kept.iter().any(|kept| kept == name))
+        shelf.is_none_or(|(name, _)| shelf_names.iter().any(|shelf_names| shelf_names == name))
     };
-    let text: String = shown.handle.render().split_inclusive('\n').filter(is_current).collect();
+    let text: String = app.handle.render().split_inclusive('\n').filter(is_current).collect();
     ([(header::CONTENT_TYPE, FORMAT)], text)
 }
 
-async fn health(State(shown): State<MetricsState>) -> impl IntoResponse {
-    match shown.status.local.ailment() {
+async fn health(State(app): State<MetricsState>) -> impl IntoResponse {
+    match app.status.local.unhealthy_reason() {
         None => (StatusCode::OK, "ok\n".to_owned()),
-        Some(ailment) => (StatusCode::SERVICE_UNAVAILABLE, format!("{ailment}\n")),
+        Some(problem) => (StatusCode::SERVICE_UNAVAILABLE, format!("{problem}\n")),
     }
 }
 
 /// Sets the gauges to their current values.
 #[allow(clippy::cast_precision_loss, reason = "a level is shown, not counted with")]
-fn show(status: &NodeStatus) {
+fn update_gauges(status: &NodeStatus) {
     let report = status.report();
-    status.backup.borrow().show(now_ms());
+    status.backup.borrow().update_metrics(now_ms());
     for shelf in &report.shelves {
         let name = shelf.name.clone();
         let in_use = f64::from(u8::from(shelf.state.is_in_use()));
         gauge!("holdfast_shelf_in_use", "shelf" => name.clone()).set(in_use);
         for state in ShelfState::ALL {
-            let is_so = f64::from(u8::from(shelf.state == state));
-            gauge!("holdfast_shelf_state", "shelf" => name.clone(), "state" => state.as_str()).set(is_so);
+            let is_current = f64::from(u8::from(shelf.state == state));
+            gauge!("holdfast_shelf_state", "shelf" => name.clone(), "state" => state.as_str()).set(is_current);
         }
         let scrubbed = shelf.scrubbed_ms.unwrap_or(0) / 1_000;
         gauge!("holdfast_shelf_scrubbed_seconds", "shelf" => name.clone()).set(scrubbed as f64);
@@ -383,8 +380,8 @@ fn show(status: &NodeStatus) {
     gauge!("holdfast_groups").set(groups as f64);
     gauge!("holdfast_uptime_seconds").set(status.local.started.elapsed().as_secs_f64());
     for (name, end) in [
-        ("service", status.certificate.end()),
-        ("node", status.node_certificate_end),
+        ("service", status.certificate.earliest_expiry()),
+        ("node", status.node_certificate_expiry),
     ] {
         let end = end.duration_since(UNIX_EPOCH).unwrap_or_default();
         gauge!("holdfast_certificate_end_seconds", "certificate" => name).set(end.as_secs_f64());
@@ -395,7 +392,7 @@ fn show(status: &NodeStatus) {
     gauge!("holdfast_certificates_failing").set(report.certificates.len() as f64);
     let failing = Vec::from_iter(report.filters.iter().filter(|row| row.trouble.is_some()));
     gauge!("holdfast_filter_hosts_failing").set(failing.len() as f64);
-    gauge!("holdfast_filter_absent").set(u8::from(failing.iter().any(|row| row.is_absent(&report.filters))));
+    gauge!("holdfast_filter_absent").set(u8::from(failing.iter().any(|row| row.all_hosts_down(&report.filters))));
     let replicas = &report.replicas;
     let behind = replicas
         .iter()

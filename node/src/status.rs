@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::SystemTime;
 
-use admin::Held;
+use admin::HeldMail;
 use backup::BackupStatus;
 use cluster_config::admin::{NodeReport, NodeSettings, SeatsReport, UndeliverableMail};
 use dkim::Dkim;
@@ -24,14 +24,14 @@ pub(crate) struct NodeStatus {
     /// The certificate that mail clients see.
     pub(crate) certificate: Arc<ServiceCertificate>,
     /// The expiry of the certificate that other nodes and administrators see.
-    pub(crate) node_certificate_end: SystemTime,
+    pub(crate) node_certificate_expiry: SystemTime,
     pub(crate) acme: Acme,
     pub(crate) dkim: Dkim,
     pub(crate) screening: Screening,
     /// Which addresses of this node may send by MX.
     pub(crate) fitness: Fitness,
     /// Mail that rate limits hold.
-    pub(crate) held: Held,
+    pub(crate) held: HeldMail,
     /// The undeliverable mail of the groups that this node leads.
     pub(crate) undeliverable: watch::Sender<UndeliverableMail>,
     pub(crate) backup: BackupStatus,
@@ -49,7 +49,7 @@ impl NodeStatus {
     pub(crate) fn report(&self) -> NodeReport {
         let local = &self.local;
         let health = local.replicator.health();
-        let known = local.known.borrow().clone();
+        let view = local.directory_view.borrow().clone();
         NodeReport {
             cluster: local.plan.cluster.to_string(),
             node: local.name.clone(),
@@ -59,28 +59,28 @@ impl NodeStatus {
             shelves: local.shelf_rows(),
             replicas: local.replica_rows(),
             dead_nodes: health.dead.iter().map(|node| local.names.node(*node)).collect(),
-            last_group: local.plan.last_group_in_a_row(),
-            clock: local.clock_ailment(),
-            key: local.key.trouble(),
-            inventory: local.machines.trouble.borrow().clone(),
+            last_group: local.plan.last_contiguous_group(),
+            clock: local.clock_warning(),
+            key: local.key.warning(),
+            inventory: local.machines.problem.borrow().clone(),
             workers: self.workers.rows(),
-            seats: (!known.seats.is_empty()).then(|| SeatsReport {
-                goal: known.seats.goal.into(),
-                groups: known.open_groups().map(|group| group.0).collect(),
-                as_of: known.as_of,
+            seats: (!view.seats.is_empty()).then(|| SeatsReport {
+                goal: view.seats.goal.into(),
+                groups: view.open_groups().map(|group| group.0).collect(),
+                as_of: view.applied_index,
             }),
             crowding: local.crowding(),
-            certificates: acme::troubles(local, &self.acme),
-            sending: [self.fitness.troubles(&local.name), Vec::from_iter(self.dkim.trouble())].concat(),
+            certificates: acme::problem_rows(local, &self.acme),
+            sending: [self.fitness.problems(&local.name), Vec::from_iter(self.dkim.problem())].concat(),
             filters: self.screening.filters().rows(&local.name),
             screening: self
                 .screening
-                .troubles(&local.name, local.allowed.heard().map(|mark| mark.level)),
+                .problems(&local.name, local.allowed_level.last_seen().map(|mark| mark.level)),
             held: self.held.rows(),
             undeliverable: *self.undeliverable.borrow(),
-            backup: self.backup.borrow().troubles(&local.names, now_ms()),
-            knows: Some(local.knows.0),
-            allowed: local.allowed.heard().map(Into::into),
+            backup: self.backup.borrow().problems(&local.names, now_ms()),
+            knows: Some(local.max_known_level.0),
+            allowed: local.allowed_level.last_seen().map(Into::into),
         }
     }
 

@@ -1,9 +1,9 @@
 //! The mail servers of a node in memory, for tests that need all protocols.
 
-use mailbox::MailLayer;
 use std::sync::Arc;
 
 use imap_server::ImapContext;
+use mailbox::MailLayer;
 use node_testing::TestServices;
 use pop3_server::Pop3Context;
 use smtp_server::SmtpContext;

@@ -5,7 +5,7 @@
 
 use crate::imap::Client;
 use crate::limits::FILL_BATCH;
-use crate::message::Stock;
+use crate::message::MessageGenerator;
 
 /// For each `STRIDE` messages, one is expunged, two are read, and two arrive.
 pub(super) const STRIDE: usize = 100;
@@ -64,7 +64,7 @@ impl Changes {
         Ok(())
     }
 
-    pub(super) async fn append(self, client: &mut Client, stock: &Stock) -> anyhow::Result<()> {
+    pub(super) async fn append(self, client: &mut Client, stock: &MessageGenerator) -> anyhow::Result<()> {
         let end = self.messages + self.new_messages();
         for from in (self.messages..end).step_by(FILL_BATCH) {
             client.append(stock, from..end.min(from + FILL_BATCH), true).await?;

@@ -32,15 +32,15 @@ pub(super) async fn metered<T>(
     }
 }
 
-async fn relay(mut near: TcpStream, server: SocketAddr, octets: &Cell<usize>) -> io::Result<()> {
+async fn relay(mut client_stream: TcpStream, server: SocketAddr, octets: &Cell<usize>) -> io::Result<()> {
     let mut far = TcpStream::connect(server).await?;
-    near.set_nodelay(true)?;
+    client_stream.set_nodelay(true)?;
     far.set_nodelay(true)?;
-    let ((from_near, to_near), (from_far, to_far)) = (near.split(), far.split());
-    tokio::try_join!(pass(from_near, to_far, octets), pass(from_far, to_near, octets)).map(drop)
+    let ((from_near, to_near), (from_far, to_far)) = (client_stream.split(), far.split());
+    tokio::try_join!(forward(from_near, to_far, octets), forward(from_far, to_near, octets)).map(drop)
 }
 
-async fn pass(
+async fn forward(
     mut from: impl AsyncRead + Unpin,
     mut to: impl AsyncWrite + Unpin,
     octets: &Cell<usize>,

@@ -21,12 +21,12 @@ use self::changes::{Changes, STRIDE};
 use self::meter::metered;
 use self::programs::Program;
 use crate::fill::{self, Mailbox};
-use crate::imap::{Client, How};
+use crate::imap::{Client, ConnectMode};
 use crate::limits::{AWAY_DAYS, MAILBOX_MESSAGES_MAX, SHORT_MESSAGE_BYTES};
-use crate::message::{Kind, Stock};
-use crate::report::{Findings, Shown, short, table};
+use crate::message::{Kind, MessageGenerator};
+use crate::report::{Results, SpeedFormat, format_number, table};
 use crate::server::Clock;
-use crate::turns::{self, Bench, Cell, Load, Which};
+use crate::turns::{self, Bench, Cell, Load, TurnId};
 
 const ACCOUNT: usize = 1;
 
@@ -45,7 +45,7 @@ pub(crate) struct Options {
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let copies = turns::place(dir)?;
+    let copies = turns::server_temp_dir(dir)?;
     let later = Clock::ahead(AWAY_DAYS, copies.path())?;
     let mut comeback = Comeback {
         bench: Bench::start(dir, &options.turns)?,
@@ -58,12 +58,12 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     comeback.prepare(&later)?;
     let sizes = [comeback.changes.messages, comeback.changes.count()].map(|number| number.to_string());
     let cell = |program: &Program| Cell::new([program.name(), &sizes[0], &sizes[1]], "");
-    let mut findings = Findings {
+    let mut findings = Results {
         title: "Clients that come back after a month",
-        heads: vec!["client", "messages", "changes"],
+        headings: vec!["client", "messages", "changes"],
         cells: options.clients.iter().map(cell).collect(),
         unit: "visit",
-        shown: Shown::Time,
+        shown: SpeedFormat::Time,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
@@ -71,7 +71,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     for round in 1..=findings.rounds {
         for (cell, octets) in octets.iter_mut().enumerate() {
             for server in comeback.bench.order(round) {
-                octets[server] = comeback.turn(Which { cell, server, round }, &mut findings)?;
+                octets[server] = comeback.measure_resync(TurnId { cell, server, round }, &mut findings)?;
             }
         }
     }
@@ -96,14 +96,14 @@ impl Comeback<'_> {
 
     fn prepare(&mut self, later: &Clock) -> anyhow::Result<()> {
         for server in 0..self.bench.servers.len() {
-            self.bench.runtime.block_on(self.first_day(server))?;
+            self.bench.runtime.block_on(self.initial_sync(server))?;
         }
         for server in &mut self.bench.servers {
             server.restart_with(later.clone())?;
         }
         // Let the nodes sweep expired data.
         sleep(mailstore::limits::SWEEP_EVERY);
-        let stock = Stock::of(Kind::Conversations, SHORT_MESSAGE_BYTES);
+        let stock = MessageGenerator::of(Kind::Conversations, SHORT_MESSAGE_BYTES);
         for server in &mut self.bench.servers {
             self.bench.runtime.block_on(async {
                 let mut client = log_in(server.imap[0]).await?;
@@ -117,7 +117,7 @@ impl Comeback<'_> {
         Ok(())
     }
 
-    async fn first_day(&self, at: usize) -> anyhow::Result<()> {
+    async fn initial_sync(&self, at: usize) -> anyhow::Result<()> {
         let server = &self.bench.servers[at];
         let mailbox = Mailbox {
             account: ACCOUNT,
@@ -129,7 +129,7 @@ impl Comeback<'_> {
         for program in self.programs {
             let (dir, started) = (self.copy_of(*program, at), Instant::now());
             fs::create_dir(&dir).with_context(|| format!("make {}", dir.display()))?;
-            program.visit(server.imap[0], &dir).await?;
+            program.sync_mailbox(server.imap[0], &dir).await?;
             let seconds = started.elapsed().as_secs_f64();
             eprintln!("first visit: {}, {}: {seconds:.1} s", program.name(), server.name);
         }
@@ -139,7 +139,7 @@ impl Comeback<'_> {
     }
 
     /// Returns the octets transferred.
-    fn turn(&mut self, which: Which, findings: &mut Findings) -> anyhow::Result<usize> {
+    fn measure_resync(&mut self, which: TurnId, findings: &mut Results) -> anyhow::Result<usize> {
         let program = self.programs[which.cell];
         let (before, dir) = (self.copy_of(program, which.server), self.copies.join("turn"));
         self.bench.runtime.block_on(program.copy(&before, &dir))?;
@@ -151,12 +151,12 @@ impl Comeback<'_> {
             let started = Instant::now();
             // With several nodes, this is a different node than at the first visit.
             let address = server.imap[server.imap.len() - 1];
-            ((), octets) = metered(address, async |relay| program.visit(relay, &dir).await).await?;
+            ((), octets) = metered(address, async |relay| program.sync_mailbox(relay, &dir).await).await?;
             let took = started.elapsed();
             Ok(Load {
-                took,
+                elapsed: took,
                 operations: 1,
-                waits: vec![took.as_secs_f64()],
+                latencies: vec![took.as_secs_f64()],
             })
         })?;
         findings.add(turn, &self.bench.servers);
@@ -171,7 +171,7 @@ impl Comeback<'_> {
         let servers = self.bench.servers.iter().map(|server| format!("{} kB", server.name));
         let row = |(program, octets): (&Program, &Vec<usize>)| {
             #[expect(clippy::cast_precision_loss, reason = "shown with three places")]
-            let figures = octets.iter().map(|octets| short(*octets as f64 / 1e3));
+            let figures = octets.iter().map(|octets| format_number(*octets as f64 / 1e3));
             [program.name().to_owned()].into_iter().chain(figures).collect()
         };
         let header = ["client".to_owned()].into_iter().chain(servers).collect();
@@ -180,7 +180,7 @@ impl Comeback<'_> {
 }
 
 async fn log_in(server: SocketAddr) -> anyhow::Result<Client> {
-    let mut client = Client::connect(server, &How::Plain).await?;
+    let mut client = Client::connect(server, &ConnectMode::Plain).await?;
     client.log_in(ACCOUNT).await?;
     Ok(client)
 }

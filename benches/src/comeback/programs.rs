@@ -12,11 +12,11 @@ use tokio::process::Command;
 
 use super::changes::{Changes, Counts};
 use super::{ACCOUNT, log_in};
-use crate::imap::Answer;
+use crate::imap::Response;
 
 /// Files in a client's directory: its saved state, and the result of its last visit.
-const MEMORY: &str = "memory";
-const FOUND: &str = "found";
+const STATE_FILE: &str = "memory";
+const RESULT_FILE: &str = "found";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Program {
@@ -38,7 +38,7 @@ impl Program {
     }
 
     /// Brings the copy in `dir` up to date. The directory is empty at the first visit.
-    pub(super) async fn visit(self, server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
+    pub(super) async fn sync_mailbox(self, server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
         let visited = match self {
             Self::Qresync => qresync(server, dir).await,
             Self::Mbsync => mbsync(server, dir).await,
@@ -51,7 +51,9 @@ impl Program {
     pub(super) async fn copy(self, from: &Path, to: &Path) -> anyhow::Result<()> {
         // mbsync renames messages and replaces its state file, so hard links are sufficient.
         let how = if self == Self::Mbsync { "-al" } else { "-a" };
-        succeed(Command::new("cp").arg(how).arg(from).arg(to)).await.map(drop)
+        run_checked(Command::new("cp").arg(how).arg(from).arg(to))
+            .await
+            .map(drop)
     }
 
     /// Fails unless the client received all changes at its last visit.
@@ -66,7 +68,7 @@ impl Program {
         };
         let found = match self {
             Self::Mbsync => count_maildir(&dir.join("INBOX"))?,
-            Self::Qresync | Self::Evolution => fs::read_to_string(dir.join(FOUND))?,
+            Self::Qresync | Self::Evolution => fs::read_to_string(dir.join(RESULT_FILE))?,
         };
         let found = found.trim();
         ensure!(found == wanted, "{} knows of {found} {what}, not {wanted}", self.name());
@@ -77,7 +79,7 @@ impl Program {
 async fn qresync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     let mut client = log_in(server).await?;
     client.run("ENABLE QRESYNC").await?;
-    let memory = fs::read_to_string(dir.join(MEMORY)).unwrap_or_default();
+    let memory = fs::read_to_string(dir.join(STATE_FILE)).unwrap_or_default();
     let selected = if let Some((next, state)) = memory.split_once(' ') {
         let selected = client.run(&format!("SELECT INBOX (QRESYNC ({state}))")).await?;
         client.run(&format!("UID FETCH {next}:* (ENVELOPE)")).await?;
@@ -91,13 +93,16 @@ async fn qresync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
         value.with_context(|| format!("SELECT does not tell {name}"))
     };
     let memory = [code("UIDNEXT")?, code("UIDVALIDITY")?, code("HIGHESTMODSEQ")?];
-    fs::write(dir.join(MEMORY), memory.join(" "))?;
-    fs::write(dir.join(FOUND), format!("{} {}", selected.fetched, vanished(&selected)))?;
+    fs::write(dir.join(STATE_FILE), memory.join(" "))?;
+    fs::write(
+        dir.join(RESULT_FILE),
+        format!("{} {}", selected.fetched, vanished(&selected)),
+    )?;
     client.log_out().await
 }
 
 /// No two expunged messages are neighbours, so the sets have no ranges.
-fn vanished(answer: &Answer) -> usize {
+fn vanished(answer: &Response) -> usize {
     let lines = answer.lines.iter();
     let sets = lines.filter_map(|line| line.strip_prefix("* VANISHED (EARLIER) "));
     sets.flat_map(|set| set.split(',')).count()
@@ -117,7 +122,9 @@ async fn mbsync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     let file = dir.with_extension("mbsyncrc");
     fs::write(&file, text)?;
     let mut command = Command::new("mbsync");
-    succeed(command.arg("--config").arg(file).arg("inbox")).await.map(drop)
+    run_checked(command.arg("--config").arg(file).arg("inbox"))
+        .await
+        .map(drop)
 }
 
 /// Returns the total and unseen message counts.
@@ -135,11 +142,11 @@ async fn evolution(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     let mut command = Command::new("/usr/bin/python3");
     command.args(["-c", include_str!("evolution.py")]).arg(dir);
     command.args([&server.port().to_string(), &format!("user{ACCOUNT}@demo.test"), "demo"]);
-    Ok(fs::write(dir.join(FOUND), succeed(&mut command).await?)?)
+    Ok(fs::write(dir.join(RESULT_FILE), run_checked(&mut command).await?)?)
 }
 
 /// Runs a command and returns its standard output. Fails on a non-zero exit status.
-async fn succeed(command: &mut Command) -> anyhow::Result<Vec<u8>> {
+async fn run_checked(command: &mut Command) -> anyhow::Result<Vec<u8>> {
     let output = command.stdin(Stdio::null()).kill_on_drop(true).output().await?;
     let said = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.success(), "{}: {said}", output.status);

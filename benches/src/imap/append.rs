@@ -4,12 +4,17 @@
 use std::ops::Range;
 
 use super::Client;
-use crate::message::Stock;
+use crate::message::MessageGenerator;
 
 impl Client {
     /// Appends messages to INBOX: in one command if `is_multi`, otherwise with one pipelined command each. Every other message is
     /// `\Seen`. Returns once all are acknowledged.
-    pub(crate) async fn append(&mut self, stock: &Stock, numbers: Range<usize>, is_multi: bool) -> anyhow::Result<()> {
+    pub(crate) async fn append(
+        &mut self,
+        stock: &MessageGenerator,
+        numbers: Range<usize>,
+        is_multi: bool,
+    ) -> anyhow::Result<()> {
         let (mut octets, mut text, mut tag) = (Vec::new(), Vec::new(), self.next_tag());
         octets.extend_from_slice(format!("{tag} APPEND INBOX").as_bytes());
         let first = numbers.start;

@@ -26,7 +26,7 @@ use crate::server::Server;
 
 /// How a client connects.
 #[derive(Clone)]
-pub(crate) enum How {
+pub(crate) enum ConnectMode {
     Plain,
     Tls(Tls),
 }
@@ -42,7 +42,7 @@ pub(crate) struct Client {
 
 /// The responses received up to a tagged reply.
 #[derive(Debug, Default)]
-pub(crate) struct Answer {
+pub(crate) struct Response {
     /// Untagged FETCH replies.
     pub(crate) fetched: usize,
     /// Octets, the tagged reply included.
@@ -51,7 +51,7 @@ pub(crate) struct Answer {
     pub(crate) lines: Vec<String>,
 }
 
-impl Answer {
+impl Response {
     /// Returns the number before a word, as in `* 23 EXISTS`.
     pub(crate) fn number(&self, word: &str) -> Option<u64> {
         self.lines.iter().rev().find_map(|line| {
@@ -70,12 +70,16 @@ impl Answer {
 
 impl Client {
     /// Connects and reads the greeting.
-    pub(crate) async fn connect(address: SocketAddr, how: &How) -> anyhow::Result<Self> {
+    pub(crate) async fn connect(address: SocketAddr, how: &ConnectMode) -> anyhow::Result<Self> {
         Self::connect_from(None, address, how).await
     }
 
     /// Connects from the given local address and reads the greeting.
-    pub(crate) async fn connect_from(from: Option<SocketAddr>, address: SocketAddr, how: &How) -> anyhow::Result<Self> {
+    pub(crate) async fn connect_from(
+        from: Option<SocketAddr>,
+        address: SocketAddr,
+        how: &ConnectMode,
+    ) -> anyhow::Result<Self> {
         let connected = timeout(ANSWER_WITHIN, Stream::connect(from, address, how)).await;
         let connected = connected.with_context(|| format!("{address} takes no connection"))?;
         let mut client = Self {
@@ -108,7 +112,7 @@ impl Client {
     }
 
     /// Runs one command, given without tag and line ending.
-    pub(crate) async fn run(&mut self, command: &str) -> anyhow::Result<Answer> {
+    pub(crate) async fn run(&mut self, command: &str) -> anyhow::Result<Response> {
         let tag = self.next_tag();
         self.send(format!("{tag} {command}\r\n").as_bytes()).await?;
         let answer = self.wait_for(&tag).await;
@@ -131,8 +135,8 @@ impl Client {
     }
 
     /// Reads up to the line that starts with `start`. Every tagged reply before it must be OK.
-    pub(crate) async fn wait_for(&mut self, start: &str) -> anyhow::Result<Answer> {
-        let mut answer = Answer::default();
+    pub(crate) async fn wait_for(&mut self, start: &str) -> anyhow::Result<Response> {
+        let mut answer = Response::default();
         loop {
             while let Some((part, length)) = self.scanner.next(&self.buffer) {
                 answer.octets += length as u64;
@@ -173,7 +177,7 @@ impl Client {
 }
 
 /// Returns whether this is the awaited line.
-fn take_line(line: &[u8], start: &str, answer: &mut Answer) -> anyhow::Result<bool> {
+fn take_line(line: &[u8], start: &str, answer: &mut Response) -> anyhow::Result<bool> {
     let text = String::from_utf8_lossy(line);
     let text = text.trim_end();
     let is_last = text
@@ -196,7 +200,7 @@ fn take_line(line: &[u8], start: &str, answer: &mut Answer) -> anyhow::Result<bo
 pub(crate) async fn count_inboxes(server: &Server) -> anyhow::Result<u64> {
     let mut sum = 0;
     for account in 1..=ACCOUNTS {
-        let mut client = Client::connect(server.imap[0], &How::Plain).await?;
+        let mut client = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
         client.log_in(account).await?;
         let answer = client.run("STATUS INBOX (MESSAGES)").await?;
         let status = answer.after("STATUS ").context("STATUS had no answer")?;
@@ -211,6 +215,6 @@ pub(crate) async fn count_inboxes(server: &Server) -> anyhow::Result<u64> {
 }
 
 /// Returns TLS settings that trust the certificate in this file and those that it has signed.
-pub(crate) fn tls(certificate: &Path) -> anyhow::Result<How> {
-    Ok(How::Tls(Tls::trusting(certificate)?))
+pub(crate) fn tls(certificate: &Path) -> anyhow::Result<ConnectMode> {
+    Ok(ConnectMode::Tls(Tls::trusting(certificate)?))
 }

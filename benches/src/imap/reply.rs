@@ -19,7 +19,7 @@ pub(super) struct Scanner {
     /// Octets of a literal that are still to come.
     literal: usize,
     /// `Some` if a reply began in earlier input. The value is whether it is a FETCH.
-    begun: Option<bool>,
+    partial_reply: Option<bool>,
 }
 
 impl Scanner {
@@ -32,13 +32,13 @@ impl Scanner {
         }
         let length = memchr(b'\n', bytes)? + 1;
         let line = &bytes[..length];
-        let is_fetch = self.begun.unwrap_or_else(|| is_fetch(line));
+        let is_fetch = self.partial_reply.unwrap_or_else(|| is_fetch(line));
         if let Some(literal) = literal_bytes(line) {
             self.literal = literal;
-            self.begun = Some(is_fetch);
+            self.partial_reply = Some(is_fetch);
             return Some((Part::Inside, length));
         }
-        let part = match (is_fetch, self.begun.take()) {
+        let part = match (is_fetch, self.partial_reply.take()) {
             (true, _) => Part::Fetch,
             (false, None) => Part::Whole,
             (false, Some(_)) => Part::Inside,
@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn a_literal_may_look_like_replies() {
+    fn literal_content_is_not_parsed_as_replies() {
         let text = "* 1 FETCH (BODY[] {17}\r\na1 OK\r\n* 2 x {9}\n)\r\n* 2 FETCH (FLAGS ())\r\na2 OK done\r\n";
         for step in 1..text.len() {
             let parts = parts(text, step);
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn only_fetch_replies_count_as_such() {
+    fn only_fetch_replies_are_classified_as_fetch() {
         let text = "* 23 EXISTS\r\n* OK FETCH {3}x\r\n* LIST () \"/\" {3}\r\nabc\r\n+ idling\r\n";
         assert_eq!(
             parts(text, text.len()),

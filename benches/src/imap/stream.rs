@@ -17,7 +17,7 @@ use tokio::net::{TcpSocket, TcpStream};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-use super::How;
+use super::ConnectMode;
 
 /// The TLS trust settings. Session resumption is off, so every connection does a full handshake.
 #[derive(Clone)]
@@ -45,7 +45,11 @@ pub(super) enum Stream {
 }
 
 impl Stream {
-    pub(super) async fn connect(from: Option<SocketAddr>, address: SocketAddr, how: &How) -> anyhow::Result<Self> {
+    pub(super) async fn connect(
+        from: Option<SocketAddr>,
+        address: SocketAddr,
+        how: &ConnectMode,
+    ) -> anyhow::Result<Self> {
         let socket = TcpSocket::new_v4()?;
         if let Some(from) = from {
             socket.bind(from).with_context(|| format!("use {from}"))?;
@@ -53,8 +57,8 @@ impl Stream {
         let stream = socket.connect(address).await?;
         stream.set_nodelay(true)?;
         Ok(match how {
-            How::Plain => Self::Plain(stream),
-            How::Tls(Tls(connector)) => {
+            ConnectMode::Plain => Self::Plain(stream),
+            ConnectMode::Tls(Tls(connector)) => {
                 let stream = connector.connect(ServerName::try_from("localhost")?, stream).await;
                 Self::Tls(Box::new(stream.context("set TLS up")?))
             }

@@ -6,7 +6,7 @@ use std::fs;
 use anyhow::{Context, ensure};
 
 use crate::limits::DEARER_MAX;
-use crate::report::short;
+use crate::report::format_number;
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/micro-baseline.txt");
 
@@ -57,10 +57,10 @@ impl Baseline {
 
     /// # Errors
     /// When the count of a path in `now` exceeds [`DEARER_MAX`] times its baseline.
-    pub(super) fn ensure_not_dearer(&self, now: &Self) -> anyhow::Result<()> {
+    pub(super) fn ensure_no_regression(&self, now: &Self) -> anyhow::Result<()> {
         let dearer = now.iter().filter_map(|(name, count)| {
-            let times = times(self.get(name)?, count)?;
-            (times > DEARER_MAX).then(|| format!("{name} takes {} times what it took", short(times)))
+            let times = count_ratio(self.get(name)?, count)?;
+            (times > DEARER_MAX).then(|| format!("{name} takes {} times what it took", format_number(times)))
         });
         let dearer: Vec<String> = dearer.collect();
         ensure!(
@@ -73,7 +73,7 @@ impl Baseline {
 }
 
 /// Returns `now / before`, or `None` if `before` is zero.
-pub(super) fn times(before: u64, now: u64) -> Option<f64> {
+pub(super) fn count_ratio(before: u64, now: u64) -> Option<f64> {
     #[expect(clippy::cast_precision_loss, reason = "numbers of instructions")]
     let times = now as f64 / before as f64;
     (before > 0).then_some(times)
@@ -84,11 +84,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_that_got_dearer_is_named() {
+    fn regression_error_names_the_path() {
         let before = Baseline::parse("a 1000\nb 1000\n").unwrap();
         let now = |a, b| Baseline::parse(&format!("a {a}\nb {b}\nnew 7\n")).unwrap();
-        before.ensure_not_dearer(&now(1_090, 10)).unwrap();
-        let error = before.ensure_not_dearer(&now(1_000, 1_110)).unwrap_err().to_string();
+        before.ensure_no_regression(&now(1_090, 10)).unwrap();
+        let error = before.ensure_no_regression(&now(1_000, 1_110)).unwrap_err().to_string();
         assert!(error.starts_with("b takes 1.11 times what it took"), "{error}");
         assert_eq!(before.with(&now(1, 2)), now(1, 2));
         assert!(Baseline::parse("a many\n").is_err());

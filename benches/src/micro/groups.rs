@@ -92,7 +92,7 @@ async fn start_node(number: u8, all: Arc<OnceLock<Vec<Node>>>) -> anyhow::Result
         groups: groups().map(plan).collect(),
         shelves: BTreeSet::new(),
         clock: Arc::new(VirtualClock),
-        knows: Level::KNOWN,
+        max_level: Level::MAX_SUPPORTED,
     });
     node.connect(Arc::new(Wire(place(number).node, all)));
     let shelf = Shelf::simulated(MemDisk::new("micro").open())?;
@@ -115,17 +115,17 @@ fn repeat(times: usize, work: impl AsyncFn(&Node) -> anyhow::Result<()>) -> anyh
         let all = Arc::new(OnceLock::new());
         let nodes = try_join_all((0..3).map(|number| start_node(number, all.clone()))).await?;
         let nodes = all.get_or_init(|| nodes);
-        try_join_all(nodes.iter().map(Node::found))
+        try_join_all(nodes.iter().map(Node::bootstrap))
             .await
             .map_err(anyhow::Error::msg)?;
-        while let Some(group) = groups().find(|group| nodes[0].level(*group) < Level::KNOWN) {
+        while let Some(group) = groups().find(|group| nodes[0].level(*group) < Level::MAX_SUPPORTED) {
             ensure!(
                 simulation::elapsed() < 10 * START_WITHIN,
                 "group {group} takes no level"
             );
             for node in nodes {
                 // A leadership transfer may be in progress. The next iteration checks again.
-                let _ = node.take_up_level(group, Level::KNOWN).await;
+                let _ = node.raise_level(group, Level::MAX_SUPPORTED).await;
             }
             simulation::sleep(Duration::from_millis(20)).await;
         }

@@ -54,7 +54,7 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
     if options.update {
         return before.with(&counts).write();
     }
-    before.ensure_not_dearer(&counts)
+    before.ensure_no_regression(&counts)
 }
 
 /// Counts the instructions of one process that runs a path `times` times.
@@ -73,12 +73,13 @@ fn instructions(path: &str, times: usize) -> anyhow::Result<u64> {
         "valgrind ended with {}:\n{said}",
         output.status
     );
-    counted(&said).with_context(|| format!("valgrind does not say how many instructions it saw:\n{said}"))
+    parse_instruction_count(&said)
+        .with_context(|| format!("valgrind does not say how many instructions it saw:\n{said}"))
 }
 
 /// Parses a line such as `==1== I refs: 1,234`.
-fn counted(said: &str) -> Option<u64> {
-    let (_, number) = said
+fn parse_instruction_count(output: &str) -> Option<u64> {
+    let (_, number) = output
         .lines()
         .find_map(|line| line.split_once(" I ")?.1.split_once("refs:"))?;
     number.trim().replace(',', "").parse().ok()
@@ -89,7 +90,7 @@ fn print(before: &Baseline, counts: &Baseline) {
     let row = |(name, count): (&str, u64)| {
         let what = PATHS.iter().find(|path| path.name == name).map_or("", |path| path.what);
         let known = before.get(name);
-        let times = known.and_then(|known| baseline::times(known, count));
+        let times = known.and_then(|known| baseline::count_ratio(known, count));
         vec![
             name.to_owned(),
             what.to_owned(),
@@ -106,11 +107,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_count_is_found_in_what_valgrind_says() {
+    fn parses_instruction_count_from_valgrind_output() {
         let said = "==7== Cachegrind\n==7== \n==7== I   refs:      12,345,678\n";
-        assert_eq!(counted(said), Some(12_345_678));
-        assert_eq!(counted("==7== I refs:  9\n"), Some(9));
-        assert_eq!(counted("valgrind: no such file\n"), None);
+        assert_eq!(parse_instruction_count(said), Some(12_345_678));
+        assert_eq!(parse_instruction_count("==7== I refs:  9\n"), Some(9));
+        assert_eq!(parse_instruction_count("valgrind: no such file\n"), None);
     }
 
     #[test]

@@ -10,13 +10,13 @@ use imap_wire::response::FetchReply;
 use imap_wire::{Event as ImapEvent, ImapServer, SessionState};
 use mail_message::{StructureReader, StructureRow, append_envelope};
 use mail_model::{FlagSet, GroupId, LogIndex, ReplicaId, SeqNum, SystemFlags, Uid};
-use shelf::piece::{self, PiecePlace};
+use shelf::piece::{self, PiecePosition};
 use shelf::{LogEntry, MemDisk, Shelf};
 use smtp_wire::{AuthPolicy, Config, Event, Machine, Profile, Server, Tls, replies};
 
 use super::{groups, store};
 use crate::limits::{BLOB_BYTES, HEAD_BYTES, MESSAGE_BYTES};
-use crate::message::Stock;
+use crate::message::MessageGenerator;
 
 /// One hot path.
 pub(super) struct Path {
@@ -98,7 +98,7 @@ pub(super) const PATHS: &[Path] = &[
         name: "store-fields",
         what: "kept header fields of 200 messages are found, and checked against their rows",
         times: 50,
-        run: store::read_kept_fields,
+        run: store::read_cached_fields,
     },
     Path {
         name: "groups-write",
@@ -124,7 +124,7 @@ pub(super) const PATHS: &[Path] = &[
 /// Returns a small multipart message.
 fn message_in_parts() -> Vec<u8> {
     let (mut text, mut message) = (Vec::new(), Vec::new());
-    Stock::new(MESSAGE_BYTES[0] / 2).write(1, &mut text);
+    MessageGenerator::new(MESSAGE_BYTES[0] / 2).write(1, &mut text);
     message.extend_from_slice(
         b"From: Ann Example <ann@sender.test>\r\nTo: Bob <bob@demo.test>, \"C. D.\" <carl@demo.test>\r\n\
           Cc: =?utf-8?q?J=C3=BCrgen?= <j@demo.test>\r\nSubject: =?utf-8?b?R3LDvMOfZQ==?= from the garden\r\n\
@@ -182,7 +182,7 @@ fn imap_write_fetch(times: usize) -> anyhow::Result<()> {
 
 fn imap_envelope(times: usize) -> anyhow::Result<()> {
     let mut message = Vec::new();
-    Stock::new(MESSAGE_BYTES[0]).write(1, &mut message);
+    MessageGenerator::new(MESSAGE_BYTES[0]).write(1, &mut message);
     let mut reader = StructureReader::new();
     reader.push(&message);
     let row = StructureRow::new(reader.finish()).encode();
@@ -215,7 +215,7 @@ fn lmtp_message(times: usize) -> anyhow::Result<()> {
         auth: AuthPolicy::Hidden,
     };
     let mut message = Vec::new();
-    Stock::new(MESSAGE_BYTES[0]).write(1, &mut message);
+    MessageGenerator::new(MESSAGE_BYTES[0]).write(1, &mut message);
     message.extend_from_slice(b".\r\n");
     let commands = b"LHLO x.test\r\nMAIL FROM:<ann@sender.test> SIZE=4096\r\nRCPT TO:<user1@demo.test>\r\nDATA\r\n";
     let (now, taken) = (Instant::now(), replies::delivered("1"));
@@ -241,17 +241,17 @@ fn lmtp_message(times: usize) -> anyhow::Result<()> {
 
 fn piece_encode(times: usize) -> anyhow::Result<()> {
     let mut message = Vec::new();
-    Stock::new(MESSAGE_BYTES[0]).write(1, &mut message);
+    MessageGenerator::new(MESSAGE_BYTES[0]).write(1, &mut message);
     for _ in 0..times {
-        black_box(piece::encode(black_box(&message), PiecePlace::Whole)?);
+        black_box(piece::encode(black_box(&message), PiecePosition::Whole)?);
     }
     Ok(())
 }
 
 fn piece_decode(times: usize) -> anyhow::Result<()> {
     let mut message = Vec::new();
-    Stock::new(MESSAGE_BYTES[0]).write(1, &mut message);
-    let record = piece::encode(&message, PiecePlace::Whole)?.record;
+    MessageGenerator::new(MESSAGE_BYTES[0]).write(1, &mut message);
+    let record = piece::encode(&message, PiecePosition::Whole)?.record;
     for _ in 0..times {
         black_box(piece::decode(black_box(&record))?);
     }

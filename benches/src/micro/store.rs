@@ -11,7 +11,7 @@ use mailstore::{DeliveryId, MailMachine, Mailstore};
 use replication::testing::{MemoryGroups, MemoryReplica};
 
 use crate::limits::{MESSAGE_BYTES, MICRO_MESSAGES};
-use crate::message::Stock;
+use crate::message::MessageGenerator;
 
 const GROUP: GroupId = GroupId(1);
 const ACCOUNT: AccountId = AccountId(11);
@@ -70,7 +70,7 @@ pub(super) fn read_structures(times: usize) -> anyhow::Result<()> {
 }
 
 /// Reads the data for a repeated FETCH of header fields of [`MICRO_MESSAGES`] messages.
-pub(super) fn read_kept_fields(times: usize) -> anyhow::Result<()> {
+pub(super) fn read_cached_fields(times: usize) -> anyhow::Result<()> {
     let store = empty_store();
     crate::turns::runtime()?.block_on(async {
         deliver_to_one(&store, MICRO_MESSAGES).await?;
@@ -89,11 +89,11 @@ pub(super) fn read_kept_fields(times: usize) -> anyhow::Result<()> {
         };
         let list = account.field_list(mailbox, b"Date");
         for row in rows().await? {
-            list.keep(&row, b"Date: Wed, 25 Nov 2026 09:00:00 +0000\r\n\r\n");
+            list.insert(&row, b"Date: Wed, 25 Nov 2026 09:00:00 +0000\r\n\r\n");
         }
         for _ in 0..times {
             let rows = rows().await?;
-            let kept = list.leading(rows.iter().map(|row| row.uid));
+            let kept = list.get_leading(rows.iter().map(|row| row.uid));
             let checked = kept.iter().zip(&rows).filter_map(|(fields, row)| fields.checked(row));
             ensure!(checked.count() == MICRO_MESSAGES, "fields are missing");
         }
@@ -107,7 +107,7 @@ fn inbox() -> anyhow::Result<MailboxName> {
 
 async fn deliver_to_one(store: &Mailstore, messages: usize) -> anyhow::Result<()> {
     store.account(ACCOUNT, GROUP).ensure(None).await?;
-    let (stock, mut message) = (Stock::new(MESSAGE_BYTES[0]), Vec::new());
+    let (stock, mut message) = (MessageGenerator::new(MESSAGE_BYTES[0]), Vec::new());
     for number in 0..messages as u64 {
         stock.write(number, &mut message);
         let mut writer = store.body_writer([GROUP]);
@@ -118,12 +118,12 @@ async fn deliver_to_one(store: &Mailstore, messages: usize) -> anyhow::Result<()
             group: GROUP,
             prefix: b"Return-Path: <ann@sender.test>\r\nDelivered-To: user1@demo.test\r\n".to_vec(),
             path: "user1@demo.test".to_owned(),
-            has_room: true,
-            asked: None,
+            has_free_quota: true,
+            requested_dsn: None,
             is_junk: false,
         };
         let delivered = store.deliver(body, &delivery(number), &[recipient]).await;
-        let answer = delivered.answers.into_iter().next().context("no answer")?;
+        let answer = delivered.results.into_iter().next().context("no answer")?;
         ensure!(black_box(answer).is_ok(), "a message was not delivered");
     }
     Ok(())

@@ -8,9 +8,9 @@ use anyhow::Context;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
-use crate::imap::{Answer, Client, How};
+use crate::imap::{Client, ConnectMode, Response};
 use crate::limits::{MIXED_MESSAGES, MIXED_STEPS};
-use crate::message::Stock;
+use crate::message::MessageGenerator;
 
 /// The names of the client's operations.
 pub(super) const KINDS: [&str; 13] = [
@@ -55,11 +55,11 @@ enum Step {
 
 /// Command latencies in seconds, indexed like [`KINDS`].
 #[derive(Clone, Default)]
-pub(super) struct Did {
+pub(super) struct Latencies {
     pub(super) waits: [Vec<f64>; KINDS.len()],
 }
 
-impl Did {
+impl Latencies {
     pub(super) fn merge(&mut self, other: Self) {
         for (waits, more) in self.waits.iter_mut().zip(other.waits) {
             waits.extend(more);
@@ -67,29 +67,29 @@ impl Did {
     }
 }
 
-pub(super) struct Mixer {
+pub(super) struct MixedClient {
     address: SocketAddr,
     account: usize,
     rng: SmallRng,
-    stock: Arc<Stock>,
-    did: Did,
+    stock: Arc<MessageGenerator>,
+    did: Latencies,
     /// Messages in INBOX, which nobody else changes.
     exists: u64,
 }
 
-impl Mixer {
-    pub(super) fn new(address: SocketAddr, client: usize, round: usize, stock: Arc<Stock>) -> Self {
+impl MixedClient {
+    pub(super) fn new(address: SocketAddr, client: usize, round: usize, stock: Arc<MessageGenerator>) -> Self {
         Self {
             address,
             account: client + 1,
             rng: SmallRng::seed_from_u64((round * 1_000 + client) as u64),
             stock,
-            did: Did::default(),
+            did: Latencies::default(),
             exists: 0,
         }
     }
 
-    pub(super) async fn run(mut self, until: Instant) -> anyhow::Result<Did> {
+    pub(super) async fn run(mut self, until: Instant) -> anyhow::Result<Latencies> {
         while Instant::now() < until {
             self.session(until)
                 .await
@@ -99,7 +99,7 @@ impl Mixer {
     }
 
     async fn session(&mut self, until: Instant) -> anyhow::Result<()> {
-        let mut client = Client::connect(self.address, &How::Plain).await?;
+        let mut client = Client::connect(self.address, &ConnectMode::Plain).await?;
         let login = format!("LOGIN user{}@demo.test demo", self.account);
         self.command(&mut client, 0, &login).await?;
         self.command(&mut client, 1, "SELECT INBOX").await?;
@@ -176,7 +176,7 @@ impl Mixer {
         Ok(())
     }
 
-    async fn command(&mut self, client: &mut Client, kind: usize, command: &str) -> anyhow::Result<Answer> {
+    async fn command(&mut self, client: &mut Client, kind: usize, command: &str) -> anyhow::Result<Response> {
         let begun = Instant::now();
         let answer = client.run(command).await?;
         self.did.waits[kind].push(begun.elapsed().as_secs_f64());

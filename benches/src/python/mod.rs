@@ -10,11 +10,11 @@ use std::time::Duration;
 
 use anyhow::Context;
 
-use crate::imap::{Client, How};
+use crate::imap::{Client, ConnectMode};
 use crate::limits::{APPEND_BATCH, MESSAGE_BYTES};
-use crate::message::Stock;
-use crate::report::{Findings, Shown};
-use crate::server::{Server, succeed};
+use crate::message::MessageGenerator;
+use crate::report::{Results, SpeedFormat};
+use crate::server::{Server, run_checked};
 use crate::turns::{self, Bench, Cell, Load};
 
 #[derive(clap::Args)]
@@ -65,16 +65,16 @@ const TASKS: [Task; 4] = [
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let bench = Bench::start(dir, &options.turns)?;
-    let mut findings = Findings {
+    let mut findings = Results {
         title: "Python's standard library, one client, 4 kB",
-        heads: vec!["module"],
+        headings: vec!["module"],
         cells: TASKS.iter().map(|task| Cell::new([task.label], "≥ 1")).collect(),
         unit: "msg",
-        shown: Shown::Rate,
+        shown: SpeedFormat::Rate,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
-    let stock = Stock::new(MESSAGE_BYTES[0]);
+    let stock = MessageGenerator::new(MESSAGE_BYTES[0]);
     for server in &bench.servers {
         bench.runtime.block_on(fill_reader(server, &stock))?;
     }
@@ -82,7 +82,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     stock.write(0, &mut message);
     let message = String::from_utf8(message).context("the message is not text")?;
     let mut acknowledged = vec![APPEND_BATCH; bench.servers.len()];
-    bench.all_turns(&mut findings, options.turns.each.wanted(), |which, wanted| {
+    bench.all_turns(&mut findings, options.turns.each.turn_duration(), |which, wanted| {
         let task = &TASKS[which.cell];
         let turn = bench.turn(which, async |server| run_client(server, task, &message, wanted))?;
         if task.account != READER {
@@ -95,8 +95,8 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     bench.stop()
 }
 
-async fn fill_reader(server: &Server, stock: &Stock) -> anyhow::Result<()> {
-    let mut client = Client::connect(server.imap[0], &How::Plain).await?;
+async fn fill_reader(server: &Server, stock: &MessageGenerator) -> anyhow::Result<()> {
+    let mut client = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
     client.log_in(READER).await?;
     for _ in 0..APPEND_BATCH {
         client.append(stock, 0..1, false).await.context("append")?;
@@ -111,12 +111,12 @@ fn run_client(server: &Server, task: &Task, message: &str, wanted: Duration) -> 
     command.arg((task.address)(server).port().to_string());
     command.args([&format!("user{}@demo.test", task.account), "demo"]);
     command.args([&wanted.as_secs_f64().to_string(), message]);
-    let output = succeed(&mut command).with_context(|| format!("run {}", task.label))?;
+    let output = run_checked(&mut command).with_context(|| format!("run {}", task.label))?;
     let waits: Result<Vec<f64>, _> = String::from_utf8_lossy(&output).lines().map(str::parse).collect();
     let waits = waits.context("read the client's times")?;
     Ok(Load {
-        took: Duration::from_secs_f64(waits.iter().sum()),
+        elapsed: Duration::from_secs_f64(waits.iter().sum()),
         operations: waits.len(),
-        waits,
+        latencies: waits,
     })
 }

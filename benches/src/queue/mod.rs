@@ -5,7 +5,7 @@
 //!
 //! Invariant: everything runs in a network namespace without a link, so no packet leaves this machine.
 
-mod names;
+mod dns;
 mod receiver;
 mod world;
 
@@ -21,9 +21,9 @@ use tokio::runtime::Runtime;
 use self::receiver::Receiver;
 use self::world::{DOMAINS_MAX, SENDER_ADDRESS, SENDER_NAME, World};
 use crate::limits::{CONNECTIONS, MESSAGE_BYTES, QUEUE_LOOK_EVERY, QUEUE_MESSAGES_MAX, QUEUE_WITHIN};
-use crate::lmtp::{self, Recipients, Work};
-use crate::message::Stock;
-use crate::report::{short, table};
+use crate::lmtp::{self, Recipients, Workload};
+use crate::message::MessageGenerator;
+use crate::report::{format_number, table};
 use crate::server::Server;
 use crate::statistics::{quantile, ratio};
 use crate::{disk, memory, turns};
@@ -53,7 +53,7 @@ enum Kind {
 }
 
 /// The results of one server.
-struct Found {
+struct Measurement {
     name: String,
     /// The disk's synced appends per second, measured just before.
     disk: f64,
@@ -70,10 +70,10 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         return Ok(());
     };
     let runtime = turns::runtime()?;
-    runtime.block_on(names::serve(world))?;
+    runtime.block_on(dns::serve(world))?;
     let mut found = Vec::new();
     for kind in &options.servers {
-        let place = turns::place(dir)?;
+        let place = turns::server_temp_dir(dir)?;
         let server = start(*kind, place.path(), &runtime)?;
         found.push(runtime.block_on(measure(&server, place.path(), world, options))?);
         server.stop()?;
@@ -101,16 +101,16 @@ fn start(kind: Kind, place: &Path, runtime: &Runtime) -> anyhow::Result<Server> 
     }))?
 }
 
-async fn measure(server: &Server, place: &Path, world: World, options: &Options) -> anyhow::Result<Found> {
+async fn measure(server: &Server, place: &Path, world: World, options: &Options) -> anyhow::Result<Measurement> {
     let alive = (0..options.messages).filter(|number| world.is_alive(number % options.domains));
     let (alive, receiver) = (alive.count(), Receiver::start().await?);
     let (disk, cpu_before) = (disk::synced_appends_per_second(place)?, server.cpu()?);
     let started = Instant::now();
-    let work = Work {
+    let work = Workload {
         connections: CONNECTIONS[2],
-        recipients: Recipients::Elsewhere(options.domains, receiver.began()),
-        stock: Arc::new(Stock::new(MESSAGE_BYTES[0])),
-        wanted: QUEUE_WITHIN,
+        recipients: Recipients::Remote(options.domains, receiver.began()),
+        stock: Arc::new(MessageGenerator::new(MESSAGE_BYTES[0])),
+        duration: QUEUE_WITHIN,
         messages_max: options.messages,
     };
     let watch = async {
@@ -135,10 +135,10 @@ async fn measure(server: &Server, place: &Path, world: World, options: &Options)
     let (load, memory_bytes_max) = tokio::try_join!(lmtp::deliver(&server.smtp, &work, &numbers), watch)?;
     let cpu = server.cpu()?.saturating_sub(cpu_before);
     let (last, delays) = receiver.finish().await?;
-    Ok(Found {
+    Ok(Measurement {
         name: server.name.clone(),
         disk,
-        accepted_in: load.took,
+        accepted_in: load.elapsed,
         sent_in: last - started,
         delays,
         cpu,
@@ -159,7 +159,7 @@ const HEADER: [&str; 10] = [
     "goal",
 ];
 
-fn row(found: &Found, first: &Found) -> Vec<String> {
+fn row(found: &Measurement, first: &Measurement) -> Vec<String> {
     let sent_in = found.sent_in.as_secs_f64();
     let mut row = vec![found.name.clone()];
     let figures = [
@@ -170,11 +170,11 @@ fn row(found: &Found, first: &Found) -> Vec<String> {
         quantile(&found.delays, 0.99),
         found.cpu.as_secs_f64(),
     ];
-    row.extend(figures.map(short));
+    row.extend(figures.map(format_number));
     let goal = if found.name == first.name { "" } else { "≥ 1 ×" };
     row.extend([
         (found.memory_bytes_max >> 20).to_string(),
-        short(found.disk),
+        format_number(found.disk),
         goal.to_owned(),
     ]);
     row

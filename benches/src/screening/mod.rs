@@ -11,10 +11,10 @@ use std::sync::Arc;
 
 use anyhow::ensure;
 
-use self::world::World;
+use self::world::MockServices;
 use crate::limits::{CONNECTIONS, FILTER_TAKES, MESSAGE_BYTES, PORTS_PER_CLUSTER};
-use crate::lmtp::{self, Recipients, Work};
-use crate::report::{Findings, Shown};
+use crate::lmtp::{self, Recipients, Workload};
+use crate::report::{Results, SpeedFormat};
 use crate::server::Server;
 use crate::turns::{self, Bench, Cell, Kind, Rounds};
 
@@ -24,32 +24,32 @@ pub(crate) fn run(dir: &Path, options: &Rounds) -> anyhow::Result<()> {
         .worker_threads(1)
         .enable_all()
         .build()?;
-    let (world, place) = (outside.block_on(World::start())?, turns::place(dir)?);
+    let (world, place) = (outside.block_on(MockServices::start())?, turns::server_temp_dir(dir)?);
     let bench = Bench::of(servers(&world, place.path(), options.base_port)?, place)?;
     let (mut cells, mut works) = (Vec::new(), Vec::new());
     for (size, connections) in [(0, 0), (0, 2), (1, 2)].map(|(size, at)| (MESSAGE_BYTES[size], CONNECTIONS[at])) {
         cells.push(Cell::new([&format!("{} kB", size >> 10), &connections.to_string()], ""));
-        works.push(Work {
+        works.push(Workload {
             connections,
             recipients: Recipients::AccountOverSmtp,
             stock: Arc::new(world.stock(size)?),
-            wanted: options.wanted(),
+            duration: options.turn_duration(),
             messages_max: u64::MAX,
         });
     }
-    let mut findings = Findings {
+    let mut findings = Results {
         title: "Screening of signed mail over SMTP",
-        heads: vec!["size", "connections"],
+        headings: vec!["size", "connections"],
         cells,
         unit: "msg",
-        shown: Shown::Rate,
+        shown: SpeedFormat::Rate,
         turns: Vec::new(),
         rounds: options.rounds,
     };
     let (numbers, mut acknowledged) = (Arc::default(), vec![0; bench.servers.len()]);
-    bench.all_turns(&mut findings, options.wanted(), |which, wanted| {
-        let work = Work {
-            wanted,
+    bench.all_turns(&mut findings, options.turn_duration(), |which, wanted| {
+        let work = Workload {
+            duration: wanted,
             ..works[which.cell].clone()
         };
         let turn = bench.turn(which, async |server| lmtp::deliver(&server.smtp, &work, &numbers).await)?;
@@ -62,8 +62,8 @@ pub(crate) fn run(dir: &Path, options: &Rounds) -> anyhow::Result<()> {
     bench.stop()
 }
 
-fn servers(world: &World, place: &Path, base_port: u16) -> anyhow::Result<Vec<Server>> {
-    let World { resolver, filter, .. } = world;
+fn servers(world: &MockServices, place: &Path, base_port: u16) -> anyhow::Result<Vec<Server>> {
+    let MockServices { resolver, filter, .. } = world;
     let checks =
         format!("[inbound]\nresolvers = ['{resolver}']\n[[inbound.block_list]]\nname = 'list'\nzone = 'list.test'\n");
     let filtered = format!("{checks}[[inbound.filter]]\nkind = 'spamd'\nhosts = ['{filter}']\nwhen_absent = 'defer'\n");
@@ -80,7 +80,7 @@ fn servers(world: &World, place: &Path, base_port: u16) -> anyhow::Result<Vec<Se
 
 /// Verifies that the checks ran. A check that aborts early is cheap, so its rate would be meaningless.
 fn ensure_screened(server: &Server) -> anyhow::Result<()> {
-    let last = server.ask(&["trace", "ann@sender.test", "--limit", "1"])?;
+    let last = server.run_tool(&["trace", "ann@sender.test", "--limit", "1"])?;
     let screened = last[0]["screened"].as_str().unwrap_or_default();
     ensure!(screened.contains("dmarc=pass"), "{} says {screened:?}", server.name);
     println!("The last message, {}: {screened}\n", server.name);

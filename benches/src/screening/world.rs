@@ -16,19 +16,19 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
 
 use crate::limits::FILTER_TAKES;
-use crate::message::Stock;
+use crate::message::MessageGenerator;
 use crate::resolver;
 
 const CLIENT: &str = "bench.sender.test.";
 
 /// The mock resolver and filter. They answer as long as their runtime runs.
-pub(super) struct World {
+pub(super) struct MockServices {
     pub(super) resolver: SocketAddr,
     pub(super) filter: SocketAddr,
     key: KeyPair,
 }
 
-impl World {
+impl MockServices {
     pub(super) async fn start() -> anyhow::Result<Self> {
         let (socket, listener) = (
             UdpSocket::bind("127.0.0.1:0").await?,
@@ -50,14 +50,14 @@ impl World {
     }
 
     /// Messages with a signature of the sender.
-    pub(super) fn stock(&self, size: usize) -> anyhow::Result<Stock> {
+    pub(super) fn stock(&self, size: usize) -> anyhow::Result<MessageGenerator> {
         let key = RsaKey::<Sha256>::from_key_der(PrivateKeyDer::Pkcs8(self.key.serialize_der().into()));
         let signer = DkimSigner::from_key(key.map_err(|error| anyhow!("read the key: {error}"))?);
         let signer = signer
             .domain("sender.test")
             .selector("bench")
             .headers(["From", "To", "Date"]);
-        Stock::new(size).signed(|message| {
+        MessageGenerator::new(size).signed(|message| {
             let signature = signer.sign(message).map_err(|error| anyhow!("sign: {error}"))?;
             Ok(signature.to_header())
         })

@@ -7,7 +7,7 @@ use std::process::Command;
 
 use anyhow::{Context, ensure};
 
-use super::process::succeed;
+use super::process::run_checked;
 
 const DAY_SECONDS: u64 = 86_400;
 
@@ -33,7 +33,7 @@ impl Clock {
             &format!("-DAHEAD={}", days * DAY_SECONDS),
             "-o",
         ]);
-        succeed(compiler.arg(&library).arg(source))?;
+        run_checked(compiler.arg(&library).arg(source))?;
         let clock = Self { preload: Some(library) };
         let now = Self::default().seconds()?;
         ensure!(clock.seconds()? >= now + days * DAY_SECONDS, "the clock cannot be set");
@@ -42,7 +42,7 @@ impl Clock {
 
     /// Returns this clock's seconds since 1970.
     fn seconds(&self) -> anyhow::Result<u64> {
-        let said = succeed(self.command("date").arg("+%s"))?;
+        let said = run_checked(self.command("date").arg("+%s"))?;
         String::from_utf8_lossy(&said).trim().parse().context("read the time")
     }
 

@@ -11,7 +11,7 @@ use anyhow::{Context, ensure};
 use nix::unistd::{Group, Uid, User, getgid, getuid};
 
 use super::process::{Process, wait_listening};
-use super::{Again, Clock, Server, loopback};
+use super::{Clock, Launcher, Server, loopback};
 use crate::limits::{CONNECTIONS, IDLE_SESSIONS, MIXED_CLIENTS};
 
 /// The user that Dovecot's packages create. It owns the mail when this program runs as root, because Dovecot does not allow root
@@ -23,7 +23,7 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
     let version = Command::new(&program).arg("--version").output();
     let version = String::from_utf8_lossy(&version.context("ask Dovecot for its version")?.stdout).into_owned();
     let owner = Owner::find()?;
-    ensure_passable(dir)?;
+    ensure_traversable(dir)?;
     // Dovecot's processes run as several users, which all must be able to traverse the directory.
     DirBuilder::new()
         .mode(0o755)
@@ -66,7 +66,7 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
         imap: vec![ports.imap],
         imaps: vec![ports.imaps],
         pop3: vec![ports.pop3],
-        trusted,
+        trust_anchor: trusted,
         dir: dir.to_owned(),
         roots: processes.iter().map(|process| process.child.id()).collect(),
         processes,
@@ -75,7 +75,7 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
 }
 
 /// Dovecot's processes may run as a different user than this process.
-fn ensure_passable(dir: &Path) -> anyhow::Result<()> {
+fn ensure_traversable(dir: &Path) -> anyhow::Result<()> {
     for above in dir.ancestors().skip(1) {
         let mode = fs::metadata(above)
             .with_context(|| format!("look at {}", above.display()))?
@@ -106,7 +106,7 @@ struct Master {
     clock: Clock,
 }
 
-impl Again for Master {
+impl Launcher for Master {
     fn launch(&self) -> anyhow::Result<Vec<Process>> {
         let mut command = self.clock.command(&self.program);
         let file = self.dir.join("dovecot.conf");

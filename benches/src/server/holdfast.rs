@@ -12,8 +12,8 @@ use std::time::Instant;
 use anyhow::{Context, bail, ensure};
 use serde_json::Value;
 
-use super::process::{Process, stop_all, succeed, wait_listening};
-use super::{Again, Build, Clock, Halt, Server, loopback};
+use super::process::{Process, run_checked, stop_all, wait_listening};
+use super::{Build, Clock, Halt, Launcher, Server, loopback};
 use crate::limits::{ACCOUNTS, LOOK_EVERY, START_WITHIN};
 
 const SMTP: u16 = 25;
@@ -26,14 +26,14 @@ const PORT_STEP: u16 = 1_000;
 
 /// The layout of a demo: nodes, shelves per node, mail groups and base port.
 #[derive(Clone, Copy)]
-pub(crate) struct Shape {
+pub(crate) struct Topology {
     pub(crate) nodes: u16,
     pub(crate) shelves: u16,
     pub(crate) groups: u16,
     pub(crate) base_port: u16,
 }
 
-impl Shape {
+impl Topology {
     /// Returns the name used in tables.
     pub(crate) fn name(&self) -> String {
         match (self.nodes, self.shelves) {
@@ -52,7 +52,7 @@ impl Shape {
     }
 }
 
-pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<Server> {
+pub(super) fn start(dir: &Path, shape: Topology, build: &Build) -> anyhow::Result<Server> {
     let name = shape.name() + if build.is_second { " (second build)" } else { "" };
     fs::create_dir_all(dir).with_context(|| format!("make {}", dir.display()))?;
     let log = dir.with_extension("log");
@@ -103,7 +103,7 @@ pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<S
         imap: shape.at_all(IMAP),
         imaps: shape.at_all(IMAPS),
         pop3: shape.at_all(POP3),
-        trusted: dir.join("n1/ca.pem"),
+        trust_anchor: dir.join("n1/ca.pem"),
         dir: dir.to_owned(),
         roots: (1..=shape.nodes).map(pid).collect::<anyhow::Result<_>>()?,
         processes: vec![process],
@@ -136,12 +136,12 @@ fn wait_ready(lines: &Receiver<String>, log: &Path) -> anyhow::Result<Vec<String
 /// The nodes of a demo that was stopped.
 struct Nodes {
     dir: PathBuf,
-    shape: Shape,
+    shape: Topology,
     build: Build,
     recovery_key: Option<String>,
 }
 
-impl Again for Nodes {
+impl Launcher for Nodes {
     fn launch(&self) -> anyhow::Result<Vec<Process>> {
         (1..=self.shape.nodes)
             .map(|node| start_node(&self.build, &self.dir, node))
@@ -167,7 +167,7 @@ impl Again for Nodes {
         Ok(())
     }
 
-    fn lose_a_shelf(&self, processes: &mut [Process]) -> anyhow::Result<()> {
+    fn destroy_shelf(&self, processes: &mut [Process]) -> anyhow::Result<()> {
         let (node, last) = (self.shape.nodes, processes.last_mut().context("it does not run")?);
         stop_all(std::slice::from_mut(last), Halt::Killed)?;
         let shelf = self.dir.join(format!("n{node}/shelf1"));
@@ -176,7 +176,8 @@ impl Again for Nodes {
             .with_context(|| format!("empty {}", shelf.display()))?;
         *last = start_node(&self.build, &self.dir, node)?;
         wait_listening(last, self.shape.at(node, IMAP), &self.dir.join(format!("n{node}/log")))?;
-        self.ask(&["shelf", "replace", &format!("n{node}/shelf1")]).map(drop)
+        self.run_tool(&["shelf", "replace", &format!("n{node}/shelf1")])
+            .map(drop)
     }
 
     fn add_node(&mut self, processes: &mut Vec<Process>) -> anyhow::Result<()> {
@@ -194,18 +195,18 @@ impl Again for Nodes {
             self.recovery_key.as_ref().context("the demo told no recovery key")?,
         )?;
         let mut add = tool_command(&self.build, &self.dir, &["node", "add", &name, "--here"]);
-        succeed(add.stdin(File::open(&key)?))?;
-        succeed(node_command(&self.build, &self.dir, node).arg("--init-shelves"))?;
+        run_checked(add.stdin(File::open(&key)?))?;
+        run_checked(node_command(&self.build, &self.dir, node).arg("--init-shelves"))?;
         processes.push(start_node(&self.build, &self.dir, node)?);
         self.wait_ready(processes)
     }
 
-    fn ask(&self, arguments: &[&str]) -> anyhow::Result<Value> {
-        let said = succeed(tool_command(&self.build, &self.dir, arguments).arg("--json"))?;
+    fn run_tool(&self, arguments: &[&str]) -> anyhow::Result<Value> {
+        let said = run_checked(tool_command(&self.build, &self.dir, arguments).arg("--json"))?;
         serde_json::from_slice(&said).context("read what the tool says")
     }
 
-    fn is_whole(&self) -> anyhow::Result<bool> {
+    fn is_fully_replicated(&self) -> anyhow::Result<bool> {
         let told = tool(&self.build, &self.dir, &["status", "--json"])?;
         let status: Value = serde_json::from_slice(&told.stdout).context("read what the tool says")?;
         let runs = |replica: &&Value| replica["state"] == "leader" || replica["state"] == "follower";

@@ -19,9 +19,9 @@ use serde_json::Value;
 
 pub(crate) use self::build::Build;
 pub(crate) use self::clock::Clock;
-pub(crate) use self::holdfast::Shape;
+pub(crate) use self::holdfast::Topology;
 use self::process::Process;
-pub(crate) use self::process::succeed;
+pub(crate) use self::process::run_checked;
 use crate::limits::{LOOK_EVERY, SETTLE_WITHIN, SETTLED_CORES};
 use crate::{cpu, disk};
 
@@ -43,17 +43,17 @@ pub(crate) struct Server {
     /// POP3 addresses, without TLS.
     pub(crate) pop3: Vec<SocketAddr>,
     /// The trust anchor for the certificate of `imaps`.
-    pub(crate) trusted: PathBuf,
+    pub(crate) trust_anchor: PathBuf,
     /// The data directory.
     dir: PathBuf,
     /// The processes whose CPU time counts, including their descendants.
     roots: Vec<u32>,
     processes: Vec<Process>,
-    again: Box<dyn Again>,
+    again: Box<dyn Launcher>,
 }
 
 /// Restarts a server in its directory.
-trait Again: Send {
+trait Launcher: Send {
     /// Starts the processes whose CPU time counts.
     fn launch(&self) -> anyhow::Result<Vec<Process>>;
 
@@ -66,12 +66,12 @@ trait Again: Send {
     }
 
     /// Destroys the server's last disk and replaces it with a new one.
-    fn lose_a_shelf(&self, _: &mut [Process]) -> anyhow::Result<()> {
+    fn destroy_shelf(&self, _: &mut [Process]) -> anyhow::Result<()> {
         bail!("it has but one copy")
     }
 
     /// Whether all data is fully replicated.
-    fn is_whole(&self) -> anyhow::Result<bool> {
+    fn is_fully_replicated(&self) -> anyhow::Result<bool> {
         Ok(true)
     }
 
@@ -81,7 +81,7 @@ trait Again: Send {
     }
 
     /// See [`Server::run_tool`].
-    fn ask(&self, _: &[&str]) -> anyhow::Result<Value> {
+    fn run_tool(&self, _: &[&str]) -> anyhow::Result<Value> {
         bail!("it is no cluster")
     }
 }
@@ -99,7 +99,7 @@ impl Server {
     ///
     /// # Errors
     /// When it does not start.
-    pub(crate) fn holdfast(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<Self> {
+    pub(crate) fn holdfast(dir: &Path, shape: Topology, build: &Build) -> anyhow::Result<Self> {
         holdfast::start(dir, shape, build)
     }
 
@@ -161,7 +161,7 @@ impl Server {
     pub(crate) fn restart(&mut self, cold: bool) -> anyhow::Result<()> {
         self.halt(Halt::InOrder)?;
         if cold {
-            self.drop_from_memory()?;
+            self.evict_from_page_cache()?;
         }
         self.launch()?;
         let ready = self.again.wait_ready(&mut self.processes);
@@ -189,8 +189,8 @@ impl Server {
     }
 
     /// Evicts a stopped server's files from the page cache.
-    pub(crate) fn drop_from_memory(&self) -> anyhow::Result<()> {
-        disk::drop_from_memory(&self.dir)
+    pub(crate) fn evict_from_page_cache(&self) -> anyhow::Result<()> {
+        disk::evict_from_page_cache(&self.dir)
     }
 
     /// Starts its processes, which may take a while to serve.
@@ -205,15 +205,15 @@ impl Server {
     ///
     /// # Errors
     /// When the server has no other copies, or the rebuild does not begin.
-    pub(crate) fn lose_a_shelf(&mut self) -> anyhow::Result<()> {
-        let lost = self.again.lose_a_shelf(&mut self.processes);
+    pub(crate) fn destroy_shelf(&mut self) -> anyhow::Result<()> {
+        let lost = self.again.destroy_shelf(&mut self.processes);
         self.roots = self.processes.iter().map(|process| process.child.id()).collect();
         lost.with_context(|| format!("lose a shelf of {}", self.name))
     }
 
     /// Whether all data is fully replicated.
-    pub(crate) fn is_whole(&self) -> anyhow::Result<bool> {
-        self.again.is_whole()
+    pub(crate) fn is_fully_replicated(&self) -> anyhow::Result<bool> {
+        self.again.is_fully_replicated()
     }
 
     /// Adds a node `nK`, whose shelf is the directory `nK-shelf1`. Returns once the cluster is healthy.
@@ -230,8 +230,8 @@ impl Server {
     ///
     /// # Errors
     /// When the server is not a cluster, or the tool exits non-zero.
-    pub(crate) fn ask(&self, arguments: &[&str]) -> anyhow::Result<Value> {
-        self.again.ask(arguments)
+    pub(crate) fn run_tool(&self, arguments: &[&str]) -> anyhow::Result<Value> {
+        self.again.run_tool(arguments)
     }
 
     /// Shuts the server down cleanly.

@@ -8,8 +8,8 @@ use std::process::{Command, Stdio};
 
 use anyhow::Context;
 
-use super::process::{Process, succeed, wait_listening};
-use super::{Again, Server, loopback};
+use super::process::{Process, run_checked, wait_listening};
+use super::{Launcher, Server, loopback};
 use crate::limits::{CONNECTIONS, POSTFIX_CONNECT_WITHIN, POSTFIX_SENDERS};
 
 const PORT: u16 = 2525;
@@ -34,7 +34,7 @@ postlog unix-dgram n - n - 1 postlogd
 /// `name` is the host name. The caller has its own network namespace, where the port is free.
 pub(super) fn start(dir: &Path, name: &str) -> anyhow::Result<Server> {
     let default = |key| {
-        let said = succeed(Command::new("/usr/sbin/postconf").args(["-dh", key])).context("install postfix")?;
+        let said = run_checked(Command::new("/usr/sbin/postconf").args(["-dh", key])).context("install postfix")?;
         anyhow::Ok(String::from_utf8_lossy(&said).trim().to_owned())
     };
     let (at, seconds, clients) = (dir.display(), POSTFIX_CONNECT_WITHIN.as_secs(), CONNECTIONS[2]);
@@ -52,7 +52,7 @@ pub(super) fn start(dir: &Path, name: &str) -> anyhow::Result<Server> {
     fs::write(dir.join("main.cf"), main)?;
     fs::write(dir.join("master.cf"), master)?;
     // This creates the queue directories.
-    succeed(Command::new("/usr/sbin/postfix").arg("-c").arg(dir).arg("check"))?;
+    run_checked(Command::new("/usr/sbin/postfix").arg("-c").arg(dir).arg("check"))?;
     let again = Master {
         program: Path::new(&default("daemon_directory")?).join("master"),
         dir: dir.to_owned(),
@@ -69,7 +69,7 @@ pub(super) fn start(dir: &Path, name: &str) -> anyhow::Result<Server> {
         imap: Vec::new(),
         imaps: Vec::new(),
         pop3: Vec::new(),
-        trusted: PathBuf::new(),
+        trust_anchor: PathBuf::new(),
         dir: dir.to_owned(),
         roots: processes.iter().map(|process| process.child.id()).collect(),
         processes,
@@ -84,7 +84,7 @@ struct Master {
     address: SocketAddr,
 }
 
-impl Again for Master {
+impl Launcher for Master {
     fn launch(&self) -> anyhow::Result<Vec<Process>> {
         let mut command = Command::new(&self.program);
         command.arg("-c").arg(&self.dir).stdin(Stdio::null());

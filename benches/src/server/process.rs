@@ -26,21 +26,21 @@ impl Process {
         Ok(Self { child })
     }
 
-    pub(super) fn ended(&mut self) -> anyhow::Result<Option<ExitStatus>> {
+    pub(super) fn exit_status(&mut self) -> anyhow::Result<Option<ExitStatus>> {
         self.child.try_wait().context("look at a process")
     }
 
-    fn tell_to_end(&mut self, signal: Signal) -> anyhow::Result<()> {
-        if self.ended()?.is_some() {
+    fn send_signal(&mut self, signal: Signal) -> anyhow::Result<()> {
+        if self.exit_status()?.is_some() {
             return Ok(());
         }
         let pid = Pid::from_raw(i32::try_from(self.child.id()).context("a pid")?);
         kill(pid, signal).context("signal a process")
     }
 
-    fn wait_for_end(&mut self) -> anyhow::Result<()> {
+    fn wait_for_exit(&mut self) -> anyhow::Result<()> {
         let deadline = Instant::now() + STOP_WITHIN;
-        while self.ended()?.is_none() {
+        while self.exit_status()?.is_none() {
             if Instant::now() >= deadline {
                 self.child
                     .kill()
@@ -62,13 +62,13 @@ pub(super) fn stop_all(processes: &mut [Process], how: Halt) -> anyhow::Result<(
     };
     processes
         .iter_mut()
-        .try_for_each(|process| process.tell_to_end(signal))?;
-    processes.iter_mut().try_for_each(Process::wait_for_end)
+        .try_for_each(|process| process.send_signal(signal))?;
+    processes.iter_mut().try_for_each(Process::wait_for_exit)
 }
 
 impl Drop for Process {
     fn drop(&mut self) {
-        if let Err(error) = self.tell_to_end(Signal::SIGTERM).and_then(|()| self.wait_for_end()) {
+        if let Err(error) = self.send_signal(Signal::SIGTERM).and_then(|()| self.wait_for_exit()) {
             eprintln!("bench: a server did not stop in order: {error:#}");
         }
     }
@@ -78,7 +78,7 @@ impl Drop for Process {
 pub(super) fn wait_listening(process: &mut Process, address: SocketAddr, log: &Path) -> anyhow::Result<()> {
     let deadline = Instant::now() + START_WITHIN;
     while TcpStream::connect(address).is_err() {
-        if process.ended()?.is_some() || Instant::now() >= deadline {
+        if process.exit_status()?.is_some() || Instant::now() >= deadline {
             let log = fs::read_to_string(log).unwrap_or_default();
             bail!("nothing answers at {address}:\n{log}");
         }
@@ -88,7 +88,7 @@ pub(super) fn wait_listening(process: &mut Process, address: SocketAddr, log: &P
 }
 
 /// Runs a command and returns its standard output. Fails on a non-zero exit status.
-pub(crate) fn succeed(command: &mut Command) -> anyhow::Result<Vec<u8>> {
+pub(crate) fn run_checked(command: &mut Command) -> anyhow::Result<Vec<u8>> {
     let Output { status, stdout, stderr } = command.output().with_context(|| format!("run {command:?}"))?;
     let said = String::from_utf8_lossy(&stderr) + String::from_utf8_lossy(&stdout);
     ensure!(status.success(), "{command:?}: {status}: {said}");

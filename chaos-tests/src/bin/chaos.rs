@@ -5,7 +5,7 @@ use std::fmt::Display;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use chaos_tests::campaign::{self, Harm};
+use chaos_tests::campaign::{self, FaultKind};
 use chaos_tests::imap_model::{self, Groups, Simulator};
 use chaos_tests::machines;
 use chaos_tests::openings::{self, Sample};
@@ -48,7 +48,7 @@ enum Command {
         rounds: u32,
         /// Fault to inject; may be repeated [default: everything]
         #[arg(long = "harm", value_enum)]
-        harms: Vec<Harm>,
+        harms: Vec<FaultKind>,
     },
     /// Check every IMAP response against a model, with concurrent clients at different nodes and injected faults
     #[command(after_help = "Example: chaos imap-model --runs 10000")]
@@ -87,8 +87,8 @@ enum Command {
     #[command(after_help = "Example: chaos outages --harm link-cut --times 20")]
     Outages {
         /// Fault to inject
-        #[arg(long, value_enum, default_value_t = outage::Harm::LinkCut)]
-        harm: outage::Harm,
+        #[arg(long, value_enum, default_value_t = outage::FaultKind::LinkCut)]
+        harm: outage::FaultKind,
         /// Number of repetitions
         #[arg(long, default_value_t = 20)]
         times: usize,
@@ -98,7 +98,7 @@ enum Command {
     Sending {
         /// Fault to inject; may be repeated [default: everything]
         #[arg(long = "harm", value_enum)]
-        harms: Vec<sending::Harm>,
+        harms: Vec<sending::SenderFault>,
         /// Number of repetitions of each fault
         #[arg(long, default_value_t = 1)]
         times: usize,
@@ -165,7 +165,7 @@ fn main() -> ExitCode {
         Command::StrictReceiver => {
             print!(
                 "{}",
-                machines::play("signatures.sh", &machines::THREE, "strict_receiver")
+                machines::run_steps("signatures.sh", &machines::THREE, "strict_receiver")
             );
             ExitCode::SUCCESS
         }
@@ -183,12 +183,12 @@ fn openings(seed: u64, per_kind: usize) -> ExitCode {
 fn upgrade(older: Option<PathBuf>) -> ExitCode {
     let outcome = match older {
         Some(dir) => upgrade::run(&dir),
-        None => upgrade::run(upgrade::play_older().path()),
+        None => upgrade::run(upgrade::simulate_older().path()),
     };
-    verdict(outcome)
+    report_outcome(outcome)
 }
 
-fn verdict(outcome: Result<impl Display, impl Display>) -> ExitCode {
+fn report_outcome(outcome: Result<impl Display, impl Display>) -> ExitCode {
     match outcome {
         Ok(report) => {
             println!("all holds: {report}");
@@ -201,39 +201,39 @@ fn verdict(outcome: Result<impl Display, impl Display>) -> ExitCode {
     }
 }
 
-fn sending(harms: &[sending::Harm], times: usize) -> ExitCode {
+fn sending(harms: &[sending::SenderFault], times: usize) -> ExitCode {
     let harms = if harms.is_empty() {
-        sending::Harm::value_variants()
+        sending::SenderFault::value_variants()
     } else {
         harms
     };
-    verdict(sending::run(&harms.repeat(times)))
+    report_outcome(sending::run(&harms.repeat(times)))
 }
 
 fn routes() -> ExitCode {
-    let far = machines::Shape {
+    let far = machines::MachineSpec {
         name: "far",
         address: "192.0.2.21",
         disks: 0,
     };
     let shapes = [&machines::THREE[..], &[far]].concat();
-    print!("{}", machines::play("routes.sh", &shapes, "every_route"));
-    print!("{}", machines::play("takeover.sh", &shapes, "every_takeover"));
+    print!("{}", machines::run_steps("routes.sh", &shapes, "every_route"));
+    print!("{}", machines::run_steps("takeover.sh", &shapes, "every_takeover"));
     ExitCode::SUCCESS
 }
 
 fn beside_postfix() -> ExitCode {
     let shapes = [("n1", "192.0.2.11"), ("peer", "192.0.2.12"), ("far", "192.0.2.21")];
-    let shapes = shapes.map(|(name, address)| machines::Shape {
+    let shapes = shapes.map(|(name, address)| machines::MachineSpec {
         name,
         address,
         disks: 0,
     });
-    print!("{}", machines::play("beside_postfix.sh", &shapes, "compare"));
+    print!("{}", machines::run_steps("beside_postfix.sh", &shapes, "compare"));
     ExitCode::SUCCESS
 }
 
-fn outages(harm: outage::Harm, times: usize) -> ExitCode {
+fn outages(harm: outage::FaultKind, times: usize) -> ExitCode {
     match outage::run(harm, times) {
         Ok(report) => {
             println!("{report}");
@@ -246,8 +246,8 @@ fn outages(harm: outage::Harm, times: usize) -> ExitCode {
     }
 }
 
-fn campaign(first_seed: u64, runs: u64, rounds: u32, harms: &[Harm]) -> ExitCode {
-    let all = if harms.is_empty() { Harm::ALL } else { harms };
+fn campaign(first_seed: u64, runs: u64, rounds: u32, harms: &[FaultKind]) -> ExitCode {
+    let all = if harms.is_empty() { FaultKind::ALL } else { harms };
     let (mut total, mut failed) = (campaign::Report::default(), 0);
     for seed in first_seed..first_seed.saturating_add(runs) {
         match campaign::run(seed, rounds, all) {
@@ -258,7 +258,7 @@ fn campaign(first_seed: u64, runs: u64, rounds: u32, harms: &[Harm]) -> ExitCode
             Err(violation) => {
                 failed += 1;
                 println!("{violation}");
-                let harms: Vec<String> = harms.iter().map(Harm::to_string).collect();
+                let harms: Vec<String> = harms.iter().map(FaultKind::to_string).collect();
                 println!(
                     "run it again: make chaos SEED={seed} ROUNDS={rounds} HARM=\"{}\"",
                     harms.join(" ")

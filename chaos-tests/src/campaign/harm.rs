@@ -6,7 +6,7 @@ use clap::ValueEnum;
 
 /// The fault of a round. All but the first need `/dev/fuse` and root.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
-pub enum Harm {
+pub enum FaultKind {
     /// Kill a node with SIGKILL, or every third time all nodes; written data survives
     Kill,
     /// Cut the power of a node, or every second time of all nodes; some or all unsynced data is lost
@@ -27,7 +27,7 @@ pub enum Harm {
     Rot,
 }
 
-impl Harm {
+impl FaultKind {
     /// All faults.
     pub const ALL: &[Self] = &[
         Self::Kill,
@@ -42,7 +42,7 @@ impl Harm {
     ];
 
     /// Every n-th injection of this fault hits all nodes at once, so that no group has a quorum. Returns n.
-    pub(super) fn strikes_all_every(self) -> Option<u32> {
+    pub(super) fn all_nodes_period(self) -> Option<u32> {
         match self {
             Self::Kill => Some(3),
             Self::PowerCut | Self::Partition => Some(2),
@@ -55,7 +55,7 @@ impl Harm {
     }
 }
 
-impl fmt::Display for Harm {
+impl fmt::Display for FaultKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let value = self.to_possible_value();
         f.write_str(value.as_ref().map_or("", |value| value.get_name()))

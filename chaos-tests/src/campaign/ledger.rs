@@ -23,12 +23,12 @@ use crate::process::client::Selected;
 
 /// A mailbox of an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Place {
+pub(super) enum Folder {
     Inbox,
     Archive,
 }
 
-impl Place {
+impl Folder {
     pub(super) const ALL: [Self; 2] = [Self::Inbox, Self::Archive];
 
     pub(super) fn name(self) -> &'static str {
@@ -41,7 +41,7 @@ impl Place {
 
 /// How a message came in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Form {
+pub(super) enum Arrival {
     /// With trace headers prepended.
     Delivered,
     /// Unchanged, with its own flags.
@@ -50,7 +50,7 @@ pub(super) enum Form {
 
 /// An operation that is applied to a message at most once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Act {
+pub(super) enum Operation {
     /// To the archive.
     Move,
     Remove,
@@ -60,16 +60,16 @@ pub(super) enum Act {
 enum Progress {
     Untouched,
     /// Requested. It may have taken effect, or may still do so.
-    Begun(Act),
-    Done(Act),
+    Begun(Operation),
+    Done(Operation),
 }
 
 /// Whether a message has `\Flagged`; `None` if that is unknown.
 type Flagged = Option<bool>;
 
 #[derive(Clone, Copy, Debug)]
-struct Fate {
-    form: Form,
+struct MessageState {
+    form: Arrival,
     /// The server has acknowledged it, or shown it.
     is_certain: bool,
     /// The server has acknowledged the message as queued for delivery.
@@ -89,16 +89,16 @@ struct Uids {
 }
 
 #[derive(Debug, Default)]
-struct Book {
-    fates: BTreeMap<u32, Fate>,
-    mailboxes: BTreeMap<Place, Uids>,
+struct AccountLedger {
+    fates: BTreeMap<u32, MessageState>,
+    mailboxes: BTreeMap<Folder, Uids>,
     /// What the first node showed at the end.
     last: Option<View>,
 }
 
 /// A message as a node shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Seen {
+pub(super) struct SeenMessage {
     pub(super) uid: u32,
     pub(super) number: u32,
     /// Sorted, without `\Recent`.
@@ -106,14 +106,14 @@ pub(super) struct Seen {
 }
 
 /// What a node shows of an account, ascending by UID.
-pub(super) type View = BTreeMap<Place, Vec<Seen>>;
+pub(super) type View = BTreeMap<Folder, Vec<SeenMessage>>;
 
 /// A snapshot of the messages whose location is certain. `None` means that the message is certainly gone.
-pub(super) struct Certain(BTreeMap<u32, Option<Place>>);
+pub(super) struct KnownLocations(BTreeMap<u32, Option<Folder>>);
 
 /// The expected state of all accounts. Accounts are numbered from 1.
 pub(super) struct Ledger {
-    books: Vec<Mutex<Book>>,
+    books: Vec<Mutex<AccountLedger>>,
     desks: Vec<Mutex<()>>,
 }
 
@@ -125,34 +125,34 @@ impl Ledger {
         }
     }
 
-    fn book(&self, account: u32) -> MutexGuard<'_, Book> {
+    fn account_ledger(&self, account: u32) -> MutexGuard<'_, AccountLedger> {
         self.books[account as usize - 1].lock().expect("no client panics")
     }
 
     /// Takes the lock for changing an account's messages. Returns `None` if another client holds it.
-    pub(super) fn desk(&self, account: u32) -> Option<MutexGuard<'_, ()>> {
+    pub(super) fn try_lock_account(&self, account: u32) -> Option<MutexGuard<'_, ()>> {
         self.desks[account as usize - 1].try_lock().ok()
     }
 
     /// Records that a message is about to be sent to an account.
-    pub(super) fn sends(&self, account: u32, number: u32, form: Form) {
-        let fate = Fate {
+    pub(super) fn record_send(&self, account: u32, number: u32, form: Arrival) {
+        let fate = MessageState {
             form,
             is_certain: false,
             is_queued: false,
             progress: Progress::Untouched,
             flagged: Some(false),
         };
-        self.book(account).fates.insert(number, fate);
+        self.account_ledger(account).fates.insert(number, fate);
     }
 
     /// Records that the server has acknowledged the message.
-    pub(super) fn acknowledged(&self, account: u32, number: u32) {
+    pub(super) fn record_acknowledged(&self, account: u32, number: u32) {
         self.change(account, number, |fate| fate.is_certain = true);
     }
 
     /// Records that the server has queued the message for delivery.
-    pub(super) fn queued(&self, account: u32, number: u32) {
+    pub(super) fn record_queued(&self, account: u32, number: u32) {
         self.change(account, number, |fate| fate.is_queued = true);
     }
 
@@ -165,14 +165,14 @@ impl Ledger {
         }
     }
 
-    fn change<T>(&self, account: u32, number: u32, change: impl FnOnce(&mut Fate) -> T) -> T {
-        let mut book = self.book(account);
+    fn change<T>(&self, account: u32, number: u32, change: impl FnOnce(&mut MessageState) -> T) -> T {
+        let mut book = self.account_ledger(account);
         change(book.fates.get_mut(&number).expect("it was sent before"))
     }
 
     /// Claims a message for an operation, excluding other clients from then on. Returns whether that succeeded. Requires the
     /// account's lock.
-    pub(super) fn claim(&self, account: u32, number: u32, act: Act) -> bool {
+    pub(super) fn claim(&self, account: u32, number: u32, act: Operation) -> bool {
         self.change(account, number, |fate| {
             let is_free = fate.progress == Progress::Untouched;
             if is_free {
@@ -183,7 +183,7 @@ impl Ledger {
     }
 
     /// Records that the server has acknowledged the claimed operation.
-    pub(super) fn did(&self, account: u32, number: u32) {
+    pub(super) fn record_done(&self, account: u32, number: u32) {
         self.change(account, number, |fate| {
             if let Progress::Begun(act) = fate.progress {
                 fate.progress = Progress::Done(act);
@@ -193,7 +193,7 @@ impl Ledger {
 
     /// Returns the new value for a message's flag, if it may be changed. The flag is unknown until [`Self::record_flag`] is
     /// called. Requires the account's lock.
-    pub(super) fn flags(&self, account: u32, number: u32) -> Option<bool> {
+    pub(super) fn begin_flag_change(&self, account: u32, number: u32) -> Option<bool> {
         self.change(account, number, |fate| match fate.progress {
             Progress::Untouched => fate.flagged.take().map(|is_set| !is_set),
             _ => None,
@@ -201,20 +201,26 @@ impl Ledger {
     }
 
     /// Records that the server has acknowledged the flag change.
-    pub(super) fn flagged(&self, account: u32, number: u32, is_set: bool) {
+    pub(super) fn record_flag(&self, account: u32, number: u32, is_set: bool) {
         self.change(account, number, |fate| fate.flagged = Some(is_set));
     }
 
     /// Returns the lowest UIDNEXT that a SELECT started after this call may report.
-    pub(super) fn floor(&self, account: u32, place: Place) -> u32 {
-        self.book(account).mailboxes.entry(place).or_default().floor
+    pub(super) fn uid_next_floor(&self, account: u32, place: Folder) -> u32 {
+        self.account_ledger(account).mailboxes.entry(place).or_default().floor
     }
 
     /// Checks and records a SELECT result. `floor` must have been read before the SELECT.
-    pub(super) fn selected(&self, account: u32, place: Place, floor: u32, selected: Selected) -> Result<(), Violation> {
-        let mut book = self.book(account);
+    pub(super) fn record_select(
+        &self,
+        account: u32,
+        place: Folder,
+        floor: u32,
+        selected: Selected,
+    ) -> Result<(), Violation> {
+        let mut book = self.account_ledger(account);
         let uids = book.mailboxes.entry(place).or_default();
-        uids.validity(account, place, selected.uid_validity)?;
+        uids.check_uid_validity(account, place, selected.uid_validity)?;
         if selected.uid_next < floor {
             let (shown, user) = (selected.uid_next, user(account));
             return Err(Violation(format!(
@@ -227,22 +233,22 @@ impl Ledger {
     }
 
     /// Records that a message was seen in a mailbox.
-    pub(super) fn saw(
+    pub(super) fn record_seen(
         &self,
         account: u32,
-        place: Place,
+        place: Folder,
         uid_validity: u32,
         uid: u32,
         number: u32,
     ) -> Result<(), Violation> {
-        let mut book = self.book(account);
+        let mut book = self.account_ledger(account);
         let wrong = |what: String| Violation(format!("{} {}: {what}", user(account), place.name()));
         let Some(fate) = book.fates.get_mut(&number) else {
             return Err(wrong(format!("nobody sent message {number}")));
         };
         fate.is_certain = true;
         let uids = book.mailboxes.entry(place).or_default();
-        uids.validity(account, place, uid_validity)?;
+        uids.check_uid_validity(account, place, uid_validity)?;
         let known = *uids.numbers.entry(uid).or_insert(number);
         if known != number {
             return Err(wrong(format!("UID {uid} was message {known} and is message {number}")));
@@ -256,18 +262,18 @@ impl Ledger {
     }
 
     /// Returns the messages whose location is certain.
-    pub(super) fn certain(&self, account: u32) -> Certain {
-        let book = self.book(account);
+    pub(super) fn known_locations(&self, account: u32) -> KnownLocations {
+        let book = self.account_ledger(account);
         let places = book
             .fates
             .iter()
-            .filter_map(|(number, fate)| Some((*number, fate.place()?)));
-        Certain(places.collect())
+            .filter_map(|(number, fate)| Some((*number, fate.known_location()?)));
+        KnownLocations(places.collect())
     }
 
     /// Checks a view against what was certain before it was read, except for messages that have changed since.
-    pub(super) fn compare(&self, account: u32, before: &Certain, view: &View) -> Result<(), Violation> {
-        let now = self.certain(account);
+    pub(super) fn compare(&self, account: u32, before: &KnownLocations, view: &View) -> Result<(), Violation> {
+        let now = self.known_locations(account);
         for (number, place) in &before.0 {
             if now.0.get(number) == Some(place) {
                 expect(account, *number, view, &[*place])?;
@@ -277,10 +283,10 @@ impl Ledger {
     }
 
     /// Checks a node's final view, after all changes have stopped, against the whole ledger.
-    pub(super) fn settle(&self, account: u32, view: View) -> Result<(), Violation> {
-        let mut book = self.book(account);
+    pub(super) fn check_final_view(&self, account: u32, view: View) -> Result<(), Violation> {
+        let mut book = self.account_ledger(account);
         for (number, fate) in &book.fates {
-            expect(account, *number, &view, fate.places())?;
+            expect(account, *number, &view, fate.possible_locations())?;
             let seen = view.values().flatten().find(|seen| seen.number == *number);
             if let Some(fault) = seen.and_then(|seen| fate.flag_fault(*number, &seen.flags)) {
                 return Err(Violation(format!("{}: message {number}: {fault}", user(account))));
@@ -299,13 +305,13 @@ impl Ledger {
     }
 
     /// How a message came in.
-    pub(super) fn form(&self, account: u32, number: u32) -> Option<Form> {
-        self.book(account).fates.get(&number).map(|fate| fate.form)
+    pub(super) fn form(&self, account: u32, number: u32) -> Option<Arrival> {
+        self.account_ledger(account).fates.get(&number).map(|fate| fate.form)
     }
 }
 
 impl Uids {
-    fn validity(&mut self, account: u32, place: Place, shown: u32) -> Result<(), Violation> {
+    fn check_uid_validity(&mut self, account: u32, place: Folder, shown: u32) -> Result<(), Violation> {
         let known = *self.uid_validity.get_or_insert(shown);
         if known == shown {
             return Ok(());
@@ -317,24 +323,24 @@ impl Uids {
     }
 }
 
-impl Fate {
+impl MessageState {
     /// Where the message may be.
-    fn places(&self) -> &'static [Option<Place>] {
-        const NOWHERE: Option<Place> = None;
-        const INBOX: Option<Place> = Some(Place::Inbox);
-        const ARCHIVE: Option<Place> = Some(Place::Archive);
+    fn possible_locations(&self) -> &'static [Option<Folder>] {
+        const NOWHERE: Option<Folder> = None;
+        const INBOX: Option<Folder> = Some(Folder::Inbox);
+        const ARCHIVE: Option<Folder> = Some(Folder::Archive);
         match (self.progress, self.is_certain) {
             (Progress::Untouched, true) => &[INBOX],
-            (Progress::Untouched, false) | (Progress::Begun(Act::Remove), _) => &[INBOX, NOWHERE],
-            (Progress::Begun(Act::Move), _) => &[INBOX, ARCHIVE],
-            (Progress::Done(Act::Move), _) => &[ARCHIVE],
-            (Progress::Done(Act::Remove), _) => &[NOWHERE],
+            (Progress::Untouched, false) | (Progress::Begun(Operation::Remove), _) => &[INBOX, NOWHERE],
+            (Progress::Begun(Operation::Move), _) => &[INBOX, ARCHIVE],
+            (Progress::Done(Operation::Move), _) => &[ARCHIVE],
+            (Progress::Done(Operation::Remove), _) => &[NOWHERE],
         }
     }
 
     /// Returns the location, if only one is possible.
-    fn place(&self) -> Option<Option<Place>> {
-        match self.places() {
+    fn known_location(&self) -> Option<Option<Folder>> {
+        match self.possible_locations() {
             [place] => Some(*place),
             _ => None,
         }
@@ -342,10 +348,10 @@ impl Fate {
 
     fn flag_fault(&self, number: u32, flags: &[String]) -> Option<String> {
         let has = |flag: &str| flags.iter().any(|each| each == flag);
-        let answered = self.form == Form::Appended && is_answered(number);
+        let answered = self.form == Arrival::Appended && is_answered(number);
         let is_wrong = self.flagged.is_some_and(|is_set| is_set != has("\\Flagged"))
             || has("\\Answered") != answered
-            || (has("\\Deleted") && self.progress != Progress::Begun(Act::Remove));
+            || (has("\\Deleted") && self.progress != Progress::Begun(Operation::Remove));
         is_wrong.then(|| {
             format!(
                 "flags {flags:?}, \\Flagged should be {:?}, \\Answered {answered}",
@@ -361,20 +367,20 @@ pub(super) fn is_answered(number: u32) -> bool {
 }
 
 /// Fails unless `view` shows the message once in one of `places`, and in no other.
-fn expect(account: u32, number: u32, view: &View, places: &[Option<Place>]) -> Result<(), Violation> {
-    let of_place = |(place, seen): (&Place, &Vec<Seen>)| {
+fn expect(account: u32, number: u32, view: &View, places: &[Option<Folder>]) -> Result<(), Violation> {
+    let of_place = |(place, seen): (&Folder, &Vec<SeenMessage>)| {
         let count = seen.iter().filter(|seen| seen.number == number).count();
         std::iter::repeat_n(Some(*place), count).collect::<Vec<_>>()
     };
-    let mut found: Vec<Option<Place>> = view.iter().flat_map(of_place).collect();
+    let mut found: Vec<Option<Folder>> = view.iter().flat_map(of_place).collect();
     if found.is_empty() {
         found.push(None);
     }
     if found.len() == 1 && places.contains(&found[0]) {
         return Ok(());
     }
-    let names = |places: &[Option<Place>]| {
-        let name = |place: &Option<Place>| place.map_or("nowhere", Place::name);
+    let names = |places: &[Option<Folder>]| {
+        let name = |place: &Option<Folder>| place.map_or("nowhere", Folder::name);
         places.iter().map(name).collect::<Vec<_>>()
     };
     Err(Violation(format!(
@@ -391,139 +397,158 @@ mod tests {
 
     const ACCOUNT: u32 = 1;
 
-    fn seen(uid: u32, number: u32) -> Seen {
+    fn seen(uid: u32, number: u32) -> SeenMessage {
         let flags = Vec::new();
-        Seen { uid, number, flags }
+        SeenMessage { uid, number, flags }
     }
 
-    fn inbox(seen: &[Seen]) -> View {
-        BTreeMap::from([(Place::Inbox, seen.to_vec())])
+    fn inbox(seen: &[SeenMessage]) -> View {
+        BTreeMap::from([(Folder::Inbox, seen.to_vec())])
     }
 
     fn one_acknowledged() -> Ledger {
         let ledger = Ledger::new(1);
-        ledger.sends(ACCOUNT, 2, Form::Delivered);
-        ledger.acknowledged(ACCOUNT, 2);
+        ledger.record_send(ACCOUNT, 2, Arrival::Delivered);
+        ledger.record_acknowledged(ACCOUNT, 2);
         ledger
     }
 
     #[test]
-    fn what_was_acknowledged_is_there_once() {
+    fn acknowledged_message_must_exist_exactly_once() {
         let ledger = one_acknowledged();
-        assert!(ledger.settle(ACCOUNT, inbox(&[seen(1, 2)])).is_ok());
+        assert!(ledger.check_final_view(ACCOUNT, inbox(&[seen(1, 2)])).is_ok());
         for wrong in [&[][..], &[seen(1, 2), seen(2, 2)]] {
-            assert!(one_acknowledged().settle(ACCOUNT, inbox(wrong)).is_err(), "{wrong:?}");
+            assert!(
+                one_acknowledged().check_final_view(ACCOUNT, inbox(wrong)).is_err(),
+                "{wrong:?}"
+            );
         }
     }
 
     #[test]
-    fn what_was_not_acknowledged_may_be_there_until_it_was_seen() {
+    fn unacknowledged_message_is_optional_until_seen() {
         for views in [&[][..], &[seen(1, 2)]] {
             let ledger = Ledger::new(1);
-            ledger.sends(ACCOUNT, 2, Form::Delivered);
-            assert!(ledger.settle(ACCOUNT, inbox(views)).is_ok());
+            ledger.record_send(ACCOUNT, 2, Arrival::Delivered);
+            assert!(ledger.check_final_view(ACCOUNT, inbox(views)).is_ok());
         }
         let ledger = Ledger::new(1);
-        ledger.sends(ACCOUNT, 2, Form::Delivered);
-        ledger.saw(ACCOUNT, Place::Inbox, 1, 1, 2).unwrap();
-        assert!(ledger.settle(ACCOUNT, inbox(&[])).is_err());
+        ledger.record_send(ACCOUNT, 2, Arrival::Delivered);
+        ledger.record_seen(ACCOUNT, Folder::Inbox, 1, 1, 2).unwrap();
+        assert!(ledger.check_final_view(ACCOUNT, inbox(&[])).is_err());
     }
 
     #[test]
-    fn what_was_queued_may_come_late_and_is_there_once_nothing_waits() {
+    fn queued_message_must_exist_once_queues_are_empty() {
         let ledger = Ledger::new(1);
-        ledger.sends(ACCOUNT, 2, Form::Delivered);
-        ledger.queued(ACCOUNT, 2);
-        assert!(ledger.compare(ACCOUNT, &ledger.certain(ACCOUNT), &inbox(&[])).is_ok());
+        ledger.record_send(ACCOUNT, 2, Arrival::Delivered);
+        ledger.record_queued(ACCOUNT, 2);
+        assert!(
+            ledger
+                .compare(ACCOUNT, &ledger.known_locations(ACCOUNT), &inbox(&[]))
+                .is_ok()
+        );
         ledger.note_all_delivered();
-        assert!(ledger.settle(ACCOUNT, inbox(&[])).is_err());
-        assert!(ledger.settle(ACCOUNT, inbox(&[seen(1, 2)])).is_ok());
+        assert!(ledger.check_final_view(ACCOUNT, inbox(&[])).is_err());
+        assert!(ledger.check_final_view(ACCOUNT, inbox(&[seen(1, 2)])).is_ok());
     }
 
     #[test]
-    fn acts_move_what_they_say_and_nothing_half() {
-        let archived = BTreeMap::from([(Place::Archive, vec![seen(1, 2)])]);
-        let both = BTreeMap::from([(Place::Inbox, vec![seen(1, 2)]), (Place::Archive, vec![seen(1, 2)])]);
+    fn moves_and_removals_must_be_atomic() {
+        let archived = BTreeMap::from([(Folder::Archive, vec![seen(1, 2)])]);
+        let both = BTreeMap::from([(Folder::Inbox, vec![seen(1, 2)]), (Folder::Archive, vec![seen(1, 2)])]);
         let here = || inbox(&[seen(1, 2)]);
         let nowhere = || inbox(&[]);
         for (act, done, right) in [
-            (Act::Move, false, vec![here(), archived.clone()]),
-            (Act::Move, true, vec![archived.clone()]),
-            (Act::Remove, false, vec![here(), nowhere()]),
-            (Act::Remove, true, vec![nowhere()]),
+            (Operation::Move, false, vec![here(), archived.clone()]),
+            (Operation::Move, true, vec![archived.clone()]),
+            (Operation::Remove, false, vec![here(), nowhere()]),
+            (Operation::Remove, true, vec![nowhere()]),
         ] {
             for view in [here(), nowhere(), archived.clone(), both.clone()] {
                 let ledger = one_acknowledged();
                 assert!(ledger.claim(ACCOUNT, 2, act) && !ledger.claim(ACCOUNT, 2, act));
                 if done {
-                    ledger.did(ACCOUNT, 2);
+                    ledger.record_done(ACCOUNT, 2);
                 }
-                let outcome = ledger.settle(ACCOUNT, view.clone());
+                let outcome = ledger.check_final_view(ACCOUNT, view.clone());
                 assert_eq!(outcome.is_ok(), right.contains(&view), "{act:?} {done} {view:?}");
             }
         }
     }
 
     #[test]
-    fn a_uid_is_one_message_and_a_message_has_one_uid() {
+    fn uids_and_messages_must_map_one_to_one() {
         let ledger = one_acknowledged();
-        ledger.sends(ACCOUNT, 4, Form::Delivered);
-        ledger.saw(ACCOUNT, Place::Inbox, 7, 1, 2).unwrap();
-        assert!(ledger.saw(ACCOUNT, Place::Inbox, 7, 1, 2).is_ok());
-        assert!(ledger.saw(ACCOUNT, Place::Archive, 8, 1, 4).is_ok());
+        ledger.record_send(ACCOUNT, 4, Arrival::Delivered);
+        ledger.record_seen(ACCOUNT, Folder::Inbox, 7, 1, 2).unwrap();
+        assert!(ledger.record_seen(ACCOUNT, Folder::Inbox, 7, 1, 2).is_ok());
+        assert!(ledger.record_seen(ACCOUNT, Folder::Archive, 8, 1, 4).is_ok());
         for (uid_validity, uid, number) in [(7, 1, 4), (7, 2, 2), (9, 3, 4), (7, 3, 5)] {
-            let outcome = ledger.saw(ACCOUNT, Place::Inbox, uid_validity, uid, number);
+            let outcome = ledger.record_seen(ACCOUNT, Folder::Inbox, uid_validity, uid, number);
             assert!(outcome.is_err(), "{uid_validity} {uid} {number}");
         }
     }
 
     #[test]
-    fn uidnext_never_falls() {
+    fn uidnext_must_not_decrease() {
         let ledger = one_acknowledged();
         let selected = |uid_next| Selected {
             exists: 1,
             uid_validity: 7,
             uid_next,
         };
-        ledger.saw(ACCOUNT, Place::Inbox, 7, 4, 2).unwrap();
-        let floor = ledger.floor(ACCOUNT, Place::Inbox);
-        assert!(ledger.selected(ACCOUNT, Place::Inbox, floor, selected(4)).is_err());
-        assert!(ledger.selected(ACCOUNT, Place::Inbox, floor, selected(9)).is_ok());
+        ledger.record_seen(ACCOUNT, Folder::Inbox, 7, 4, 2).unwrap();
+        let floor = ledger.uid_next_floor(ACCOUNT, Folder::Inbox);
+        assert!(
+            ledger
+                .record_select(ACCOUNT, Folder::Inbox, floor, selected(4))
+                .is_err()
+        );
+        assert!(ledger.record_select(ACCOUNT, Folder::Inbox, floor, selected(9)).is_ok());
         // A SELECT that began before the other one ended.
-        assert!(ledger.selected(ACCOUNT, Place::Inbox, floor, selected(5)).is_ok());
-        let floor = ledger.floor(ACCOUNT, Place::Inbox);
-        assert!(ledger.selected(ACCOUNT, Place::Inbox, floor, selected(8)).is_err());
+        assert!(ledger.record_select(ACCOUNT, Folder::Inbox, floor, selected(5)).is_ok());
+        let floor = ledger.uid_next_floor(ACCOUNT, Folder::Inbox);
+        assert!(
+            ledger
+                .record_select(ACCOUNT, Folder::Inbox, floor, selected(8))
+                .is_err()
+        );
     }
 
     #[test]
-    fn flags_are_as_they_were_left() {
+    fn flags_must_match_the_last_store() {
         let flagged = |flags: &[&str]| {
             let flags = flags.iter().map(|flag| (*flag).to_owned()).collect();
-            inbox(&[Seen { flags, ..seen(1, 2) }])
+            inbox(&[SeenMessage { flags, ..seen(1, 2) }])
         };
         let ledger = one_acknowledged();
-        assert!(ledger.settle(ACCOUNT, flagged(&["\\Flagged"])).is_err());
-        assert_eq!(ledger.flags(ACCOUNT, 2), Some(true));
-        assert_eq!(ledger.flags(ACCOUNT, 2), None, "its outcome is not known");
-        ledger.flagged(ACCOUNT, 2, true);
-        assert!(ledger.settle(ACCOUNT, flagged(&[])).is_err());
-        assert!(ledger.settle(ACCOUNT, flagged(&["\\Flagged"])).is_ok());
-        assert!(one_acknowledged().settle(ACCOUNT, flagged(&["\\Deleted"])).is_err());
+        assert!(ledger.check_final_view(ACCOUNT, flagged(&["\\Flagged"])).is_err());
+        assert_eq!(ledger.begin_flag_change(ACCOUNT, 2), Some(true));
+        assert_eq!(ledger.begin_flag_change(ACCOUNT, 2), None, "its outcome is not known");
+        ledger.record_flag(ACCOUNT, 2, true);
+        assert!(ledger.check_final_view(ACCOUNT, flagged(&[])).is_err());
+        assert!(ledger.check_final_view(ACCOUNT, flagged(&["\\Flagged"])).is_ok());
+        assert!(
+            one_acknowledged()
+                .check_final_view(ACCOUNT, flagged(&["\\Deleted"]))
+                .is_err()
+        );
     }
 
     #[test]
-    fn what_changes_while_somebody_looks_is_not_held_against_him() {
+    fn changes_during_a_check_are_not_violations() {
         let ledger = one_acknowledged();
-        let before = ledger.certain(ACCOUNT);
+        let before = ledger.known_locations(ACCOUNT);
         assert!(ledger.compare(ACCOUNT, &before, &inbox(&[])).is_err());
-        ledger.claim(ACCOUNT, 2, Act::Remove);
+        ledger.claim(ACCOUNT, 2, Operation::Remove);
         assert!(ledger.compare(ACCOUNT, &before, &inbox(&[])).is_ok());
     }
 
     #[test]
-    fn nodes_that_disagree_show() {
+    fn disagreement_between_nodes_is_detected() {
         let ledger = one_acknowledged();
-        assert!(ledger.settle(ACCOUNT, inbox(&[seen(1, 2)])).is_ok());
-        assert!(ledger.settle(ACCOUNT, inbox(&[seen(3, 2)])).is_err());
+        assert!(ledger.check_final_view(ACCOUNT, inbox(&[seen(1, 2)])).is_ok());
+        assert!(ledger.check_final_view(ACCOUNT, inbox(&[seen(3, 2)])).is_err());
     }
 }

@@ -70,7 +70,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_message_is_known_by_its_number() {
+    fn message_number_is_parsed_from_header() {
         assert_eq!(bytes(1, 7), bytes(1, 7));
         assert_ne!(bytes(1, 7), bytes(2, 7));
         assert_eq!(number(&bytes(1, 7)), Some(7));
@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn every_octet_counts() {
+    fn any_changed_octet_is_detected() {
         let sent = bytes(1, 3);
         let trace = "Return-Path: <a@b>\r\nDelivered-To: u\r\nReceived: from x\r\n\tby y\r\n";
         let stored = [trace.as_bytes(), &sent].concat();

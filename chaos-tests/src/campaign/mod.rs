@@ -8,14 +8,14 @@
 //!
 //! Must not know: the internals of a node.
 
-mod curator;
 mod harm;
 mod ledger;
 mod limits;
-mod look;
 mod message;
+mod mutator;
+mod rounds;
 mod sender;
-mod strike;
+mod verify;
 mod witness;
 mod world;
 
@@ -25,14 +25,14 @@ use std::ops::AddAssign;
 use std::thread;
 use std::time::Duration;
 
-pub use self::harm::Harm;
+pub use self::harm::FaultKind;
 use self::limits::{ACCOUNTS, GROUPS, NODES, SHELVES};
-use self::strike::{Load, Rounds};
+use self::rounds::{Load, Rounds};
 pub use self::world::Counts;
-use self::world::Visit;
+use self::world::NodeSession;
 pub(crate) use self::world::World;
-use crate::fault_fs::Lost;
-use crate::process::{Cluster, OwnNetwork, Shape};
+use crate::fault_fs::LostData;
+use crate::process::{Cluster, PrivateNetwork, Shape};
 
 /// The shape of the clusters under test.
 pub(crate) const SHAPE: Shape = Shape {
@@ -51,15 +51,15 @@ pub struct Violation(String);
 #[derive(Clone, Debug, Default)]
 pub struct Report {
     /// For each fault: how often it was injected, and the longest wait for a reply in a session at an unaffected node.
-    pub harms: BTreeMap<Harm, (u32, Duration)>,
+    pub harms: BTreeMap<FaultKind, (u32, Duration)>,
     /// The data lost in power cuts.
-    pub lost: Lost,
+    pub lost: LostData,
     /// Counts of client operations and outcomes.
     pub counts: Counts,
     /// The longest time from a node's start until it served and every group had a leader.
     pub longest_restart: Duration,
     /// The longest time after a fault ended that a shelf stayed unused or a node returned temporary failures.
-    pub longest_return: Duration,
+    pub longest_recovery: Duration,
     /// The longest time until a shelf with a corrupt file was fully read and every group had all its replicas.
     pub longest_repair: Duration,
 }
@@ -69,7 +69,7 @@ impl Report {
     ///
     /// # Panics
     /// When one of `counts` is ten or less.
-    pub fn assert_has_done(&self, counts: &[u32]) {
+    pub fn assert_did_work(&self, counts: &[u32]) {
         assert!(
             counts.iter().all(|count| *count > 10),
             "next to nothing was done: {self}"
@@ -86,7 +86,7 @@ impl AddAssign for Report {
         self.lost += other.lost;
         self.counts += other.counts;
         self.longest_restart = self.longest_restart.max(other.longest_restart);
-        self.longest_return = self.longest_return.max(other.longest_return);
+        self.longest_recovery = self.longest_recovery.max(other.longest_recovery);
         self.longest_repair = self.longest_repair.max(other.longest_repair);
     }
 }
@@ -103,7 +103,7 @@ impl fmt::Display for Report {
         )?;
         for (what, longest) in [
             ("restart", self.longest_restart),
-            ("return", self.longest_return),
+            ("return", self.longest_recovery),
             ("repair", self.longest_repair),
         ] {
             write!(f, "; longest {what} {} ms", longest.as_millis())?;
@@ -117,9 +117,9 @@ impl fmt::Display for Report {
 /// # Panics
 /// When an invariant is violated, or the cluster cannot be run at all.
 #[must_use]
-pub fn run_in_suite(seed: u64, rounds: u32, harms: &[Harm]) -> Report {
+pub fn run_in_suite(seed: u64, rounds: u32, harms: &[FaultKind]) -> Report {
     println!("seed {seed}, {rounds} rounds of {harms:?}");
-    let report = run_under(Load::AroundStrikes, seed, rounds, harms).unwrap_or_else(|violation| panic!("{violation}"));
+    let report = run_under(Load::AroundFaults, seed, rounds, harms).unwrap_or_else(|violation| panic!("{violation}"));
     println!("{report}");
     report
 }
@@ -131,16 +131,16 @@ pub fn run_in_suite(seed: u64, rounds: u32, harms: &[Harm]) -> Report {
 ///
 /// # Panics
 /// When the cluster cannot be run at all, or there are no harms.
-pub fn run(seed: u64, rounds: u32, harms: &[Harm]) -> Result<Report, Violation> {
+pub fn run(seed: u64, rounds: u32, harms: &[FaultKind]) -> Result<Report, Violation> {
     run_under(Load::Always, seed, rounds, harms)
 }
 
-fn run_under(load: Load, seed: u64, rounds: u32, harms: &[Harm]) -> Result<Report, Violation> {
-    if !harms.contains(&Harm::Partition) {
+fn run_under(load: Load, seed: u64, rounds: u32, harms: &[FaultKind]) -> Result<Report, Violation> {
+    if !harms.contains(&FaultKind::Partition) {
         return run_here(load, seed, rounds, harms, None);
     }
     // Use a separate thread, because a thread cannot leave the private network again.
-    let run = || run_here(load, seed, rounds, harms, Some(&OwnNetwork::enter()));
+    let run = || run_here(load, seed, rounds, harms, Some(&PrivateNetwork::enter()));
     thread::scope(|scope| scope.spawn(run).join()).unwrap_or_else(|panic| std::panic::resume_unwind(panic))
 }
 
@@ -148,15 +148,15 @@ fn run_here(
     load: Load,
     seed: u64,
     rounds: u32,
-    harms: &[Harm],
-    network: Option<&OwnNetwork>,
+    harms: &[FaultKind],
+    network: Option<&PrivateNetwork>,
 ) -> Result<Report, Violation> {
     let mut cluster = match harms.iter().any(|harm| harm.needs_mounts()) {
         false => Cluster::start(SHAPE),
         true => Cluster::start_on_mounts(SHAPE, seed),
     };
     let mut report = Report::default();
-    let may_rebuild = harms.contains(&Harm::Rot);
+    let may_rebuild = harms.contains(&FaultKind::Rot);
     report.counts = work_during(&mut cluster, seed, may_rebuild, |world, cluster| {
         Rounds::new(world, cluster, network, &mut report, load).run(rounds, harms)
     })?;
@@ -181,9 +181,9 @@ pub(crate) fn work_during(
     let acted = thread::scope(|scope| {
         let workers = sender::start(scope, &world)
             .into_iter()
-            .chain(curator::start(scope, &world));
+            .chain(mutator::start(scope, &world));
         let workers: Vec<_> = workers.collect();
-        let clients_end = EndOfClients(&world);
+        let clients_end = StopClientsGuard(&world);
         let acted = act(&world, cluster);
         drop(clients_end);
         let panicked = workers.into_iter().filter_map(|worker| worker.join().err()).count();
@@ -200,8 +200,8 @@ pub(crate) fn work_during(
             false => check_nothing_rebuilt(cluster),
         });
     outcome.map_err(|Violation(what)| {
-        cluster.show();
-        let dir = cluster.keep().display();
+        cluster.print_log_tails();
+        let dir = cluster.preserve_dir().display();
         Violation(format!(
             "seed {seed}, round {}: {what}; the cluster is kept in {dir}",
             world.round()
@@ -211,9 +211,9 @@ pub(crate) fn work_during(
 }
 
 /// Stops all clients when dropped, including on a panic, because the thread scope waits for them.
-struct EndOfClients<'a>(&'a World);
+struct StopClientsGuard<'a>(&'a World);
 
-impl Drop for EndOfClients<'_> {
+impl Drop for StopClientsGuard<'_> {
     fn drop(&mut self) {
         self.0.stop();
     }
@@ -236,7 +236,7 @@ fn scan(world: &World, cluster: &Cluster) -> Result<(), Violation> {
     thread::scope(|scope| {
         let scans = cluster.nodes().map(|node| {
             scope.spawn(move || {
-                (1..=ACCOUNTS).try_for_each(|account| look::scan(world, Visit::at(world, node), account))
+                (1..=ACCOUNTS).try_for_each(|account| verify::scan(world, NodeSession::at(world, node), account))
             })
         });
         let scans: Vec<_> = scans.collect();

@@ -11,11 +11,11 @@ use rand::RngExt;
 use rand::rngs::StdRng;
 
 use super::Violation;
-use super::ledger::{Form, Place, is_answered};
+use super::ledger::{Arrival, Folder, is_answered};
 use super::limits::{ACCOUNTS, MESSAGES_OF_A_VISIT, RECIPIENTS_MAX, SENDERS};
 use super::message;
-use super::world::{Client, Fault, Visit, World, user};
-use crate::process::client::{Dialect, Trouble};
+use super::world::{Client, Fault, NodeSession, World, user};
+use crate::process::client::{ClientError, SmtpProtocol};
 use crate::process::limits::LOOK_EVERY;
 
 /// The reply to a duplicate message (docs/developer/delivery.md).
@@ -36,8 +36,8 @@ pub(super) fn start<'scope>(
         let number = number * 3;
         let (mut one, mut two, mut three) = (client(number), client(number + 1), client(number + 2));
         [
-            scope.spawn(move || deliver(world, Dialect::Smtp, SMTP_NODE, &mut one)),
-            scope.spawn(move || deliver(world, Dialect::Lmtp, LMTP_NODE, &mut two)),
+            scope.spawn(move || deliver(world, SmtpProtocol::Smtp, SMTP_NODE, &mut one)),
+            scope.spawn(move || deliver(world, SmtpProtocol::Lmtp, LMTP_NODE, &mut two)),
             scope.spawn(move || append(world, &mut three)),
         ]
     };
@@ -60,16 +60,16 @@ impl Outgoing {
             .filter(|account| chosen.iter().any(|at| at + 1 == *account as usize))
             .collect();
         for account in &accounts {
-            world.ledger.sends(*account, number, Form::Delivered);
+            world.ledger.record_send(*account, number, Arrival::Delivered);
         }
         Self { number, accounts }
     }
 }
 
 /// The main loop of a delivering client.
-fn deliver(world: &World, dialect: Dialect, preferred: u16, client: &mut Client) {
+fn deliver(world: &World, dialect: SmtpProtocol, preferred: u16, client: &mut Client) {
     let mut outgoing = None;
-    while world.has_time() && (world.goes_on() || outgoing.is_some()) {
+    while world.has_time() && (world.is_running() || outgoing.is_some()) {
         let Some(visit) = world.choose(Some(preferred), &mut client.rng) else {
             client.reset_wait();
             thread::sleep(LOOK_EVERY);
@@ -78,8 +78,8 @@ fn deliver(world: &World, dialect: Dialect, preferred: u16, client: &mut Client)
         match deliver_some(world, visit, dialect, &mut outgoing, client) {
             Ok(()) => {}
             Err(trouble) => {
-                if let Err(violation) = world.excuse(client, visit, &format!("{dialect:?}"), &trouble) {
-                    return world.violate(violation);
+                if let Err(violation) = world.tolerate_failure(client, visit, &format!("{dialect:?}"), &trouble) {
+                    return world.record_violation(violation);
                 }
                 thread::sleep(LOOK_EVERY);
             }
@@ -87,21 +87,21 @@ fn deliver(world: &World, dialect: Dialect, preferred: u16, client: &mut Client)
     }
     if let Some(Outgoing { number, accounts }) = outgoing {
         let text = format!("message {number} was not taken in the end by accounts {accounts:?}");
-        world.violate(Violation(text));
+        world.record_violation(Violation(text));
     }
 }
 
 /// One visit to a node.
 fn deliver_some(
     world: &World,
-    visit: Visit,
-    dialect: Dialect,
+    visit: NodeSession,
+    dialect: SmtpProtocol,
     outgoing: &mut Option<Outgoing>,
     client: &mut Client,
-) -> Result<(), Trouble> {
+) -> Result<(), ClientError> {
     let mut session = visit.smtp(world, dialect)?;
     for _ in 0..MESSAGES_OF_A_VISIT {
-        if outgoing.is_none() && !world.goes_on() {
+        if outgoing.is_none() && !world.is_running() {
             break;
         }
         let Outgoing { number, accounts } = outgoing.take().unwrap_or_else(|| Outgoing::new(world, &mut client.rng));
@@ -113,7 +113,7 @@ fn deliver_some(
             match outcome {
                 Ok(words) => {
                     client.reset_wait();
-                    taken(world, dialect, account, number, &words);
+                    record_accepted(world, dialect, account, number, &words);
                 }
                 Err(why) => {
                     left.push(account);
@@ -130,23 +130,23 @@ fn deliver_some(
     session.quit()
 }
 
-fn taken(world: &World, dialect: Dialect, account: u32, number: u32, words: &str) {
-    match words.contains(QUEUED) {
-        true => world.ledger.queued(account, number),
-        false => world.ledger.acknowledged(account, number),
+fn record_accepted(world: &World, dialect: SmtpProtocol, account: u32, number: u32, reply_text: &str) {
+    match reply_text.contains(QUEUED) {
+        true => world.ledger.record_queued(account, number),
+        false => world.ledger.record_acknowledged(account, number),
     }
     world.count(|counts| {
         match dialect {
-            Dialect::Smtp => counts.smtp += 1,
-            Dialect::Lmtp => counts.lmtp += 1,
+            SmtpProtocol::Smtp => counts.smtp += 1,
+            SmtpProtocol::Lmtp => counts.lmtp += 1,
         }
-        counts.suppressed += u32::from(words.contains(SUPPRESSED));
+        counts.suppressed += u32::from(reply_text.contains(SUPPRESSED));
     });
 }
 
 /// The main loop of an appending client.
 fn append(world: &World, client: &mut Client) {
-    while world.goes_on() {
+    while world.is_running() {
         let Some(visit) = world.choose(Some(APPEND_NODE), &mut client.rng) else {
             client.reset_wait();
             thread::sleep(LOOK_EVERY);
@@ -155,30 +155,30 @@ fn append(world: &World, client: &mut Client) {
         let outcome = match append_some(world, visit, client) {
             Ok(()) => Ok(()),
             Err(Fault::Violation(violation)) => Err(violation),
-            Err(Fault::Trouble(trouble)) => world.excuse(client, visit, "APPEND", &trouble),
+            Err(Fault::Client(trouble)) => world.tolerate_failure(client, visit, "APPEND", &trouble),
         };
         if let Err(violation) = outcome {
-            return world.violate(violation);
+            return world.record_violation(violation);
         }
     }
 }
 
 /// One visit to a node and one account.
-fn append_some(world: &World, visit: Visit, client: &mut Client) -> Result<(), Fault> {
+fn append_some(world: &World, visit: NodeSession, client: &mut Client) -> Result<(), Fault> {
     let account = World::any_account(&mut client.rng);
     let mut session = visit.imap(world, account)?;
     for _ in 0..MESSAGES_OF_A_VISIT {
-        if !world.goes_on() {
+        if !world.is_running() {
             break;
         }
         let number = world.next_number();
         let flags = if is_answered(number) { "\\Answered" } else { "" };
-        world.ledger.sends(account, number, Form::Appended);
+        world.ledger.record_send(account, number, Arrival::Appended);
         let bytes = message::bytes(world.seed, number);
-        let put = session.append(Place::Inbox.name(), flags, &bytes, client.rng.random())?;
+        let put = session.append(Folder::Inbox.name(), flags, &bytes, client.rng.random())?;
         world
             .ledger
-            .saw(account, Place::Inbox, put.uid_validity, put.uid, number)?;
+            .record_seen(account, Folder::Inbox, put.uid_validity, put.uid, number)?;
         client.reset_wait();
         world.count(|counts| counts.appended += 1);
         world.pace(&mut client.rng);

@@ -6,10 +6,11 @@ use std::time::{Duration, Instant};
 use rand::rngs::StdRng;
 
 use super::Violation;
-use super::ledger::Place;
-use super::look::{self, patiently};
+use super::ledger::Folder;
 use super::message;
-use super::world::{Fault, Visit, World, user};
+use super::verify;
+use super::verify::retry_temporary_failures;
+use super::world::{Fault, NodeSession, World, user};
 use crate::process::client::Imap;
 
 /// A mailbox that only witnesses use.
@@ -17,7 +18,7 @@ const QUIET: &str = "Drafts";
 
 /// A long-lived session that checks that its node keeps serving.
 pub(super) struct Witness {
-    visit: Visit,
+    visit: NodeSession,
     account: u32,
     session: Imap,
     task: Task,
@@ -33,16 +34,16 @@ enum Task {
 impl Witness {
     /// Opens the witnesses of one node. The one in IDLE has an account to itself.
     pub(super) fn of_node(world: &World, node: u16, rng: &mut StdRng) -> Result<[Self; 2], Violation> {
-        let visit = Visit::at(world, node);
+        let visit = NodeSession::at(world, node);
         let open = |account: u32, idles: bool| {
-            patiently(visit, &format!("opening a session of {}", user(account)), || {
+            retry_temporary_failures(visit, &format!("opening a session of {}", user(account)), || {
                 let mut session = visit.imap(world, account)?;
                 let task = if idles {
                     let exists = session.select(QUIET)?.exists;
                     session.idle()?;
                     Task::Idles(exists)
                 } else {
-                    session.select(Place::Inbox.name())?;
+                    session.select(Folder::Inbox.name())?;
                     Task::Selected
                 };
                 Ok(Self {
@@ -61,16 +62,16 @@ impl Witness {
     }
 
     /// Uses the session after a fault. Returns how long that took.
-    pub(super) fn look(&mut self, world: &World, rng: &mut StdRng) -> Result<Duration, Violation> {
+    pub(super) fn probe(&mut self, world: &World, rng: &mut StdRng) -> Result<Duration, Violation> {
         let started = Instant::now();
         let outcome = match self.task {
             Task::Selected => self.read(world).map_err(Fault::from),
-            Task::Idles(exists) => self.hear(world, exists, rng),
+            Task::Idles(exists) => self.expect_notification(world, exists, rng),
         };
         match outcome {
             Ok(()) => Ok(started.elapsed()),
             Err(Fault::Violation(violation)) => Err(violation),
-            Err(Fault::Trouble(trouble)) => Err(Violation(format!(
+            Err(Fault::Client(trouble)) => Err(Violation(format!(
                 "the session of {} at n{}, to which nothing was done: {trouble}",
                 user(self.account),
                 self.visit.node
@@ -80,28 +81,28 @@ impl Witness {
 
     fn read(&mut self, world: &World) -> Result<(), Violation> {
         let (session, account) = (&mut self.session, self.account);
-        patiently(
+        retry_temporary_failures(
             self.visit,
             &format!("going on with a session of {}", user(account)),
             || {
                 session.noop()?;
-                look::open(world, session, account, Place::Inbox, message::SECTION, 0)?;
+                verify::open(world, session, account, Folder::Inbox, message::SECTION, 0)?;
                 Ok(())
             },
         )
     }
 
     /// Appends a message at any node and checks that this node notifies the session in IDLE.
-    fn hear(&mut self, world: &World, exists: u32, rng: &mut StdRng) -> Result<(), Fault> {
+    fn expect_notification(&mut self, world: &World, exists: u32, rng: &mut StdRng) -> Result<(), Fault> {
         let elsewhere = world.choose(None, rng).unwrap_or(self.visit);
-        patiently(elsewhere, "appending what a witness waits for", || {
+        retry_temporary_failures(elsewhere, "appending what a witness waits for", || {
             let mut session = elsewhere.imap(world, self.account)?;
             session.append(QUIET, "", b"Subject: news\r\n\r\n", true)?;
             Ok(session.log_out()?)
         })?;
         self.session.wait_for_exists(exists + 1)?;
         self.session.done()?;
-        patiently(self.visit, "idling again", || Ok(self.session.idle()?))?;
+        retry_temporary_failures(self.visit, "idling again", || Ok(self.session.idle()?))?;
         self.task = Task::Idles(exists + 1);
         Ok(())
     }

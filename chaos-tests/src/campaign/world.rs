@@ -18,7 +18,7 @@ use super::Violation;
 use super::ledger::Ledger;
 use super::limits::{ACCOUNTS, CALM_PACE_MS_MAX, DRAIN_WITHIN, PACE_MS_MAX, PUT_OFF_WITHIN};
 use crate::process::Cluster;
-use crate::process::client::{Dialect, Imap, Pop3, Smtp, Trouble};
+use crate::process::client::{ClientError, Imap, Pop3, Smtp, SmtpProtocol};
 
 /// The POP3 response code for a maildrop that another session has locked (RFC 2449).
 const MAILDROP_LOCKED: &str = "[IN-USE]";
@@ -26,14 +26,14 @@ const MAILDROP_LOCKED: &str = "[IN-USE]";
 /// Why a client's visit ended early.
 pub(super) enum Fault {
     /// A failure that is allowed when nodes die.
-    Trouble(Trouble),
+    Client(ClientError),
     /// A violated invariant.
     Violation(Violation),
 }
 
-impl From<Trouble> for Fault {
-    fn from(trouble: Trouble) -> Self {
-        Self::Trouble(trouble)
+impl From<ClientError> for Fault {
+    fn from(trouble: ClientError) -> Self {
+        Self::Client(trouble)
     }
 }
 
@@ -47,20 +47,20 @@ impl From<Violation> for Fault {
 pub(super) struct Client {
     pub(super) rng: StdRng,
     /// Since when the client has made no progress although some node is up.
-    waits_since: Instant,
+    stalled_since: Instant,
 }
 
 impl Client {
     pub(super) fn new(seed: u64) -> Self {
         Self {
             rng: StdRng::seed_from_u64(seed),
-            waits_since: Instant::now(),
+            stalled_since: Instant::now(),
         }
     }
 
     /// Resets the wait timer, after progress or when no node is up.
     pub(super) fn reset_wait(&mut self) {
-        self.waits_since = Instant::now();
+        self.stalled_since = Instant::now();
     }
 }
 
@@ -86,7 +86,7 @@ pub struct Counts {
     /// Commands with an unknown outcome.
     pub unanswered: u32,
     /// Commands that got a temporary failure.
-    pub put_off: u32,
+    pub deferred: u32,
 }
 
 impl AddAssign for Counts {
@@ -100,7 +100,7 @@ impl AddAssign for Counts {
         self.flagged += other.flagged;
         self.suppressed += other.suppressed;
         self.unanswered += other.unanswered;
-        self.put_off += other.put_off;
+        self.deferred += other.deferred;
     }
 }
 
@@ -119,7 +119,7 @@ impl fmt::Display for Counts {
             self.flagged,
             self.unanswered,
             self.suppressed,
-            self.put_off
+            self.deferred
         )
     }
 }
@@ -131,7 +131,7 @@ struct Node {
     imap: u16,
     pop3: u16,
     /// How often it was killed, or cut off.
-    strikes: AtomicU32,
+    fault_count: AtomicU32,
     is_up: AtomicBool,
 }
 
@@ -142,7 +142,7 @@ impl Node {
             lmtp: port(24),
             imap: port(143),
             pop3: port(110),
-            strikes: AtomicU32::new(0),
+            fault_count: AtomicU32::new(0),
             is_up: AtomicBool::new(true),
         }
     }
@@ -163,7 +163,7 @@ pub(crate) struct World {
 
 /// A client's session at a node, within one healthy period of that node.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Visit {
+pub(super) struct NodeSession {
     pub(super) node: u16,
     strikes: u32,
 }
@@ -181,7 +181,7 @@ impl World {
 
     /// Creates a world with one node, on whose ports nothing listens.
     #[cfg(test)]
-    pub(super) fn nowhere() -> Self {
+    pub(super) fn unreachable() -> Self {
         Self::of_nodes(vec![Node::with_ports(|_| 0)], 1)
     }
 
@@ -209,7 +209,7 @@ impl World {
     }
 
     /// Clients send less until the next round begins.
-    pub(super) fn calm_down(&self) {
+    pub(super) fn reduce_load(&self) {
         self.is_calm.store(true, Ordering::SeqCst);
     }
 
@@ -227,13 +227,13 @@ impl World {
     }
 
     /// Records that a node is about to fail or be stopped.
-    pub(crate) fn falls(&self, node: u16) {
+    pub(crate) fn mark_down(&self, node: u16) {
         self.node(node).is_up.store(false, Ordering::SeqCst);
-        self.node(node).strikes.fetch_add(1, Ordering::SeqCst);
+        self.node(node).fault_count.fetch_add(1, Ordering::SeqCst);
     }
 
     /// Records that a node serves again.
-    pub(crate) fn rises(&self, node: u16) {
+    pub(crate) fn mark_up(&self, node: u16) {
         self.node(node).is_up.store(true, Ordering::SeqCst);
     }
 
@@ -248,7 +248,7 @@ impl World {
     }
 
     /// Whether clients may begin something new.
-    pub(super) fn goes_on(&self) -> bool {
+    pub(super) fn is_running(&self) -> bool {
         self.stopped_at.lock().expect("no client panics").is_none() && self.verdict().is_ok()
     }
 
@@ -259,7 +259,7 @@ impl World {
     }
 
     /// Records a violation. Only the first one is reported.
-    pub(super) fn violate(&self, violation: Violation) {
+    pub(super) fn record_violation(&self, violation: Violation) {
         self.violation
             .lock()
             .expect("no client panics")
@@ -284,11 +284,11 @@ impl World {
     }
 
     /// The preferred node if it is up, else another one; `None` when none is.
-    pub(super) fn choose(&self, preferred: Option<u16>, rng: &mut StdRng) -> Option<Visit> {
+    pub(super) fn choose(&self, preferred: Option<u16>, rng: &mut StdRng) -> Option<NodeSession> {
         // Begin each visit before checking that the node is up, so that a node that fails in between counts as failed.
-        let visits = (1..).zip(&self.nodes).map(|(node, _)| Visit::at(self, node));
-        let is_up = |visit: &Visit| self.node(visit.node).is_up.load(Ordering::SeqCst);
-        let up: Vec<Visit> = visits.filter(is_up).collect();
+        let visits = (1..).zip(&self.nodes).map(|(node, _)| NodeSession::at(self, node));
+        let is_up = |visit: &NodeSession| self.node(visit.node).is_up.load(Ordering::SeqCst);
+        let up: Vec<NodeSession> = visits.filter(is_up).collect();
         let wanted = up.iter().find(|visit| Some(visit.node) == preferred);
         wanted.or_else(|| up.choose(rng)).copied()
     }
@@ -301,55 +301,55 @@ impl World {
     /// Decides whether a client's failure is allowed. A session may break when a fault hits its node. Any client may get
     /// temporary failures for a while, from a group without a quorum or a machine too busy to answer in time. `what` names the
     /// operation in the error text.
-    pub(super) fn excuse(
+    pub(super) fn tolerate_failure(
         &self,
         client: &mut Client,
-        visit: Visit,
+        visit: NodeSession,
         what: &str,
-        trouble: &Trouble,
+        trouble: &ClientError,
     ) -> Result<(), Violation> {
-        let was_struck = self.node(visit.node).strikes.load(Ordering::SeqCst) != visit.strikes;
+        let was_struck = self.node(visit.node).fault_count.load(Ordering::SeqCst) != visit.strikes;
         let is_excused = match trouble {
-            Trouble::Gone(_) | Trouble::Bye(_) => was_struck,
+            ClientError::Gone(_) | ClientError::Bye(_) => was_struck,
             // The lock of a session whose node died expires after a while.
-            Trouble::Refused(text) if text.contains(MAILDROP_LOCKED) => true,
-            Trouble::Refused(_) => trouble.is_temporary() && client.waits_since.elapsed() < PUT_OFF_WITHIN,
-            Trouble::Nonsense(_) => false,
+            ClientError::Refused(text) if text.contains(MAILDROP_LOCKED) => true,
+            ClientError::Refused(_) => trouble.is_temporary() && client.stalled_since.elapsed() < PUT_OFF_WITHIN,
+            ClientError::Nonsense(_) => false,
         };
         if !is_excused {
             return Err(Violation(format!(
                 "{what} at n{}, to which nothing was done, nor for this client for {} s: {trouble}",
                 visit.node,
-                client.waits_since.elapsed().as_secs()
+                client.stalled_since.elapsed().as_secs()
             )));
         }
         self.count(|counts| match trouble {
-            Trouble::Refused(_) => counts.put_off += 1,
+            ClientError::Refused(_) => counts.deferred += 1,
             _ => counts.unanswered += 1,
         });
         Ok(())
     }
 }
 
-impl Visit {
+impl NodeSession {
     pub(super) fn at(world: &World, node: u16) -> Self {
-        let strikes = world.node(node).strikes.load(Ordering::SeqCst);
+        let strikes = world.node(node).fault_count.load(Ordering::SeqCst);
         Self { node, strikes }
     }
 
-    pub(super) fn smtp(self, world: &World, dialect: Dialect) -> Result<Smtp, Trouble> {
+    pub(super) fn smtp(self, world: &World, dialect: SmtpProtocol) -> Result<Smtp, ClientError> {
         let node = world.node(self.node);
         match dialect {
-            Dialect::Smtp => Smtp::connect(node.smtp, dialect),
-            Dialect::Lmtp => Smtp::connect(node.lmtp, dialect),
+            SmtpProtocol::Smtp => Smtp::connect(node.smtp, dialect),
+            SmtpProtocol::Lmtp => Smtp::connect(node.lmtp, dialect),
         }
     }
 
-    pub(super) fn imap(self, world: &World, account: u32) -> Result<Imap, Trouble> {
+    pub(super) fn imap(self, world: &World, account: u32) -> Result<Imap, ClientError> {
         Imap::log_in_once(world.node(self.node).imap, &user(account), "demo")
     }
 
-    pub(super) fn pop3(self, world: &World, account: u32) -> Result<Pop3, Trouble> {
+    pub(super) fn pop3(self, world: &World, account: u32) -> Result<Pop3, ClientError> {
         Pop3::log_in_once(world.node(self.node).pop3, &user(account), "demo")
     }
 }
@@ -358,40 +358,42 @@ impl Visit {
 mod tests {
     use super::*;
 
-    fn excuse(world: &World, visit: Visit, trouble: &Trouble) -> bool {
-        world.excuse(&mut Client::new(1), visit, "test", trouble).is_ok()
+    fn is_tolerated(world: &World, visit: NodeSession, trouble: &ClientError) -> bool {
+        world
+            .tolerate_failure(&mut Client::new(1), visit, "test", trouble)
+            .is_ok()
     }
 
     #[test]
-    fn a_session_may_break_when_its_node_was_struck_and_not_otherwise() {
-        let world = World::nowhere();
+    fn broken_session_is_tolerated_only_after_a_fault_on_its_node() {
+        let world = World::unreachable();
         let troubles = [
-            Trouble::Gone("reset".to_owned()),
-            Trouble::Bye("* BYE [UNAVAILABLE]".to_owned()),
+            ClientError::Gone("reset".to_owned()),
+            ClientError::Bye("* BYE [UNAVAILABLE]".to_owned()),
         ];
         let all = |visit, is_excused| {
             troubles
                 .iter()
-                .all(|trouble| excuse(&world, visit, trouble) == is_excused)
+                .all(|trouble| is_tolerated(&world, visit, trouble) == is_excused)
         };
-        let visit = Visit::at(&world, 1);
+        let visit = NodeSession::at(&world, 1);
         assert!(all(visit, false));
-        world.falls(1);
+        world.mark_down(1);
         assert!(all(visit, true));
-        world.rises(1);
-        assert!(all(Visit::at(&world, 1), false));
+        world.mark_up(1);
+        assert!(all(NodeSession::at(&world, 1), false));
     }
 
     #[test]
-    fn a_client_may_be_put_off_for_a_while_and_not_for_long() {
-        let world = World::nowhere();
-        let visit = Visit::at(&world, 1);
-        let refused = |text: &str| Trouble::Refused(text.to_owned());
-        assert!(excuse(&world, visit, &refused("451 4.3.0 later")));
-        assert!(!excuse(&world, visit, &refused("550 5.1.1 nobody")));
+    fn temporary_failures_are_tolerated_only_for_a_limited_time() {
+        let world = World::unreachable();
+        let visit = NodeSession::at(&world, 1);
+        let refused = |text: &str| ClientError::Refused(text.to_owned());
+        assert!(is_tolerated(&world, visit, &refused("451 4.3.0 later")));
+        assert!(!is_tolerated(&world, visit, &refused("550 5.1.1 nobody")));
         let mut client = Client::new(1);
-        client.waits_since -= PUT_OFF_WITHIN;
-        let mut asks = |text: &str| world.excuse(&mut client, visit, "test", &refused(text));
+        client.stalled_since -= PUT_OFF_WITHIN;
+        let mut asks = |text: &str| world.tolerate_failure(&mut client, visit, "test", &refused(text));
         assert!(asks("451 4.3.0 later").is_err() && asks("-ERR [IN-USE] locked").is_ok());
     }
 }

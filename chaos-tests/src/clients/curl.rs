@@ -2,7 +2,7 @@
 
 use std::process::{Command, Output};
 
-use super::{Answer, OutgoingMessage, PASSWORD, Place, Protocol, Sender, Submitter, address, run, text};
+use super::{DeliveryOutcome, Endpoint, OutgoingMessage, PASSWORD, Protocol, Sender, Submitter, address, run, text};
 
 /// curl: SMTP with STARTTLS, IMAP and POP3 over TLS.
 #[derive(Debug)]
@@ -16,7 +16,7 @@ impl Sender for Curl {
         "curl"
     }
 
-    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[OutgoingMessage]) -> Vec<Answer> {
+    fn deliver(&self, to: &Endpoint, protocol: Protocol, messages: &[OutgoingMessage]) -> Vec<DeliveryOutcome> {
         assert_eq!(protocol, Protocol::Smtp, "curl does not speak LMTP");
         let deliver = |errand: &OutgoingMessage| {
             let mut curl = curl(to);
@@ -27,12 +27,12 @@ impl Sender for Curl {
                 .arg(&errand.file);
             answer(errand, &mut curl)
         };
-        errands.iter().map(deliver).collect()
+        messages.iter().map(deliver).collect()
     }
 }
 
 impl Submitter for Curl {
-    fn submit(&self, at: &Place, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
+    fn submit(&self, at: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
         let scheme = if standard_port == 465 { "smtps" } else { "smtp" };
         run(curl(at)
             .args([
@@ -55,7 +55,7 @@ impl Submitter for Curl {
 impl Curl {
     /// Puts messages into INBOX over IMAP.
     #[must_use]
-    pub fn append(to: &Place, errands: &[OutgoingMessage]) -> Vec<Answer> {
+    pub fn append(to: &Endpoint, messages: &[OutgoingMessage]) -> Vec<DeliveryOutcome> {
         let append = |errand: &OutgoingMessage| {
             let mut curl = curl(to);
             curl.arg(format!("imaps://localhost:{}/INBOX", to.port(993)))
@@ -64,7 +64,7 @@ impl Curl {
                 .arg(&errand.file);
             answer(errand, &mut curl)
         };
-        errands.iter().map(append).collect()
+        messages.iter().map(append).collect()
     }
 
     /// The message of that UID in the account's INBOX. Marks it as seen.
@@ -72,7 +72,7 @@ impl Curl {
     /// # Panics
     /// When it cannot be read.
     #[must_use]
-    pub fn read_imap(from: &Place, account: u32, uid: &str) -> Vec<u8> {
+    pub fn read_imap(from: &Endpoint, account: u32, uid: &str) -> Vec<u8> {
         let url = format!("imaps://localhost:{}/INBOX;UID={uid}", from.port(993));
         retrieve(curl(from).arg(url).args(["--user", &credentials(account)]))
     }
@@ -82,7 +82,7 @@ impl Curl {
     /// # Panics
     /// When it cannot be read.
     #[must_use]
-    pub fn read_pop3(from: &Place, account: u32, number: usize) -> Vec<u8> {
+    pub fn read_pop3(from: &Endpoint, account: u32, number: usize) -> Vec<u8> {
         let url = format!("pop3s://localhost:{}/{number}", from.port(995));
         retrieve(curl(from).arg(url).args(["--user", &credentials(account)]))
     }
@@ -92,7 +92,7 @@ fn credentials(account: u32) -> String {
     format!("{}:{PASSWORD}", address(account))
 }
 
-fn curl(at: &Place) -> Command {
+fn curl(at: &Endpoint) -> Command {
     let mut curl = Command::new("curl");
     // Ignore the configuration of the user who runs the test.
     curl.args([
@@ -119,7 +119,7 @@ fn retrieve(curl: &mut Command) -> Vec<u8> {
     output.stdout
 }
 
-fn answer(errand: &OutgoingMessage, curl: &mut Command) -> Answer {
+fn answer(outgoing: &OutgoingMessage, curl: &mut Command) -> DeliveryOutcome {
     let output = run(curl);
     let is_accepted = output.status.success();
     let is_refused = output.status.code().is_some_and(|code| REFUSED.contains(&code));
@@ -129,8 +129,8 @@ fn answer(errand: &OutgoingMessage, curl: &mut Command) -> Answer {
         output.status,
         text(&output.stderr)
     );
-    Answer {
-        id: errand.id,
+    DeliveryOutcome {
+        id: outgoing.id,
         is_accepted,
         reply: reply(&output),
     }

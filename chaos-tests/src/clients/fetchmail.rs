@@ -6,12 +6,12 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
-use super::{PASSWORD, Place, address, read};
+use super::{Endpoint, PASSWORD, address, read};
 use crate::mail::crlf;
 
 /// What happens to fetched mail on the server. In both cases fetchmail tracks messages by unique id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fetching {
+pub enum FetchMode {
     /// It stays.
     Keeping,
     /// It is deleted.
@@ -22,7 +22,7 @@ pub enum Fetching {
 pub struct Fetchmail {
     dir: PathBuf,
     account: u32,
-    fetching: Fetching,
+    fetching: FetchMode,
 }
 
 impl Fetchmail {
@@ -31,7 +31,7 @@ impl Fetchmail {
     /// # Panics
     /// When it cannot be written to.
     #[must_use]
-    pub fn new(dir: &Path, account: u32, fetching: Fetching) -> Self {
+    pub fn new(dir: &Path, account: u32, fetching: FetchMode) -> Self {
         fs::create_dir_all(dir.join("mail")).expect("a directory can be made");
         Self {
             dir: dir.to_owned(),
@@ -40,11 +40,11 @@ impl Fetchmail {
         }
     }
 
-    fn configure(&self, at: &Place) -> PathBuf {
+    fn configure(&self, at: &Endpoint) -> PathBuf {
         let keep = match self.fetching {
-            Fetching::Keeping => "keep",
+            FetchMode::Keeping => "keep",
             // Also delete old messages whose deletion was undone by a broken connection.
-            Fetching::Deleting => "nokeep flush",
+            FetchMode::Deleting => "nokeep flush",
         };
         let port = at.port(995);
         let (user, ca, dir) = (address(self.account), at.ca.display(), self.dir.display());
@@ -74,7 +74,7 @@ impl Fetchmail {
     /// # Panics
     /// When fetchmail is not installed.
     #[must_use]
-    pub fn start(&self, at: &Place) -> Child {
+    pub fn start(&self, at: &Endpoint) -> Child {
         let mut fetchmail = Command::new("fetchmail");
         fetchmail
             .env("FETCHMAILHOME", &self.dir)
@@ -97,7 +97,7 @@ impl Fetchmail {
 
     /// Runs fetchmail against a node to completion.
     #[must_use]
-    pub fn run(&self, at: &Place) -> Output {
+    pub fn run(&self, at: &Endpoint) -> Output {
         self.start(at).wait_with_output().expect("it is a child")
     }
 
@@ -105,7 +105,7 @@ impl Fetchmail {
     ///
     /// # Panics
     /// When the directory is gone.
-    pub fn hold_after(&self, count: usize) {
+    pub fn pause_after(&self, count: usize) {
         fs::write(self.dir.join("hold"), count.to_string()).expect("a file can be written");
     }
 
@@ -113,7 +113,7 @@ impl Fetchmail {
     ///
     /// # Panics
     /// When it was not paused.
-    pub fn go_on(&self) {
+    pub fn resume(&self) {
         fs::remove_file(self.dir.join("hold")).expect("it was held");
     }
 

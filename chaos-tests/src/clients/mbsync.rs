@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
-use super::{PASSWORD, Place, address, read};
+use super::{Endpoint, PASSWORD, address, read};
 use crate::mail::{crlf, lf};
 
 /// A local copy of one account.
@@ -46,7 +46,7 @@ impl Mbsync {
 
     /// Writes the configuration for one node. It disables pipelining, so that a kill interrupts the run with much left to do.
     /// mbsync's saved state does not depend on the configuration.
-    fn configure(&self, at: &Place) -> PathBuf {
+    fn configure(&self, at: &Endpoint) -> PathBuf {
         let maildir = self.maildir();
         fs::create_dir_all(&maildir).expect("a directory can be made");
         let (user, port, ca, maildir) = (address(self.account), at.port(993), at.ca.display(), maildir.display());
@@ -68,7 +68,7 @@ impl Mbsync {
     /// # Panics
     /// When mbsync is not installed.
     #[must_use]
-    pub fn start(&self, at: &Place) -> Child {
+    pub fn start(&self, at: &Endpoint) -> Child {
         let mut mbsync = Command::new("mbsync");
         mbsync.arg("--config").arg(self.configure(at)).arg("all");
         mbsync
@@ -80,7 +80,7 @@ impl Mbsync {
 
     /// Runs mbsync against a node to completion.
     #[must_use]
-    pub fn run(&self, at: &Place) -> Output {
+    pub fn run(&self, at: &Endpoint) -> Output {
         self.start(at).wait_with_output().expect("it is a child")
     }
 

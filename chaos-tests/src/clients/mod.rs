@@ -21,10 +21,10 @@ mod python;
 mod swaks;
 
 pub use curl::Curl;
-pub use fetchmail::{Fetching, Fetchmail};
+pub use fetchmail::{FetchMode, Fetchmail};
 pub use mbsync::{LocalMessage, Mbsync};
 pub use mutt::Mutt;
-pub use python::{Python, Read};
+pub use python::{FetchedMessage, Python};
 pub use swaks::Swaks;
 
 /// The password of every account of a demo.
@@ -61,7 +61,7 @@ impl OutgoingMessage {
 
 /// The outcome of an [`OutgoingMessage`].
 #[derive(Clone, Debug)]
-pub struct Answer {
+pub struct DeliveryOutcome {
     /// The id of the [`OutgoingMessage`].
     pub id: usize,
     /// Whether the server accepted the message.
@@ -76,13 +76,13 @@ pub trait Sender: Sync {
     fn name(&self) -> &'static str;
 
     /// Sends over SMTP (port 25) or LMTP (port 24).
-    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[OutgoingMessage]) -> Vec<Answer>;
+    fn deliver(&self, to: &Endpoint, protocol: Protocol, messages: &[OutgoingMessage]) -> Vec<DeliveryOutcome>;
 }
 
 /// A program that authenticates and submits mail, configured with only the server, the address and the password.
 pub trait Submitter: Debug {
     /// Sends a message from one account to another, at port 465 or 587.
-    fn submit(&self, at: &Place, standard_port: u16, accounts: (u32, u32), subject: &str) -> Output;
+    fn submit(&self, at: &Endpoint, standard_port: u16, accounts: (u32, u32), subject: &str) -> Output;
 }
 
 /// The delivery protocol.
@@ -106,7 +106,7 @@ impl Protocol {
 
 /// A node as mail clients see it.
 #[derive(Clone, Debug)]
-pub struct Place {
+pub struct Endpoint {
     /// The offset that is added to a service's standard port.
     base_port: u16,
     /// The certificate of the CA that signed the node's certificate.
@@ -115,7 +115,7 @@ pub struct Place {
     dir: PathBuf,
 }
 
-impl Place {
+impl Endpoint {
     /// Returns the node with this number. `dir` is for client files, and only one client may use it at a time.
     #[must_use]
     pub fn new(cluster: &Cluster, node: u16, dir: &Path) -> Self {

@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::{Command, Output};
 
-use super::{PASSWORD, Place, Submitter, address, run, text};
+use super::{Endpoint, PASSWORD, Submitter, address, run, text};
 
 /// The name of one of the two programs.
 #[derive(Clone, Copy, Debug)]
@@ -18,7 +18,7 @@ impl Mutt {
     /// # Panics
     /// When it reads nothing.
     #[must_use]
-    pub fn read(self, at: &Place, standard_port: u16, account: u32) -> String {
+    pub fn read(self, at: &Endpoint, standard_port: u16, account: u32) -> String {
         let scheme = match standard_port {
             993 => "imaps",
             143 => "imap",
@@ -51,7 +51,7 @@ impl Mutt {
 }
 
 impl Submitter for Mutt {
-    fn submit(&self, at: &Place, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
+    fn submit(&self, at: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
         let scheme = if standard_port == 465 { "smtps" } else { "smtp" };
         let (user, port) = (address(from), at.port(standard_port));
         configure(
@@ -69,7 +69,7 @@ impl Submitter for Mutt {
     }
 }
 
-fn configure(at: &Place, lines: &str) {
+fn configure(at: &Endpoint, lines: &str) {
     at.write(
         "muttrc",
         &format!("set ssl_ca_certificates_file='{}'\n{lines}\n", at.ca.display()),

@@ -7,7 +7,7 @@ use std::process::{Command, Output, Stdio};
 
 use serde_json::{Value, json};
 
-use super::{Answer, OutgoingMessage, PASSWORD, Place, Protocol, Sender, Submitter, address, run, text};
+use super::{DeliveryOutcome, Endpoint, OutgoingMessage, PASSWORD, Protocol, Sender, Submitter, address, run, text};
 
 /// Python, which sends many messages on one connection.
 #[derive(Debug)]
@@ -15,7 +15,7 @@ pub struct Python;
 
 /// A message that was read.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Read {
+pub struct FetchedMessage {
     /// The account's address.
     pub user: String,
     /// The mailbox as IMAP writes its name; empty for POP3.
@@ -35,7 +35,7 @@ impl Sender for Python {
         "smtplib"
     }
 
-    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[OutgoingMessage]) -> Vec<Answer> {
+    fn deliver(&self, to: &Endpoint, protocol: Protocol, messages: &[OutgoingMessage]) -> Vec<DeliveryOutcome> {
         let name = match protocol {
             Protocol::Smtp => "smtp",
             Protocol::Lmtp => "lmtp",
@@ -48,12 +48,12 @@ impl Sender for Python {
             let code = &line["code"];
             (code == 250, format!("{code} {}", string(&line["text"])))
         };
-        send("send.py", &arguments, to, errands, answer)
+        send("send.py", &arguments, to, messages, answer)
     }
 }
 
 impl Submitter for Python {
-    fn submit(&self, at: &Place, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
+    fn submit(&self, at: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
         let tls = if standard_port == 465 { "implicit" } else { "starttls" };
         run(script("submit.py")
             .args([tls, &at.port(standard_port)])
@@ -65,13 +65,13 @@ impl Submitter for Python {
 impl Python {
     /// Puts messages into INBOX over IMAP.
     #[must_use]
-    pub fn append(to: &Place, errands: &[OutgoingMessage]) -> Vec<Answer> {
+    pub fn append(to: &Endpoint, messages: &[OutgoingMessage]) -> Vec<DeliveryOutcome> {
         let arguments = [to.port(993), to.ca.display().to_string(), PASSWORD.to_owned()];
         let answer = |line: &Value| {
             let status = string(&line["status"]);
             (status == "OK", format!("{status} {}", string(&line["text"])))
         };
-        send("append.py", &arguments, to, errands, answer)
+        send("append.py", &arguments, to, messages, answer)
     }
 
     /// Appends messages to an account's INBOX, with one IMAP command for each batch. Returns each tagged reply and the number of
@@ -80,7 +80,7 @@ impl Python {
     /// # Panics
     /// When MULTIAPPEND is not offered.
     #[must_use]
-    pub fn append_together(to: &Place, account: u32, batches: &[Vec<PathBuf>]) -> Vec<(String, usize)> {
+    pub fn append_together(to: &Endpoint, account: u32, batches: &[Vec<PathBuf>]) -> Vec<(String, usize)> {
         let steps: Vec<Value> = batches.iter().map(|files| json!(files)).collect();
         let plan = plan("append_together.py", to, &steps);
         let mut command = script("append_together.py");
@@ -100,25 +100,25 @@ impl Python {
     /// Reads all mailboxes of the accounts over IMAP, in the order in which the server reports the messages. Does not change
     /// flags.
     #[must_use]
-    pub fn read_imap(from: &Place, accounts: &[u32]) -> Vec<Read> {
+    pub fn read_imap(from: &Endpoint, accounts: &[u32]) -> Vec<FetchedMessage> {
         fetch("read_imap.py", "uid", 993, from, accounts)
     }
 
     /// Returns the facts that mail clients may cache about the accounts, in the format of `remember.py`.
     #[must_use]
-    pub fn remember(from: &Place, accounts: &BTreeSet<&str>) -> BTreeSet<String> {
+    pub fn cacheable_facts(from: &Endpoint, accounts: &BTreeSet<&str>) -> BTreeSet<String> {
         let mut command = script("remember.py");
         command
             .args([from.port(143), from.port(110), PASSWORD.to_owned()])
             .args(accounts);
-        written(&mut command).lines().map(str::to_owned).collect()
+        script_output(&mut command).lines().map(str::to_owned).collect()
     }
 
     /// Changes an account's mailboxes. `edit.py` defines the format of an edit.
     ///
     /// # Panics
     /// When an edit fails.
-    pub fn edit(at: &Place, account: u32, edits: &[Value]) {
+    pub fn edit(at: &Endpoint, account: u32, edits: &[Value]) {
         let plan = plan("edit.py", at, edits);
         let mut command = script("edit.py");
         command
@@ -135,7 +135,7 @@ impl Python {
 
     /// Reads the maildrops of accounts over POP3, in the order of message numbers, and leaves them as they are.
     #[must_use]
-    pub fn read_pop3(from: &Place, accounts: &[u32]) -> Vec<Read> {
+    pub fn read_pop3(from: &Endpoint, accounts: &[u32]) -> Vec<FetchedMessage> {
         fetch("read_pop3.py", "uidl", 995, from, accounts)
     }
 }
@@ -155,13 +155,13 @@ fn script(name: &str) -> Command {
 
 /// Runs a script and returns the objects that it printed.
 fn lines(command: &mut Command) -> Vec<Value> {
-    let written = written(command);
+    let written = script_output(command);
     let parse = |line| serde_json::from_str(line).unwrap_or_else(|error| panic!("{command:?}: {error}: {line}"));
     written.lines().map(parse).collect()
 }
 
 /// Runs a script and returns its output.
-fn written(command: &mut Command) -> String {
+fn script_output(command: &mut Command) -> String {
     let output = command.output().unwrap_or_else(|error| panic!("{command:?}: {error}"));
     let written = text(&output.stdout);
     assert!(
@@ -175,7 +175,7 @@ fn written(command: &mut Command) -> String {
 }
 
 /// Writes a script's input, one value per line.
-fn plan(name: &str, at: &Place, steps: &[Value]) -> File {
+fn plan(name: &str, at: &Endpoint, steps: &[Value]) -> File {
     let path = at.dir.join(format!("{name}.plan"));
     let text: String = steps.iter().map(|step| format!("{step}\n")).collect();
     fs::write(&path, text).expect("a file can be written");
@@ -185,10 +185,10 @@ fn plan(name: &str, at: &Place, steps: &[Value]) -> File {
 fn send(
     name: &str,
     arguments: &[String],
-    to: &Place,
+    to: &Endpoint,
     errands: &[OutgoingMessage],
     answer: impl Fn(&Value) -> (bool, String),
-) -> Vec<Answer> {
+) -> Vec<DeliveryOutcome> {
     let line = |errand: &OutgoingMessage| {
         let (from, to) = (errand.sender(), errand.recipient());
         json!({"id": errand.id, "from": from, "to": to, "file": errand.file})
@@ -198,7 +198,7 @@ fn send(
     let answers = lines(script(name).args(arguments).stdin(plan));
     let answer = |line: &Value| {
         let (is_accepted, reply) = answer(line);
-        Answer {
+        DeliveryOutcome {
             id: line["id"]
                 .as_u64()
                 .and_then(|id| id.try_into().ok())
@@ -210,7 +210,7 @@ fn send(
     answers.iter().map(answer).collect()
 }
 
-fn fetch(name: &str, id: &str, port: u16, from: &Place, accounts: &[u32]) -> Vec<Read> {
+fn fetch(name: &str, id: &str, port: u16, from: &Endpoint, accounts: &[u32]) -> Vec<FetchedMessage> {
     let mut command = script(name);
     command.arg(from.port(port)).arg(&from.ca).arg(PASSWORD).arg(&from.dir);
     command
@@ -220,7 +220,7 @@ fn fetch(name: &str, id: &str, port: u16, from: &Place, accounts: &[u32]) -> Vec
         let file = PathBuf::from(string(&line["file"]));
         let bytes = super::read(&file);
         fs::remove_file(file).expect("it is there");
-        Read {
+        FetchedMessage {
             user: string(&line["user"]),
             mailbox: line["mailbox"].as_str().unwrap_or_default().to_owned(),
             id: string(&line[id]),

@@ -3,7 +3,9 @@
 use std::fs;
 use std::process::{Command, Output};
 
-use super::{Answer, OutgoingMessage, PASSWORD, Place, Protocol, Sender, Submitter, address, read, run, text};
+use super::{
+    DeliveryOutcome, Endpoint, OutgoingMessage, PASSWORD, Protocol, Sender, Submitter, address, read, run, text,
+};
 use crate::mail::{as_smtp_carries, dot_stuffed};
 
 /// swaks: SMTP with STARTTLS, and LMTP.
@@ -18,13 +20,13 @@ impl Sender for Swaks {
         "swaks"
     }
 
-    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[OutgoingMessage]) -> Vec<Answer> {
-        errands.iter().map(|errand| deliver(to, protocol, errand)).collect()
+    fn deliver(&self, to: &Endpoint, protocol: Protocol, messages: &[OutgoingMessage]) -> Vec<DeliveryOutcome> {
+        messages.iter().map(|errand| deliver(to, protocol, errand)).collect()
     }
 }
 
 impl Submitter for Swaks {
-    fn submit(&self, at: &Place, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
+    fn submit(&self, at: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
         let tls = if standard_port == 465 {
             "--tls-on-connect"
         } else {
@@ -38,9 +40,9 @@ impl Submitter for Swaks {
     }
 }
 
-fn deliver(to: &Place, protocol: Protocol, errand: &OutgoingMessage) -> Answer {
+fn deliver(to: &Endpoint, protocol: Protocol, outgoing: &OutgoingMessage) -> DeliveryOutcome {
     // When set to leave the message unchanged, swaks needs it dot-stuffed and with the terminating dot.
-    let mut data = dot_stuffed(&as_smtp_carries(&read(&errand.file)));
+    let mut data = dot_stuffed(&as_smtp_carries(&read(&outgoing.file)));
     data.push(b'.');
     let file = to.dir.join("swaks.data");
     fs::write(&file, data).expect("a file can be written");
@@ -56,9 +58,9 @@ fn deliver(to: &Place, protocol: Protocol, errand: &OutgoingMessage) -> Answer {
         ])
         .args([
             "--from",
-            &errand.sender(),
+            &outgoing.sender(),
             "--to",
-            &errand.recipient(),
+            &outgoing.recipient(),
             "--timeout",
             "120",
         ])
@@ -77,8 +79,8 @@ fn deliver(to: &Place, protocol: Protocol, errand: &OutgoingMessage) -> Answer {
         output.status,
         text(&output.stderr)
     );
-    Answer {
-        id: errand.id,
+    DeliveryOutcome {
+        id: outgoing.id,
         is_accepted,
         reply: reply(&shown),
     }

@@ -10,15 +10,15 @@ use fuser::{
 use nix::sys::statvfs::Statvfs;
 
 /// A TTL of zero: the kernel may not cache any reply.
-const FOR_NO_TIME: Duration = Duration::ZERO;
+const NO_CACHE_TTL: Duration = Duration::ZERO;
 /// Bypass the page cache, and skip the flush on close that a killed process would wait for.
-const OPENED: FopenFlags = FopenFlags::FOPEN_DIRECT_IO.union(FopenFlags::FOPEN_NOFLUSH);
+const OPEN_FLAGS: FopenFlags = FopenFlags::FOPEN_DIRECT_IO.union(FopenFlags::FOPEN_NOFLUSH);
 
 /// A FUSE reply handle.
-pub(super) trait Answer: Send + 'static {
+pub(super) trait FuseReply: Send + 'static {
     type Value;
 
-    fn give(self, outcome: Result<Self::Value, Errno>);
+    fn send_outcome(self, outcome: Result<Self::Value, Errno>);
 
     /// Returns the number of file bytes that the call transferred.
     fn bytes(_value: &Self::Value) -> u64 {
@@ -26,32 +26,32 @@ pub(super) trait Answer: Send + 'static {
     }
 }
 
-impl Answer for ReplyEntry {
+impl FuseReply for ReplyEntry {
     type Value = FileAttr;
 
-    fn give(self, outcome: Result<FileAttr, Errno>) {
+    fn send_outcome(self, outcome: Result<FileAttr, Errno>) {
         match outcome {
-            Ok(attributes) => self.entry(&FOR_NO_TIME, &attributes, Generation(0)),
+            Ok(attributes) => self.entry(&NO_CACHE_TTL, &attributes, Generation(0)),
             Err(errno) => self.error(errno),
         }
     }
 }
 
-impl Answer for ReplyAttr {
+impl FuseReply for ReplyAttr {
     type Value = FileAttr;
 
-    fn give(self, outcome: Result<FileAttr, Errno>) {
+    fn send_outcome(self, outcome: Result<FileAttr, Errno>) {
         match outcome {
-            Ok(attributes) => self.attr(&FOR_NO_TIME, &attributes),
+            Ok(attributes) => self.attr(&NO_CACHE_TTL, &attributes),
             Err(errno) => self.error(errno),
         }
     }
 }
 
-impl Answer for ReplyEmpty {
+impl FuseReply for ReplyEmpty {
     type Value = ();
 
-    fn give(self, outcome: Result<(), Errno>) {
+    fn send_outcome(self, outcome: Result<(), Errno>) {
         match outcome {
             Ok(()) => self.ok(),
             Err(errno) => self.error(errno),
@@ -59,34 +59,40 @@ impl Answer for ReplyEmpty {
     }
 }
 
-impl Answer for ReplyOpen {
+impl FuseReply for ReplyOpen {
     type Value = u64;
 
-    fn give(self, outcome: Result<u64, Errno>) {
+    fn send_outcome(self, outcome: Result<u64, Errno>) {
         match outcome {
-            Ok(handle) => self.opened(FileHandle(handle), OPENED),
+            Ok(handle) => self.opened(FileHandle(handle), OPEN_FLAGS),
             Err(errno) => self.error(errno),
         }
     }
 }
 
-impl Answer for ReplyCreate {
+impl FuseReply for ReplyCreate {
     type Value = (FileAttr, u64);
 
-    fn give(self, outcome: Result<(FileAttr, u64), Errno>) {
+    fn send_outcome(self, outcome: Result<(FileAttr, u64), Errno>) {
         match outcome {
             Ok((attributes, handle)) => {
-                self.created(&FOR_NO_TIME, &attributes, Generation(0), FileHandle(handle), OPENED);
+                self.created(
+                    &NO_CACHE_TTL,
+                    &attributes,
+                    Generation(0),
+                    FileHandle(handle),
+                    OPEN_FLAGS,
+                );
             }
             Err(errno) => self.error(errno),
         }
     }
 }
 
-impl Answer for ReplyData {
+impl FuseReply for ReplyData {
     type Value = Vec<u8>;
 
-    fn give(self, outcome: Result<Vec<u8>, Errno>) {
+    fn send_outcome(self, outcome: Result<Vec<u8>, Errno>) {
         match outcome {
             Ok(bytes) => self.data(&bytes),
             Err(errno) => self.error(errno),
@@ -98,10 +104,10 @@ impl Answer for ReplyData {
     }
 }
 
-impl Answer for ReplyWrite {
+impl FuseReply for ReplyWrite {
     type Value = u32;
 
-    fn give(self, outcome: Result<u32, Errno>) {
+    fn send_outcome(self, outcome: Result<u32, Errno>) {
         match outcome {
             Ok(len) => self.written(len),
             Err(errno) => self.error(errno),
@@ -116,10 +122,10 @@ impl Answer for ReplyWrite {
 /// A directory entry, and the offset at which the listing continues after it.
 pub(super) type Row = (u64, u64, FileType, OsString);
 
-impl Answer for ReplyDirectory {
+impl FuseReply for ReplyDirectory {
     type Value = Vec<Row>;
 
-    fn give(mut self, outcome: Result<Vec<Row>, Errno>) {
+    fn send_outcome(mut self, outcome: Result<Vec<Row>, Errno>) {
         match outcome {
             Ok(rows) => {
                 for (number, next, file_type, name) in rows {
@@ -134,10 +140,10 @@ impl Answer for ReplyDirectory {
     }
 }
 
-impl Answer for ReplyStatfs {
+impl FuseReply for ReplyStatfs {
     type Value = (Statvfs, bool);
 
-    fn give(self, outcome: Result<(Statvfs, bool), Errno>) {
+    fn send_outcome(self, outcome: Result<(Statvfs, bool), Errno>) {
         match outcome {
             Ok((space, is_full)) => {
                 let free = |blocks: u64| if is_full { 0 } else { blocks };

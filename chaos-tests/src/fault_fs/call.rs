@@ -49,7 +49,7 @@ impl Call {
     }
 
     /// Whether it changes something.
-    pub(super) fn changes(self) -> bool {
+    pub(super) fn is_mutating(self) -> bool {
         matches!(
             self,
             Self::OpenForWriting
@@ -63,14 +63,14 @@ impl Call {
     }
 
     /// Whether the call consumes disk space.
-    pub(super) fn grows(self) -> bool {
+    pub(super) fn consumes_space(self) -> bool {
         matches!(self, Self::Write | Self::Allocate | Self::Create)
     }
 }
 
 /// A call and its target.
 #[derive(Clone, Debug)]
-pub(super) struct Subject {
+pub(super) struct CallInfo {
     pub(super) call: Call,
     pub(super) kind: FileKind,
     /// Relative to the mount point.
@@ -81,7 +81,7 @@ pub(super) struct Subject {
     pub(super) link: Option<Links>,
 }
 
-impl Subject {
+impl CallInfo {
     pub(super) fn new(call: Call, path: PathBuf) -> Self {
         let kind = FileKind::of(&path);
         Self {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::call::{Call, Subject};
+use super::call::{Call, CallInfo};
 use super::file_kind::FileKind;
 
 /// Calls of one kind on files of one kind.
@@ -21,7 +21,7 @@ pub struct Count {
 pub struct Counts(BTreeMap<(Call, FileKind), Count>);
 
 impl Counts {
-    pub(super) fn note(&mut self, subject: &Subject, outcome: Result<u64, ()>) {
+    pub(super) fn record(&mut self, subject: &CallInfo, outcome: Result<u64, ()>) {
         let count = self.0.entry((subject.call, subject.kind)).or_default();
         count.calls += 1;
         match outcome {

@@ -18,7 +18,7 @@ use nix::fcntl::FallocateFlags;
 
 use super::listing::Entry;
 use super::names::Names;
-use super::unsynced::{Loss, Lost, Sync, Unsynced};
+use super::unsynced::{Loss, LostData, Sync, Unsynced};
 use super::unsynced_names::{Change, UnlinkedFile, UnsyncedNames};
 
 /// An open file, or a directory that is being listed.
@@ -95,7 +95,7 @@ impl Disk {
         }
     }
 
-    fn hold(&mut self, open: Open) -> u64 {
+    fn register_handle(&mut self, open: Open) -> u64 {
         self.last_handle += 1;
         self.open.insert(self.last_handle, open);
         self.last_handle
@@ -115,12 +115,12 @@ impl Disk {
     pub(super) fn attributes(&self, number: u64) -> io::Result<FileAttr> {
         let metadata = match self.names.path(number) {
             Some(path) => fs::symlink_metadata(self.root.join(path))?,
-            None => self.nameless(number)?.metadata()?,
+            None => self.unlinked_open_file(number)?.metadata()?,
         };
         Ok(attributes(number, &metadata))
     }
 
-    fn nameless(&self, wanted: u64) -> io::Result<Arc<File>> {
+    fn unlinked_open_file(&self, wanted: u64) -> io::Result<Arc<File>> {
         let of_number = |open: &Open| match open {
             Open::File { number, file, .. } if *number == wanted => Some(file.clone()),
             _ => None,
@@ -138,10 +138,10 @@ impl Disk {
                 let file = OpenOptions::new().read(true).write(true).open(self.root.join(path));
                 Arc::new(file?)
             }
-            None => self.nameless(number)?,
+            None => self.unlinked_open_file(number)?,
         };
         if let Some(len) = settings.len {
-            self.unsynced.resizes(number, &file, len)?;
+            self.unsynced.record_resize(number, &file, len)?;
             file.set_len(len)?;
         }
         if let Some(mode) = settings.mode {
@@ -166,7 +166,7 @@ impl Disk {
             .write(for_writing)
             .open(self.root.join(&path))?;
         let file = Arc::new(file);
-        Ok(self.hold(Open::File { number, file, path }))
+        Ok(self.register_handle(Open::File { number, file, path }))
     }
 
     /// Opens a file, creating it if necessary.
@@ -182,29 +182,29 @@ impl Disk {
             .mode(mode)
             .open(full)?;
         if is_new {
-            self.unsynced_names.note(Change::Created { path: path.clone() });
+            self.unsynced_names.record(Change::Created { path: path.clone() });
         }
         let attributes = self.look_up(&path)?;
         let (number, file) = (attributes.ino.0, Arc::new(file));
-        Ok((attributes, self.hold(Open::File { number, file, path })))
+        Ok((attributes, self.register_handle(Open::File { number, file, path })))
     }
 
     pub(super) fn make_directory(&mut self, path: &Path, mode: u32) -> io::Result<FileAttr> {
         fs::DirBuilder::new().mode(mode).create(self.root.join(path))?;
-        self.unsynced_names.note(Change::Created { path: path.to_owned() });
+        self.unsynced_names.record(Change::Created { path: path.to_owned() });
         self.look_up(path)
     }
 
     pub(super) fn link(&mut self, number: u64, path: &Path) -> io::Result<FileAttr> {
         fs::hard_link(self.root.join(self.path(number)?), self.root.join(path))?;
-        self.unsynced_names.note(Change::Created { path: path.to_owned() });
+        self.unsynced_names.record(Change::Created { path: path.to_owned() });
         self.names.linked(number, path);
         self.look_up(path)
     }
 
     pub(super) fn symlink(&mut self, target: &Path, path: &Path) -> io::Result<FileAttr> {
         std::os::unix::fs::symlink(target, self.root.join(path))?;
-        self.unsynced_names.note(Change::Created { path: path.to_owned() });
+        self.unsynced_names.record(Change::Created { path: path.to_owned() });
         self.look_up(path)
     }
 
@@ -214,7 +214,7 @@ impl Disk {
     }
 
     /// Moves a file aside until its removal is durable.
-    fn bury(&mut self, path: &Path) -> io::Result<UnlinkedFile> {
+    fn set_aside(&mut self, path: &Path) -> io::Result<UnlinkedFile> {
         self.last_grave += 1;
         let at = self.graves.join(self.last_grave.to_string());
         fs::rename(self.root.join(path), &at)?;
@@ -225,17 +225,17 @@ impl Disk {
     /// A file that still has another name, or is open, may have changes that are not durable.
     fn forget(&mut self, gone: Vec<u64>) {
         for number in gone {
-            if self.names.path(number).is_none() && self.nameless(number).is_err() {
+            if self.names.path(number).is_none() && self.unlinked_open_file(number).is_err() {
                 self.unsynced.forget(number);
             }
         }
     }
 
     pub(super) fn remove(&mut self, path: &Path) -> io::Result<()> {
-        let grave = self.bury(path)?;
+        let grave = self.set_aside(path)?;
         let path = path.to_owned();
         self.names.removed(&path);
-        self.unsynced_names.note(Change::Removed { path, grave });
+        self.unsynced_names.record(Change::Removed { path, grave });
         Ok(())
     }
 
@@ -243,7 +243,7 @@ impl Disk {
         fs::remove_dir(self.root.join(path))?;
         let path = path.to_owned();
         self.names.removed(&path);
-        self.unsynced_names.note(Change::RemovedDirectory { path });
+        self.unsynced_names.record(Change::RemovedDirectory { path });
         Ok(())
     }
 
@@ -251,17 +251,17 @@ impl Disk {
         let (full_from, full_to) = (self.root.join(from), self.root.join(to));
         if fs::symlink_metadata(&full_from)?.is_dir() {
             fs::rename(full_from, full_to)?;
-            let gone = self.unsynced_names.settle_all();
+            let gone = self.unsynced_names.make_all_durable();
             self.forget(gone);
         } else if from != to {
             let grave = match fs::symlink_metadata(&full_to) {
                 Ok(metadata) if metadata.is_dir() => return Err(Errno::EISDIR.into()),
-                Ok(_) => Some(self.bury(to)?),
+                Ok(_) => Some(self.set_aside(to)?),
                 Err(_) => None,
             };
             fs::rename(full_from, full_to)?;
             let (from, to) = (from.to_owned(), to.to_owned());
-            self.unsynced_names.note(Change::Renamed { from, to, grave });
+            self.unsynced_names.record(Change::Renamed { from, to, grave });
         }
         self.names.renamed(from, to);
         Ok(())
@@ -269,7 +269,7 @@ impl Disk {
 
     pub(super) fn write(&mut self, handle: u64, offset: u64, bytes: &[u8]) -> io::Result<()> {
         let (number, file) = self.file(handle)?;
-        self.unsynced.writes(number, &file, offset, bytes.len() as u64)?;
+        self.unsynced.record_write(number, &file, offset, bytes.len() as u64)?;
         file.write_all_at(bytes, offset)
     }
 
@@ -280,7 +280,7 @@ impl Disk {
         if !FallocateFlags::FALLOC_FL_KEEP_SIZE.contains(flags) {
             return Err(Errno::EOPNOTSUPP.into());
         }
-        self.unsynced.writes(number, &file, offset, 0)?;
+        self.unsynced.record_write(number, &file, offset, 0)?;
         let signed = |number: u64| i64::try_from(number).map_err(|_| Errno::EFBIG);
         Ok(nix::fcntl::fallocate(&file, flags, signed(offset)?, signed(len)?)?)
     }
@@ -300,7 +300,7 @@ impl Disk {
     pub(super) fn sync_directory(&mut self, number: u64) -> io::Result<()> {
         let path = self.path(number)?;
         File::open(self.root.join(&path))?.sync_all()?;
-        let gone = self.unsynced_names.synced(&path);
+        let gone = self.unsynced_names.record_sync(&path);
         self.forget(gone);
         Ok(())
     }
@@ -308,7 +308,7 @@ impl Disk {
     /// Begins to list a directory.
     pub(super) fn open_directory(&mut self) -> u64 {
         let entries = Arc::default();
-        self.hold(Open::Directory { entries })
+        self.register_handle(Open::Directory { entries })
     }
 
     /// Returns the current entries of a directory.
@@ -332,7 +332,7 @@ impl Disk {
     }
 
     /// Stores the listing that a handle iterates over from now on.
-    pub(super) fn keep_listing(&mut self, handle: u64, entries: Vec<Entry>) -> Arc<Vec<Entry>> {
+    pub(super) fn store_listing(&mut self, handle: u64, entries: Vec<Entry>) -> Arc<Vec<Entry>> {
         let entries = Arc::new(entries);
         let open = Open::Directory {
             entries: entries.clone(),
@@ -343,18 +343,18 @@ impl Disk {
 
     /// Treats all current data as durable, and forgets the names of all inodes. No file may be open.
     pub(super) fn forget_all(&mut self) {
-        self.unsynced_names.settle_all();
+        self.unsynced_names.make_all_durable();
         self.unsynced = Unsynced::default();
         self.open.clear();
         self.names.forget_all();
     }
 
     /// Discards what is not durable. No file may be open.
-    pub(super) fn lose(&mut self, loss: Loss) -> io::Result<Lost> {
-        let names = self.unsynced_names.lose(loss)?;
-        let lost = self.unsynced.lose(loss)?;
+    pub(super) fn discard_unsynced(&mut self, loss: Loss) -> io::Result<LostData> {
+        let names = self.unsynced_names.discard(loss)?;
+        let lost = self.unsynced.discard(loss)?;
         self.forget_all();
-        Ok(Lost { names, ..lost })
+        Ok(LostData { names, ..lost })
     }
 }
 

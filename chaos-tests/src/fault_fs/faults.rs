@@ -10,7 +10,7 @@ use nix::errno::Errno;
 use rand::rngs::StdRng;
 use rand::{Rng, RngExt, SeedableRng};
 
-use super::call::{Call, Subject};
+use super::call::{Call, CallInfo};
 use super::fault::{Fault, FaultId, Links, Listing};
 use super::once::Trace;
 
@@ -92,8 +92,8 @@ impl Faults {
     }
 
     /// Decides on a call that has already waited for the faults in `waited`.
-    pub(super) fn judge(&mut self, subject: &Subject, now: Instant, waited: &[FaultId]) -> Decision {
-        if let Some(ruling) = self.trace.as_mut().and_then(|trace| trace.judge(subject)) {
+    pub(super) fn decide(&mut self, subject: &CallInfo, now: Instant, waited: &[FaultId]) -> Decision {
+        if let Some(ruling) = self.trace.as_mut().and_then(|trace| trace.decide(subject)) {
             return ruling;
         }
         let Self { seed, rng, active, .. } = self;
@@ -106,14 +106,14 @@ impl Faults {
         }
         let mut twist = Corruption::default();
         for active in active {
-            active.fault.twist(subject, rng, &mut twist);
+            active.fault.add_corruption(subject, rng, &mut twist);
         }
         Decision::Done(twist)
     }
 }
 
 impl Active {
-    fn wait(&self, subject: &Subject, now: Instant) -> Option<Wait> {
+    fn wait(&self, subject: &CallInfo, now: Instant) -> Option<Wait> {
         let fault = self.id;
         match self.fault {
             Fault::Hang { calls, lasting } if calls.include(subject.call) => {
@@ -129,7 +129,7 @@ impl Active {
         }
     }
 
-    fn errno(&self, subject: &Subject, now: Instant, seed: u64) -> Option<Errno> {
+    fn errno(&self, subject: &CallInfo, now: Instant, seed: u64) -> Option<Errno> {
         let call = subject.call;
         match self.fault {
             Fault::LinkCut(error) => Some(error.errno()),
@@ -142,8 +142,8 @@ impl Active {
             }
             Fault::NoLinks(Links::Any) => subject.link.map(|_| Errno::EPERM),
             Fault::NoLinks(links) => (subject.link == Some(links)).then_some(Errno::EPERM),
-            Fault::Full => call.grows().then_some(Errno::ENOSPC),
-            Fault::ReadOnly => call.changes().then_some(Errno::EROFS),
+            Fault::Full => call.consumes_space().then_some(Errno::ENOSPC),
+            Fault::ReadOnly => call.is_mutating().then_some(Errno::EROFS),
             Fault::NoPermission => call.is_by_name().then_some(Errno::EACCES),
             _ => None,
         }
@@ -151,18 +151,18 @@ impl Active {
 }
 
 impl Fault {
-    fn twist(self, subject: &Subject, rng: &mut StdRng, twist: &mut Corruption) {
+    fn add_corruption(self, subject: &CallInfo, rng: &mut StdRng, corruption: &mut Corruption) {
         match (self, subject.call) {
             (Self::FlippedReads { files, one_in }, Call::Read)
             | (Self::FlippedWrites { files, one_in }, Call::Write)
                 if files.include(subject.kind) && happens(rng, one_in) =>
             {
-                twist.flip = Some(rng.next_u64());
+                corruption.flip = Some(rng.next_u64());
             }
-            (Self::ShortReads { one_in }, Call::Read) if happens(rng, one_in) => twist.is_short = true,
-            (Self::Listings(listing), Call::List) => twist.listing = Some((listing, rng.next_u64())),
-            (Self::Full, Call::Space) => twist.is_full = true,
-            (Self::LyingSyncs, Call::Sync) => twist.is_lie = true,
+            (Self::ShortReads { one_in }, Call::Read) if happens(rng, one_in) => corruption.is_short = true,
+            (Self::Listings(listing), Call::List) => corruption.listing = Some((listing, rng.next_u64())),
+            (Self::Full, Call::Space) => corruption.is_full = true,
+            (Self::LyingSyncs, Call::Sync) => corruption.is_lie = true,
             _ => {}
         }
     }
@@ -191,38 +191,38 @@ mod tests {
     use super::super::file_kind::FileKind;
     use super::*;
 
-    fn subject(call: Call, path: &str) -> Subject {
-        Subject::new(call, PathBuf::from(path))
+    fn subject(call: Call, path: &str) -> CallInfo {
+        CallInfo::new(call, PathBuf::from(path))
     }
 
-    fn judged(fault: Fault, after: Duration, call: Call, path: &str) -> Decision {
+    fn decision_for(fault: Fault, after: Duration, call: Call, path: &str) -> Decision {
         let (mut faults, begin) = (Faults::new(1), Instant::now());
         faults.inject(fault, begin);
-        faults.judge(&subject(call, path), begin + after, &[])
+        faults.decide(&subject(call, path), begin + after, &[])
     }
 
     const SECOND: Duration = Duration::from_secs(1);
 
     #[test]
-    fn a_link_flaps_up_first_and_then_in_turns() {
+    fn flapping_link_starts_up_and_alternates() {
         let flapping = Fault::Flapping {
             up: SECOND,
             down: SECOND * 2,
             error: LinkError::Io,
         };
         for (seconds, is_up) in [(0, true), (1, false), (2, false), (3, true), (4, false)] {
-            let ruling = judged(flapping, SECOND * seconds, Call::Read, "x");
+            let ruling = decision_for(flapping, SECOND * seconds, Call::Read, "x");
             assert_eq!(ruling != Decision::Fails(Errno::EIO), is_up, "{seconds} s");
         }
     }
 
     #[test]
-    fn a_hang_ends_by_itself_and_concerns_those_calls_that_it_names() {
+    fn hang_expires_and_affects_only_selected_calls() {
         let hang = |lasting| Fault::Hang {
             calls: Calls::Syncs,
             lasting,
         };
-        let waits = |fault, after, call| matches!(judged(fault, after, call, "x"), Decision::Waits(_));
+        let waits = |fault, after, call| matches!(decision_for(fault, after, call, "x"), Decision::Waits(_));
         assert!(waits(hang(None), SECOND * 999, Call::Sync) && !waits(hang(None), SECOND, Call::Write));
         assert!(waits(hang(Some(SECOND)), SECOND / 2, Call::Sync) && !waits(hang(Some(SECOND)), SECOND, Call::Sync));
     }
@@ -237,15 +237,15 @@ mod tests {
             fault: id,
             until: Some(now + SECOND),
         };
-        assert_eq!(faults.judge(&read, now, &[]), Decision::Waits(wait));
-        assert_eq!(faults.judge(&read, now, &[id]), Decision::Done(Corruption::default()));
+        assert_eq!(faults.decide(&read, now, &[]), Decision::Waits(wait));
+        assert_eq!(faults.decide(&read, now, &[id]), Decision::Done(Corruption::default()));
     }
 
     #[test]
-    fn the_same_names_are_missing_every_time_and_not_all_of_them() {
+    fn missing_fault_hides_a_stable_subset_of_names() {
         let missing = Fault::Missing { one_in: 2 };
         let hidden = || -> Vec<bool> {
-            let judge = |n: u32| judged(missing, SECOND, Call::Lookup, &format!("{n}.sst"));
+            let judge = |n: u32| decision_for(missing, SECOND, Call::Lookup, &format!("{n}.sst"));
             (0..40).map(|n| judge(n) == Decision::Fails(Errno::ENOENT)).collect()
         };
         assert_eq!(hidden(), hidden());
@@ -253,13 +253,12 @@ mod tests {
     }
 
     #[test]
-    fn bits_flip_in_the_files_that_are_named_about_as_often_as_said() {
+    fn bit_flips_hit_selected_files_at_the_configured_rate() {
         let (mut faults, now) = (Faults::new(1), Instant::now());
         let files = Files::Of(FileKind::Sst);
         faults.inject(Fault::FlippedReads { files, one_in: 4 }, now);
         let mut flips = |path: &str, call: Call| {
-            let judge =
-                |_: &u32| matches!(faults.judge(&subject(call, path), now, &[]), Decision::Done(t) if t.flip.is_some());
+            let judge = |_: &u32| matches!(faults.decide(&subject(call, path), now, &[]), Decision::Done(t) if t.flip.is_some());
             (0..400).filter(judge).count()
         };
         assert!((50..150).contains(&flips("1.sst", Call::Read)));

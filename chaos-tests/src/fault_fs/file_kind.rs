@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn files_of_a_shelf_are_told_by_their_names() {
+    fn shelf_files_are_classified_by_name() {
         for (path, kind) in [
             ("db/000004.log", FileKind::Wal),
             ("db/000012.sst", FileKind::Sst),

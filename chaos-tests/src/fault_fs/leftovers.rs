@@ -13,33 +13,33 @@ const NAME: &str = "holdfast-fault-fs";
 /// Returns the source name of this process's mounts in the mount table.
 pub(super) fn source() -> String {
     let process = std::process::id();
-    let began = began(process).unwrap_or_default();
+    let began = process_start_time(process).unwrap_or_default();
     format!("{NAME}:{process}:{began}")
 }
 
 /// Unmounts the mounts of dead processes. Nothing serves them, so nothing is lost.
 pub(super) fn unmount() {
     let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
-    for place in mounts.lines().filter_map(left_behind) {
+    for place in mounts.lines().filter_map(stale_mount_point) {
         // Another process may have done so meanwhile.
         let _ = umount2(&place, MntFlags::MNT_FORCE | MntFlags::MNT_DETACH);
     }
 }
 
 /// Returns the mount point if this mount table line is one of our mounts and its process is dead.
-fn left_behind(line: &str) -> Option<PathBuf> {
+fn stale_mount_point(line: &str) -> Option<PathBuf> {
     let (before, after) = line.split_once(" - ")?;
     let source = after.split_whitespace().nth(1)?;
     let mut parts = source.strip_prefix(NAME)?.strip_prefix(':')?.split(':');
     let process: u32 = parts.next()?.parse().ok()?;
     let began_then = parts.next()?;
-    let is_there = began(process).is_some_and(|now| now == began_then);
+    let is_there = process_start_time(process).is_some_and(|now| now == began_then);
     let place = before.split_whitespace().nth(4)?.replace("\\040", " ");
     (!is_there).then(|| PathBuf::from(place))
 }
 
 /// Returns a process's start time in ticks since boot, or `None` if it does not exist.
-fn began(process: u32) -> Option<String> {
+fn process_start_time(process: u32) -> Option<String> {
     let status = fs::read_to_string(format!("/proc/{process}/stat")).ok()?;
     // The program name may contain any character, and ends at the last parenthesis.
     let (_, fields) = status.rsplit_once(") ")?;
@@ -59,18 +59,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_mounts_of_processes_that_are_gone_are_left_behind() {
+    fn only_mounts_of_dead_processes_are_stale() {
         let line = |source: &str| format!("83 31 0:45 / /tmp/a\\040b rw,nosuid - fuse {source} rw,user_id=0");
-        assert_eq!(left_behind(&line(&source())), None);
-        assert_eq!(left_behind(&line("sshfs")), None);
+        assert_eq!(stale_mount_point(&line(&source())), None);
+        assert_eq!(stale_mount_point(&line("sshfs")), None);
         let place = Some(PathBuf::from("/tmp/a b"));
         let own = std::process::id();
         // The same PID, reused by another process.
-        assert_eq!(left_behind(&line(&format!("{NAME}:{own}:1"))), place);
-        assert_eq!(left_behind(&line(&format!("{NAME}:4194305:1"))), place);
+        assert_eq!(stale_mount_point(&line(&format!("{NAME}:{own}:1"))), place);
+        assert_eq!(stale_mount_point(&line(&format!("{NAME}:4194305:1"))), place);
     }
     /// Simulates the mount of a killed process: it remains, and nothing serves it.
-    fn leave_behind(at: &Path) {
+    fn create_stale_mount(at: &Path) {
         let device = File::options().read(true).write(true).open("/dev/fuse").unwrap();
         let source = format!("{NAME}:4194305:1");
         let options = format!("fd={},rootmode=40000,user_id=0,group_id=0", device.as_raw_fd());
@@ -79,12 +79,12 @@ mod tests {
     }
 
     #[test]
-    fn what_a_killed_process_has_mounted_is_unmounted_by_the_next_one() {
+    fn stale_mount_is_removed_by_the_next_process() {
         if !may_mount() {
             return;
         }
         let dir = tempfile::tempdir().unwrap();
-        leave_behind(dir.path());
+        create_stale_mount(dir.path());
         let dead = fs::metadata(dir.path()).map_err(|error| error.kind());
         assert_eq!(dead.map(drop), Err(ErrorKind::NotConnected), "nobody hangs at it");
         unmount();

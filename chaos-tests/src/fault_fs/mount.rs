@@ -19,13 +19,13 @@ use super::fault::{Fault, FaultId, Files};
 use super::faults::Faults;
 use super::leftovers;
 use super::limits::THREADS;
-use super::once::{Trace, Traced, Wrong};
-use super::rot::{self, Rotten};
+use super::once::{CallFault, Trace, TracedCall};
+use super::rot::{self, FlippedBit};
 use super::server::{Server, Shared};
-use super::unsynced::{Loss, Lost};
+use super::unsynced::{Loss, LostData};
 
 /// Set this environment variable on a machine without FUSE to skip the tests that need it.
-pub const EXCEPTION: &str = "HOLDFAST_WITHOUT_FUSE";
+pub const SKIP_FUSE_ENV: &str = "HOLDFAST_WITHOUT_FUSE";
 
 /// Whether file systems can be mounted here. If not, and [`SKIP_FUSE_ENV`] is set, prints the reason.
 ///
@@ -44,11 +44,11 @@ pub fn may_mount() -> bool {
         return true;
     };
     assert!(
-        std::env::var_os(EXCEPTION).is_some(),
+        std::env::var_os(SKIP_FUSE_ENV).is_some(),
         "no file system can be mounted with FUSE here: {reason}\nOn a machine that has no /dev/fuse or forbids mounts, set \
-         {EXCEPTION}=1 to leave this test out."
+         {SKIP_FUSE_ENV}=1 to leave this test out."
     );
-    eprintln!("left out, as {EXCEPTION} says: {reason}");
+    eprintln!("left out, as {SKIP_FUSE_ENV} says: {reason}");
     false
 }
 
@@ -104,31 +104,35 @@ impl Mount {
 
     /// Injects a fault in addition to the active ones.
     pub fn inject(&self, fault: Fault) -> FaultId {
-        self.shared.steer(|gate| gate.faults.inject(fault, Instant::now()))
+        self.shared
+            .update_gate(|gate| gate.faults.inject(fault, Instant::now()))
     }
 
     /// Ends one fault. Calls that it blocked now proceed.
     pub fn end(&self, fault: FaultId) {
-        self.shared.steer(|gate| gate.faults.end(fault));
+        self.shared.update_gate(|gate| gate.faults.end(fault));
     }
 
     /// Ends all faults. Damage to the files remains.
     pub fn heal(&self) {
-        self.shared.steer(|gate| gate.faults.end_all());
+        self.shared.update_gate(|gate| gate.faults.end_all());
     }
 
     /// Starts recording every call. If `fault` is given, the call that it names goes wrong.
-    pub fn trace(&self, fault: Option<(Traced, Wrong)>) {
+    pub fn trace(&self, fault: Option<(TracedCall, CallFault)>) {
         let trace = Trace {
             fault,
             ..Trace::default()
         };
-        self.shared.steer(|gate| gate.faults.trace = Some(trace));
+        self.shared.update_gate(|gate| gate.faults.trace = Some(trace));
     }
 
     /// Ends [`Self::trace`]. Returns the calls, and whether the fault was triggered.
-    pub fn end_trace(&self) -> (Vec<Traced>, bool) {
-        let trace = self.shared.steer(|gate| gate.faults.trace.take()).unwrap_or_default();
+    pub fn end_trace(&self) -> (Vec<TracedCall>, bool) {
+        let trace = self
+            .shared
+            .update_gate(|gate| gate.faults.trace.take())
+            .unwrap_or_default();
         (trace.calls, trace.has_struck)
     }
 
@@ -139,21 +143,21 @@ impl Mount {
     }
 
     /// Fails every blocked call, without effect. A killed process cannot exit while one of its calls is blocked.
-    pub fn let_go(&self) {
-        self.shared.steer(|gate| gate.let_go += 1);
+    pub fn fail_blocked_calls(&self) {
+        self.shared.update_gate(|gate| gate.fail_generation += 1);
     }
 
     /// Returns the number of blocked calls.
     #[must_use]
-    pub fn held_up(&self) -> usize {
-        self.shared.steer(|gate| gate.waiting)
+    pub fn blocked_calls(&self) -> usize {
+        self.shared.update_gate(|gate| gate.waiting)
     }
 
     /// Flips one bit in each of up to `count` files of a kind, in the files themselves.
     ///
     /// # Errors
     /// I/O errors from the backing directory.
-    pub fn rot(&self, files: Files, count: usize, seed: u64) -> io::Result<Vec<Rotten>> {
+    pub fn rot(&self, files: Files, count: usize, seed: u64) -> io::Result<Vec<FlippedBit>> {
         rot::rot(&self.files, files, count, seed)
     }
 
@@ -161,8 +165,8 @@ impl Mount {
     ///
     /// # Errors
     /// I/O errors from the backing directory.
-    pub fn lose_unsynced(&self, loss: Loss) -> io::Result<Lost> {
-        self.shared.disk().lose(loss)
+    pub fn lose_unsynced(&self, loss: Loss) -> io::Result<LostData> {
+        self.shared.disk().discard_unsynced(loss)
     }
 
     /// All calls since the mount was made.
@@ -179,7 +183,7 @@ impl Mount {
     pub fn abort(&self) -> io::Result<()> {
         // A forced unmount first aborts the connection, and then fails because the mount is busy.
         let outcome = umount2(&self.at, MntFlags::MNT_FORCE);
-        self.let_go();
+        self.fail_blocked_calls();
         match outcome {
             Err(Errno::EBUSY) => Ok(()),
             outcome => Ok(outcome?),
@@ -213,7 +217,7 @@ impl Mount {
         if let Some(session) = self.session.take() {
             // Remaining users get errors from now on.
             let _ = umount2(&self.at, MntFlags::MNT_FORCE | MntFlags::MNT_DETACH);
-            self.let_go();
+            self.fail_blocked_calls();
             // The result of the session's threads does not matter.
             let _ = session.join();
         }

@@ -96,7 +96,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_number_follows_its_file() {
+    fn inode_number_follows_its_file() {
         let mut names = Names::new();
         let [a, b, c] = ["a", "b", "d/c"].map(|path| names.number(Path::new(path)));
         assert_eq!(names.number(Path::new("a")), a);

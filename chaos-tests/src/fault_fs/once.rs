@@ -5,13 +5,13 @@ use std::path::PathBuf;
 
 use nix::errno::Errno;
 
-use super::call::{Call, Subject};
+use super::call::{Call, CallInfo};
 use super::fault::Listing;
 use super::faults::{Corruption, Decision};
 
 /// Identifies one call of a program, regardless of how its threads interleave.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Traced {
+pub struct TracedCall {
     /// Its kind.
     pub call: Call,
     /// Relative to the mount point.
@@ -24,7 +24,7 @@ pub struct Traced {
 
 /// What goes wrong with the call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wrong {
+pub enum CallFault {
     /// One bit of what a read returns is inverted: this one, modulo the number of bits.
     Bit(u64),
     /// A read returns zeros.
@@ -42,25 +42,25 @@ pub enum Wrong {
 /// The calls since tracing began, and the pending fault for one of them.
 #[derive(Default)]
 pub(super) struct Trace {
-    pub(super) calls: Vec<Traced>,
-    pub(super) fault: Option<(Traced, Wrong)>,
+    pub(super) calls: Vec<TracedCall>,
+    pub(super) fault: Option<(TracedCall, CallFault)>,
     pub(super) has_struck: bool,
 }
 
 impl Trace {
     /// Records a call. Returns a decision if the fault applies to it.
-    pub(super) fn judge(&mut self, subject: &Subject) -> Option<Decision> {
-        if self.has_struck && matches!(self.fault, Some((_, Wrong::PowerCut))) {
+    pub(super) fn decide(&mut self, subject: &CallInfo) -> Option<Decision> {
+        if self.has_struck && matches!(self.fault, Some((_, CallFault::PowerCut))) {
             return Some(Decision::Fails(Errno::EIO));
         }
         // Only the first page of a listing reads the directory.
         if subject.call == Call::List && subject.range.as_ref().is_none_or(|range| range.start > 0) {
             return None;
         }
-        let is_alike = |other: &Traced| other.call == subject.call && other.path == subject.path;
+        let is_alike = |other: &TracedCall| other.call == subject.call && other.path == subject.path;
         let earlier = self.calls.iter().rfind(|other| is_alike(other));
         let earlier = earlier.map_or(0, |last| last.earlier + 1);
-        self.calls.push(Traced {
+        self.calls.push(TracedCall {
             call: subject.call,
             path: subject.path.clone(),
             earlier,
@@ -73,11 +73,11 @@ impl Trace {
         self.has_struck = true;
         let mut twist = Corruption::default();
         match *wrong {
-            Wrong::Bit(bit) => twist.flip = Some(bit),
-            Wrong::Zeros => twist.is_zeroed = true,
-            Wrong::End => twist.is_empty = true,
-            Wrong::Listing(listing) => twist.listing = Some((listing, earlier as u64)),
-            Wrong::Error | Wrong::PowerCut => return Some(Decision::Fails(Errno::EIO)),
+            CallFault::Bit(bit) => twist.flip = Some(bit),
+            CallFault::Zeros => twist.is_zeroed = true,
+            CallFault::End => twist.is_empty = true,
+            CallFault::Listing(listing) => twist.listing = Some((listing, earlier as u64)),
+            CallFault::Error | CallFault::PowerCut => return Some(Decision::Fails(Errno::EIO)),
         }
         Some(Decision::Done(twist))
     }

@@ -14,7 +14,7 @@ use super::file_kind::FileKind;
 
 /// The position of a flipped bit.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rotten {
+pub struct FlippedBit {
     /// The file, relative to the mount point.
     pub path: PathBuf,
     /// The byte.
@@ -24,7 +24,7 @@ pub struct Rotten {
 }
 
 /// Flips one bit in each of up to `count` non-empty files.
-pub(super) fn rot(root: &Path, files: Files, count: usize, seed: u64) -> io::Result<Vec<Rotten>> {
+pub(super) fn rot(root: &Path, files: Files, count: usize, seed: u64) -> io::Result<Vec<FlippedBit>> {
     let mut found = Vec::new();
     collect(root, Path::new(""), &mut found)?;
     found.retain(|(path, len)| *len > 0 && files.include(FileKind::of(path)));
@@ -38,7 +38,7 @@ pub(super) fn rot(root: &Path, files: Files, count: usize, seed: u64) -> io::Res
         let mut byte = [0];
         file.read_exact_at(&mut byte, offset)?;
         file.write_all_at(&[byte[0] ^ (1 << bit)], offset)?;
-        Ok(Rotten { path, offset, bit })
+        Ok(FlippedBit { path, offset, bit })
     };
     chosen.into_iter().map(flip).collect()
 }

@@ -19,8 +19,8 @@ use fuser::{
 };
 use nix::errno::Errno;
 
-use super::answer::{Answer, Row};
-use super::call::{Call, Subject};
+use super::answer::{FuseReply, Row};
+use super::call::{Call, CallInfo};
 use super::counts::Counts;
 use super::disk::{Disk, Open, Settings};
 use super::fault::Links;
@@ -40,7 +40,7 @@ pub(super) struct Shared {
 pub(super) struct Gate {
     pub(super) faults: Faults,
     /// How often all waiting calls were made to fail.
-    pub(super) let_go: u64,
+    pub(super) fail_generation: u64,
     /// Calls that wait.
     pub(super) waiting: usize,
 }
@@ -49,7 +49,7 @@ impl Shared {
     pub(super) fn new(disk: Disk, faults: Faults) -> Self {
         let gate = Gate {
             faults,
-            let_go: 0,
+            fail_generation: 0,
             waiting: 0,
         };
         Self {
@@ -69,33 +69,33 @@ impl Shared {
     }
 
     /// Changes the gate and wakes the waiting calls.
-    pub(super) fn steer<T>(&self, change: impl FnOnce(&mut Gate) -> T) -> T {
+    pub(super) fn update_gate<T>(&self, change: impl FnOnce(&mut Gate) -> T) -> T {
         let changed = change(&mut self.gate.lock().expect("nobody panics with it"));
         self.changed.notify_all();
         changed
     }
 
-    fn judge(&self, subject: &Subject) -> Decision {
+    fn decide(&self, subject: &CallInfo) -> Decision {
         let mut gate = self.gate.lock().expect("nobody panics with it");
-        gate.faults.judge(subject, Instant::now(), &[])
+        gate.faults.decide(subject, Instant::now(), &[])
     }
 
     /// Waits until a call may be done or fails.
-    fn wait(&self, subject: &Subject, first: Wait) -> Result<Corruption, Errno> {
-        self.steer(|gate| gate.waiting += 1);
-        let outcome = self.wait_over_and_over(subject, first);
-        self.steer(|gate| gate.waiting -= 1);
+    fn wait(&self, subject: &CallInfo, first: Wait) -> Result<Corruption, Errno> {
+        self.update_gate(|gate| gate.waiting += 1);
+        let outcome = self.wait_loop(subject, first);
+        self.update_gate(|gate| gate.waiting -= 1);
         outcome
     }
 
-    fn wait_over_and_over(&self, subject: &Subject, first: Wait) -> Result<Corruption, Errno> {
+    fn wait_loop(&self, subject: &CallInfo, first: Wait) -> Result<Corruption, Errno> {
         let mut gate = self.gate.lock().expect("nobody panics with it");
-        let let_go = gate.let_go;
+        let let_go = gate.fail_generation;
         let (mut waited, mut wait) = (Vec::new(), first);
         loop {
             let left = wait.until.map(|until| until.saturating_duration_since(Instant::now()));
             let is_over = left.is_some_and(|left| left.is_zero()) || !gate.faults.is_active(wait.fault);
-            if gate.let_go != let_go {
+            if gate.fail_generation != let_go {
                 return Err(Errno::EIO);
             }
             if !is_over {
@@ -106,7 +106,7 @@ impl Shared {
                 continue;
             }
             waited.push(wait.fault);
-            match gate.faults.judge(subject, Instant::now(), &waited) {
+            match gate.faults.decide(subject, Instant::now(), &waited) {
                 Decision::Done(twist) => return Ok(twist),
                 Decision::Fails(errno) => return Err(errno),
                 Decision::Waits(next) => wait = next,
@@ -114,10 +114,10 @@ impl Shared {
         }
     }
 
-    fn answer<R: Answer>(&self, subject: &Subject, outcome: io::Result<R::Value>, reply: R) {
+    fn answer<R: FuseReply>(&self, subject: &CallInfo, outcome: io::Result<R::Value>, reply: R) {
         let bytes = outcome.as_ref().map(R::bytes).map_err(drop);
-        self.counts().note(subject, bytes);
-        reply.give(outcome.map_err(|error| match error.raw_os_error() {
+        self.counts().record(subject, bytes);
+        reply.send_outcome(outcome.map_err(|error| match error.raw_os_error() {
             Some(errno) => fuser::Errno::from_i32(errno),
             None => fuser::Errno::EIO,
         }));
@@ -129,15 +129,15 @@ pub(super) struct Server(pub(super) Arc<Shared>);
 
 impl Server {
     /// Performs or fails a call, as the faults decide. A call that must wait does so on its own thread.
-    fn run<R: Answer>(
+    fn run<R: FuseReply>(
         &self,
         request: &Request,
-        subject: Subject,
+        subject: CallInfo,
         reply: R,
         work: impl FnOnce(&Shared, &Corruption) -> io::Result<R::Value> + Send + 'static,
     ) {
         let shared = &self.0;
-        match shared.judge(&subject) {
+        match shared.decide(&subject) {
             Decision::Done(twist) => shared.answer(&subject, work(shared, &twist), reply),
             Decision::Fails(errno) => shared.answer(&subject, Err(errno.into()), reply),
             Decision::Waits(_) if is_own(request.pid()) => {
@@ -155,23 +155,23 @@ impl Server {
     }
 
     /// A call about a file by its number.
-    fn of_file(&self, call: Call, number: INodeNo) -> Subject {
+    fn of_file(&self, call: Call, number: INodeNo) -> CallInfo {
         let path = self.0.disk().path(number.0);
-        Subject::new(call, path.unwrap_or_default())
+        CallInfo::new(call, path.unwrap_or_default())
     }
 
     /// Describes a call on a name in a directory. Also returns that name's path.
-    fn of_name(&self, call: Call, parent: INodeNo, name: &OsStr) -> (Subject, io::Result<PathBuf>) {
+    fn of_name(&self, call: Call, parent: INodeNo, name: &OsStr) -> (CallInfo, io::Result<PathBuf>) {
         let path = self.0.disk().path_in(parent.0, name);
         let known = path.as_deref().unwrap_or(Path::new(name));
-        (Subject::new(call, known.to_owned()), path)
+        (CallInfo::new(call, known.to_owned()), path)
     }
 
     /// A call about a file that is open.
-    fn of_handle(&self, call: Call, handle: FileHandle) -> Subject {
+    fn of_handle(&self, call: Call, handle: FileHandle) -> CallInfo {
         match self.0.disk().handle(handle.0) {
-            Ok(Open::File { path, .. }) => Subject::new(call, path),
-            _ => Subject::new(call, PathBuf::new()),
+            Ok(Open::File { path, .. }) => CallInfo::new(call, path),
+            _ => CallInfo::new(call, PathBuf::new()),
         }
     }
 }
@@ -443,7 +443,7 @@ impl Filesystem for Server {
                 if let Some((listing, seed)) = twist.listing {
                     entries = damaged(entries, listing, seed);
                 }
-                disk.keep_listing(handle.0, entries)
+                disk.store_listing(handle.0, entries)
             } else {
                 match disk.handle(handle.0)? {
                     Open::Directory { entries } => entries,

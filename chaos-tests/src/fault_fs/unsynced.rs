@@ -32,7 +32,7 @@ pub enum Loss {
 
 /// The data lost in a power cut.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Lost {
+pub struct LostData {
     /// Files with bytes that were not durable.
     pub files: usize,
     /// Changed or added blocks that were reverted or removed.
@@ -41,7 +41,7 @@ pub struct Lost {
     pub names: usize,
 }
 
-impl AddAssign for Lost {
+impl AddAssign for LostData {
     fn add_assign(&mut self, other: Self) {
         self.files += other.files;
         self.blocks += other.blocks;
@@ -50,7 +50,7 @@ impl AddAssign for Lost {
 }
 
 /// A file with changes that are not durable.
-struct Changed {
+struct DirtyFile {
     file: Arc<File>,
     generations: Vec<Generation>,
 }
@@ -69,7 +69,7 @@ struct Generation {
 /// The unsynced changes of all files, by inode number.
 #[derive(Default)]
 pub(super) struct Unsynced {
-    files: BTreeMap<u64, Changed>,
+    files: BTreeMap<u64, DirtyFile>,
     last_id: u64,
 }
 
@@ -81,22 +81,22 @@ pub(super) struct Sync {
 
 impl Unsynced {
     /// Records a write before it is made.
-    pub(super) fn writes(&mut self, number: u64, file: &Arc<File>, offset: u64, len: u64) -> io::Result<()> {
+    pub(super) fn record_write(&mut self, number: u64, file: &Arc<File>, offset: u64, len: u64) -> io::Result<()> {
         let generation = self.generation(number, file)?;
         match len {
             0 => Ok(()),
-            len => generation.keep(file, offset, offset + len),
+            len => generation.save_old_blocks(file, offset, offset + len),
         }
     }
 
     /// Records a length change before it is made.
-    pub(super) fn resizes(&mut self, number: u64, file: &Arc<File>, len: u64) -> io::Result<()> {
+    pub(super) fn record_resize(&mut self, number: u64, file: &Arc<File>, len: u64) -> io::Result<()> {
         let generation = self.generation(number, file)?;
-        generation.keep(file, len, generation.len)
+        generation.save_old_blocks(file, len, generation.len)
     }
 
     fn generation(&mut self, number: u64, file: &Arc<File>) -> io::Result<&mut Generation> {
-        let changed = self.files.entry(number).or_insert_with(|| Changed {
+        let changed = self.files.entry(number).or_insert_with(|| DirtyFile {
             file: file.clone(),
             generations: Vec::new(),
         });
@@ -138,8 +138,8 @@ impl Unsynced {
     }
 
     /// Discards unsynced changes as `loss` specifies.
-    pub(super) fn lose(&mut self, loss: Loss) -> io::Result<Lost> {
-        let mut lost = Lost::default();
+    pub(super) fn discard(&mut self, loss: Loss) -> io::Result<LostData> {
+        let mut lost = LostData::default();
         for (number, changed) in std::mem::take(&mut self.files) {
             lost.files += 1;
             lost.blocks += match loss {
@@ -153,7 +153,7 @@ impl Unsynced {
 
 impl Generation {
     /// Saves the old contents of the existing blocks between two offsets.
-    fn keep(&mut self, file: &File, from: u64, to: u64) -> io::Result<()> {
+    fn save_old_blocks(&mut self, file: &File, from: u64, to: u64) -> io::Result<()> {
         let to = to.min(self.len);
         if from >= to {
             return Ok(());
@@ -171,7 +171,7 @@ impl Generation {
     }
 }
 
-impl Changed {
+impl DirtyFile {
     /// Returns the file's durable length and the durable contents of its changed blocks.
     fn durable(&self) -> (u64, BTreeMap<u64, &[u8]>) {
         let len = self.generations.first().map_or(0, |first| first.len);
@@ -247,13 +247,13 @@ mod tests {
 
         fn write(&mut self, offset: u64, bytes: &[u8]) {
             self.unsynced
-                .writes(FILE, &self.file, offset, bytes.len() as u64)
+                .record_write(FILE, &self.file, offset, bytes.len() as u64)
                 .unwrap();
             self.file.write_all_at(bytes, offset).unwrap();
         }
 
         fn resize(&mut self, len: u64) {
-            self.unsynced.resizes(FILE, &self.file, len).unwrap();
+            self.unsynced.record_resize(FILE, &self.file, len).unwrap();
             self.file.set_len(len).unwrap();
         }
 
@@ -266,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_not_synced_is_lost_and_what_was_is_not() {
+    fn power_cut_loses_only_unsynced_data() {
         let mut rig = Rig::with(&[1; 10_000]);
         rig.write(9_000, &[2; 3_000]);
         let sync = rig.unsynced.begin_sync(FILE);
@@ -276,9 +276,9 @@ mod tests {
         rig.resize(100);
         rig.write(50, &[4; 9_000]);
         rig.write(20_000, &[5; 100]);
-        assert!(rig.unsynced.lose(Loss::Everything).unwrap().blocks > 0);
+        assert!(rig.unsynced.discard(Loss::Everything).unwrap().blocks > 0);
         assert_eq!(rig.content(), durable);
-        assert_eq!(rig.unsynced.lose(Loss::Everything).unwrap(), Lost::default());
+        assert_eq!(rig.unsynced.discard(Loss::Everything).unwrap(), LostData::default());
     }
 
     #[test]
@@ -291,19 +291,19 @@ mod tests {
             if is_done {
                 rig.unsynced.end_sync(&sync);
             }
-            rig.unsynced.lose(Loss::Everything).unwrap();
+            rig.unsynced.discard(Loss::Everything).unwrap();
             assert_eq!(rig.content(), [kept; 100]);
         }
     }
 
     #[test]
-    fn some_loss_takes_no_durable_byte_and_invents_none() {
+    fn partial_loss_keeps_durable_bytes_and_adds_none() {
         let mut outcomes = BTreeSet::new();
         for seed in 0..50 {
             let mut rig = Rig::with(&[1; 10_000]);
             rig.write(10_000, &[2; 30_000]);
             rig.write(4_096, &[3; 100]);
-            rig.unsynced.lose(Loss::Some { seed }).unwrap();
+            rig.unsynced.discard(Loss::Some { seed }).unwrap();
             let content = rig.content();
             assert!((10_000..=40_000).contains(&content.len()));
             let is_as_it_was = |(at, byte): (usize, &u8)| match at {

@@ -50,31 +50,34 @@ impl UnsyncedNames {
         Self { root, changes }
     }
 
-    pub(super) fn note(&mut self, change: Change) {
+    pub(super) fn record(&mut self, change: Change) {
         self.changes.push(change);
     }
 
     /// Records a directory sync. Returns the inode numbers of the files that are now permanently deleted.
-    pub(super) fn synced(&mut self, directory: &Path) -> Vec<u64> {
+    pub(super) fn record_sync(&mut self, directory: &Path) -> Vec<u64> {
         let concerned = |change: &mut Change| change.concerns(directory);
         self.changes
             .extract_if(.., concerned)
-            .filter_map(Change::settle)
+            .filter_map(Change::make_durable)
             .collect()
     }
 
     /// Makes all changes so far durable. A directory rename does this, and is itself durable at once.
-    pub(super) fn settle_all(&mut self) -> Vec<u64> {
-        self.changes.drain(..).filter_map(Change::settle).collect()
+    pub(super) fn make_all_durable(&mut self) -> Vec<u64> {
+        self.changes.drain(..).filter_map(Change::make_durable).collect()
     }
 
     /// Undoes unsynced changes and returns their number.
-    pub(super) fn lose(&mut self, loss: Loss) -> io::Result<usize> {
+    pub(super) fn discard(&mut self, loss: Loss) -> io::Result<usize> {
         let kept = match loss {
             Loss::Everything => 0,
             Loss::Some { seed } => StdRng::seed_from_u64(seed).random_range(0..=self.changes.len()),
         };
-        self.changes.drain(..kept).filter_map(Change::settle).for_each(drop);
+        self.changes
+            .drain(..kept)
+            .filter_map(Change::make_durable)
+            .for_each(drop);
         let lost = self.changes.len();
         for change in self.changes.drain(..).rev() {
             change.undo(&self.root)?;
@@ -93,7 +96,7 @@ impl Change {
     }
 
     /// Makes the change durable. Returns the inode number of the file that it deletes, if any.
-    fn settle(self) -> Option<u64> {
+    fn make_durable(self) -> Option<u64> {
         let (Self::Removed { grave, .. } | Self::Renamed { grave: Some(grave), .. }) = self else {
             return None;
         };

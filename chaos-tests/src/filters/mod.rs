@@ -17,8 +17,8 @@ use std::time::{Duration, Instant};
 use nix::sys::signal::Signal;
 
 use self::programs::{FILTERS, Program, REDIS, Running, UNBOUND};
-use crate::process::client::{Dialect, Imap, Smtp, Taken, patiently};
-use crate::process::{Cluster, OwnNetwork, Shape};
+use crate::process::client::{Imap, RecipientOutcome, Smtp, SmtpProtocol, retry_while_temporary};
+use crate::process::{Cluster, PrivateNetwork, Shape};
 
 const SHAPE: Shape = Shape {
     nodes: 3,
@@ -28,10 +28,10 @@ const SHAPE: Shape = Shape {
 };
 const ACCOUNT: &str = "user1@demo.test";
 /// A probe starts within three seconds and times out after five.
-const SHOWN_WITHIN: Duration = Duration::from_secs(12);
+const DETECTION_TIMEOUT: Duration = Duration::from_secs(12);
 
 #[derive(Clone, Copy, Debug)]
-enum Harm {
+enum FilterFault {
     Killed,
     Hung,
     Raving,
@@ -42,29 +42,29 @@ enum Harm {
 /// # Panics
 /// When a check fails, or when not run as root.
 pub fn run() {
-    let network = OwnNetwork::enter();
-    network.resolve_by("127.0.0.1 localhost\n", "nameserver 127.0.0.1\n");
+    let network = PrivateNetwork::enter();
+    network.set_resolver_files("127.0.0.1 localhost\n", "nameserver 127.0.0.1\n");
     let dir = programs::set_up();
     let _beside = [UNBOUND, REDIS].map(|program| program.start(dir.path()));
     let running = FILTERS.map(|program| program.start(dir.path()));
     let mut run = Run {
         cluster: cluster(dir.path()),
         sent: 0,
-        taken: BTreeMap::new(),
+        accepted: BTreeMap::new(),
     };
-    run.verdicts();
+    run.check_verdicts();
     let _running = Vec::from_iter(FILTERS.into_iter().zip(running).map(|(program, running)| {
-        let strike = |running, harm| run.strike(program, running, harm, dir.path());
-        [Harm::Killed, Harm::Hung, Harm::Raving]
+        let strike = |running, harm| run.inject_fault(program, running, harm, dir.path());
+        [FilterFault::Killed, FilterFault::Hung, FilterFault::Raving]
             .into_iter()
             .fold(running, strike)
     }));
-    run.ensure_all_there();
-    run.teach(dir.path());
+    run.ensure_no_mail_lost();
+    run.check_training(dir.path());
     println!(
         "all holds: {} messages sent, {} taken, 0 lost",
         run.sent,
-        run.taken.len()
+        run.accepted.len()
     );
 }
 
@@ -94,11 +94,11 @@ struct Run {
     cluster: Cluster,
     sent: u32,
     /// For each message that got its `250`: the expected mailbox and header text.
-    taken: BTreeMap<u32, (&'static str, String)>,
+    accepted: BTreeMap<u32, (&'static str, String)>,
 }
 
 impl Run {
-    fn send(&mut self, text: &str) -> Taken {
+    fn send(&mut self, text: &str) -> RecipientOutcome {
         self.sent += 1;
         let number = self.sent;
         let message = format!(
@@ -109,32 +109,32 @@ impl Run {
         self.send_whole(&message)
     }
 
-    fn send_whole(&self, message: &str) -> Taken {
-        let mut smtp = Smtp::connect(self.cluster.port(1, 25), Dialect::Smtp)?;
+    fn send_whole(&self, message: &str) -> RecipientOutcome {
+        let mut smtp = Smtp::connect(self.cluster.port(1, 25), SmtpProtocol::Smtp)?;
         smtp.deliver("ann@example.org", &[ACCOUNT.to_owned()], message.as_bytes())
             .remove(0)
     }
 
-    fn take(&mut self, text: &str, mailbox: &'static str, field: &str) {
+    fn expect_accepted(&mut self, text: &str, mailbox: &'static str, field: &str) {
         self.send(text).unwrap_or_else(|trouble| panic!("{field}: {trouble}"));
-        self.taken
+        self.accepted
             .insert(self.sent, (mailbox, format!("X-Holdfast-Filter: {field}")));
     }
 
-    fn refuse(&mut self, text: &str, reply: &str) {
+    fn expect_rejected(&mut self, text: &str, reply: &str) {
         let trouble = self.send(text).expect_err(reply).to_string();
         assert!(trouble.contains(reply), "{trouble}, and not {reply}");
     }
 
-    fn verdicts(&mut self) {
+    fn check_verdicts(&mut self) {
         let large = "The shelf was quiet, and we were reading.\r\n".repeat(70_000);
-        self.take("", "INBOX", "clamd; pass");
-        self.take(&large, "INBOX", "spamd; too-large");
-        self.take("rspamd-junk", "Junk", "rspamd; junk");
-        self.take("spamd-junk", "Junk", "spamd; junk");
-        self.refuse("rspamd-refuse", "550 5.7.1 the message looks like spam");
-        self.refuse("spamd-refuse", "550 5.7.1 the message looks like spam");
-        self.refuse(&(large + "clamd-refuse"), "550 5.7.1 the message has a virus");
+        self.expect_accepted("", "INBOX", "clamd; pass");
+        self.expect_accepted(&large, "INBOX", "spamd; too-large");
+        self.expect_accepted("rspamd-junk", "Junk", "rspamd; junk");
+        self.expect_accepted("spamd-junk", "Junk", "spamd; junk");
+        self.expect_rejected("rspamd-refuse", "550 5.7.1 the message looks like spam");
+        self.expect_rejected("spamd-refuse", "550 5.7.1 the message looks like spam");
+        self.expect_rejected(&(large + "clamd-refuse"), "550 5.7.1 the message has a virus");
         // From its first bytes, ClamAV would not recognize this as mail. The attachment is "clamd-refuse" in base64.
         let disguised = format!(
             "X-Mailer: a\r\nX-Padding: a\r\n{}Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\
@@ -143,23 +143,23 @@ impl Run {
         );
         let trouble = self.send_whole(&disguised).expect_err("it has a virus").to_string();
         assert!(trouble.contains("the message has a virus"), "{trouble}");
-        self.ensure_all_there();
+        self.ensure_no_mail_lost();
     }
 
     /// Injects the fault, and returns the filter once it is healthy again.
-    fn strike(&mut self, program: Program, running: Running, harm: Harm, dir: &Path) -> Running {
+    fn inject_fault(&mut self, program: Program, running: Running, harm: FilterFault, dir: &Path) -> Running {
         let (name, began) = (program.0, Instant::now());
-        let hung = Some(running).filter(|_| matches!(harm, Harm::Hung));
+        let hung = Some(running).filter(|_| matches!(harm, FilterFault::Hung));
         hung.iter()
             .for_each(|running| running.signal(Signal::SIGSTOP).expect("it runs"));
-        let impostor = matches!(harm, Harm::Raving).then(|| program.impostor());
+        let impostor = matches!(harm, FilterFault::Raving).then(|| program.impostor());
         self.wait_for_page(match name {
             "clamd" => "Mail from other sites may arrive late",
             _ => "The spam filter does not work",
         });
         let shown_after = began.elapsed();
         assert!(
-            shown_after < SHOWN_WITHIN,
+            shown_after < DETECTION_TIMEOUT,
             "{name} {harm:?} shows after {shown_after:?}"
         );
         let status = self.cluster.wait_for_status(3);
@@ -172,8 +172,8 @@ impl Run {
         );
         assert!(self.get("http", 91, "metrics").contains("\nholdfast_filter_absent 1\n"));
         match name {
-            "clamd" => self.refuse("", "451 4.7.1"),
-            _ => self.take(&format!("{name}-refuse"), "INBOX", &format!("{name}; absent")),
+            "clamd" => self.expect_rejected("", "451 4.7.1"),
+            _ => self.expect_accepted(&format!("{name}-refuse"), "INBOX", &format!("{name}; absent")),
         }
         drop(impostor);
         hung.iter()
@@ -181,12 +181,12 @@ impl Run {
         let running = hung.unwrap_or_else(|| program.start(dir));
         self.cluster.wait_for_status(0);
         self.wait_for_page("Everything works");
-        self.take("", "INBOX", &format!("{name}; pass"));
+        self.expect_accepted("", "INBOX", &format!("{name}; pass"));
         running
     }
 
     /// Checks that a move into Junk trains both spam filters.
-    fn teach(&self, dir: &Path) {
+    fn check_training(&self, dir: &Path) {
         let mut imap = self.imap();
         imap.select("INBOX").expect("it is there");
         imap.move_to(1, "Junk").expect("moves");
@@ -194,8 +194,8 @@ impl Run {
             metrics if metrics.contains("holdfast_lessons_total{outcome=\"spam\"} 1") => Ok(()),
             _ => Err(()),
         };
-        patiently(|()| true, look).expect("the node teaches its filters");
-        programs::ensure_one_lesson(dir);
+        retry_while_temporary(|()| true, look).expect("the node teaches its filters");
+        programs::ensure_one_spam_learned(dir);
     }
 
     fn get(&self, scheme: &str, port: u16, path: &str) -> String {
@@ -206,19 +206,19 @@ impl Run {
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
-    fn wait_for_page(&self, words: &str) {
+    fn wait_for_page(&self, expected: &str) {
         let look = || match self.get("https", 443, "") {
-            page if page.contains(words) => Ok(()),
+            page if page.contains(expected) => Ok(()),
             page => Err(page),
         };
-        patiently(|_| true, look).unwrap_or_else(|page| panic!("no {words:?} on {page}"));
+        retry_while_temporary(|_| true, look).unwrap_or_else(|page| panic!("no {expected:?} on {page}"));
     }
 
     fn imap(&self) -> Imap {
         Imap::log_in(self.cluster.port(1, 143), ACCOUNT, "demo").expect("logs in")
     }
 
-    fn ensure_all_there(&self) {
+    fn ensure_no_mail_lost(&self) {
         let (mut imap, mut headers) = (self.imap(), Vec::new());
         for mailbox in ["INBOX", "Junk"] {
             imap.select(mailbox).expect("it is there");
@@ -229,8 +229,8 @@ impl Run {
                     .map(|one| (mailbox, String::from_utf8_lossy(&one.octets).into_owned())),
             );
         }
-        assert_eq!(headers.len(), self.taken.len(), "{headers:#?}");
-        for (number, (mailbox, field)) in &self.taken {
+        assert_eq!(headers.len(), self.accepted.len(), "{headers:#?}");
+        for (number, (mailbox, field)) in &self.accepted {
             let id = format!("<{number}@example.org>");
             let found = headers.iter().find(|(_, header)| header.contains(&id));
             let is_right = found.is_some_and(|(within, header)| within == mailbox && header.contains(field));

@@ -15,7 +15,7 @@ use nix::unistd::Pid;
 use tempfile::TempDir;
 
 use crate::machines::blocks;
-use crate::process::client::patiently;
+use crate::process::client::retry_while_temporary;
 
 /// The directory to which the quickstart writes its rspamd settings.
 const RSPAMD_DIR: &str = "/etc/rspamd";
@@ -86,7 +86,7 @@ pub(super) fn set_up() -> TempDir {
 }
 
 /// Checks that rspamd and spamd have each learned one message as spam.
-pub(super) fn ensure_one_lesson(dir: &Path) {
+pub(super) fn ensure_one_spam_learned(dir: &Path) {
     let script = "redis-cli hget RS learns_spam | grep -qx 1\n\
                   sa-learn --dbpath spamd/bayes --dump magic | grep -q ' 1  *0  *non-token data: nspam'";
     let ended = shell(dir, script).status().expect("there is a shell");
@@ -115,7 +115,7 @@ impl Program {
             Ok(None) => TcpStream::connect(("127.0.0.1", port)).map_err(|_| true),
             _ => Err(false),
         };
-        let listens = patiently(|is_running| *is_running, look).is_ok();
+        let listens = retry_while_temporary(|is_running| *is_running, look).is_ok();
         assert!(
             listens,
             "{name} does not start: {}",
@@ -126,7 +126,8 @@ impl Program {
 
     /// Starts an impostor that returns garbage on the program's port, once the port is free.
     pub(super) fn impostor(self) -> Impostor {
-        let listener = patiently(|_| true, || TcpListener::bind(("127.0.0.1", self.1))).expect("its port is free");
+        let listener =
+            retry_while_temporary(|_| true, || TcpListener::bind(("127.0.0.1", self.1))).expect("its port is free");
         let serve = move || {
             // A connection without a request is the signal to stop.
             for mut stream in listener.incoming().flatten() {

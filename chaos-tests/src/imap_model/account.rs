@@ -23,7 +23,7 @@ pub(super) struct Span {
 
 /// A message as a session knows it. EXISTS announces messages without their UIDs.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Which {
+pub(super) enum MessageRef {
     Uid(u32),
     /// The key under which the history records the UID, if the session ever learns it.
     Slot(usize),
@@ -54,14 +54,14 @@ pub(super) enum Fact {
 #[derive(Clone, Debug)]
 pub(super) enum Target {
     /// The UIDVALIDITY and the new UIDs, as the answer gives them.
-    Told(u32, Vec<u32>),
+    Reported(u32, Vec<u32>),
     /// No answer came. A RENAME may have happened between the name lookup and the change.
     Named(String),
 }
 
 /// What must be true of a message for a STORE to take effect on it.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Before {
+pub(super) enum Precondition {
     Anything,
     Flags(Flags),
     Gone,
@@ -84,13 +84,13 @@ pub(super) enum Claim {
     Deleted(u32),
     /// One of these messages is gone.
     Gone(u32, Vec<u32>),
-    Message(u32, Which, Fact),
+    Message(u32, MessageRef, Fact),
     /// All messages of a mailbox, with the flags that the client knows.
     Snapshot {
         validity: u32,
-        messages: Vec<(Which, Option<Flags>)>,
+        messages: Vec<(MessageRef, Option<Flags>)>,
         /// Expunged messages may be among them.
-        holds_back: bool,
+        may_include_expunged: bool,
         uid_next_min: u32,
     },
     /// A read that need not be true if this mailbox is deleted.
@@ -104,7 +104,7 @@ pub(super) enum Claim {
         target: Target,
         moves: bool,
     },
-    Store(u32, Vec<(u32, Before)>, Change),
+    Store(u32, Vec<(u32, Precondition)>, Change),
     /// A STORE that picks its messages by a condition, and whose answer never came.
     StoreSome(u32, Vec<u32>, Change),
     /// Among these UIDs, or all.
@@ -132,9 +132,9 @@ impl Claim {
 
     /// Fills in the UIDs that sessions have learned since the claim was made.
     pub(super) fn resolve(&mut self, uids: &[Option<u32>]) {
-        let resolve = |which: &mut Which| {
-            if let Which::Slot(slot) = *which {
-                *which = uids[slot].map_or(*which, Which::Uid);
+        let resolve = |which: &mut MessageRef| {
+            if let MessageRef::Slot(slot) = *which {
+                *which = uids[slot].map_or(*which, MessageRef::Uid);
             }
         };
         match self {
@@ -219,21 +219,21 @@ impl Mailbox {
         })
     }
 
-    fn matches(&self, shown: &[(Which, Option<Flags>)], holds_back: bool) -> bool {
+    fn matches(&self, shown: &[(MessageRef, Option<Flags>)], may_include_expunged: bool) -> bool {
         let (mut found, mut nameless) = (0, 0);
         for (which, flags) in shown {
-            let Which::Uid(uid) = which else {
+            let MessageRef::Uid(uid) = which else {
                 nameless += 1;
                 continue;
             };
             match self.get(*uid) {
                 Some(message) if flags.is_none_or(|flags| flags == message.flags) => found += 1,
-                None if holds_back => {}
+                None if may_include_expunged => {}
                 _ => return false,
             }
         }
         let others = self.messages.len().saturating_sub(found);
-        others == nameless || holds_back && others < nameless
+        others == nameless || may_include_expunged && others < nameless
     }
 }
 
@@ -298,7 +298,7 @@ impl Account {
     }
 
     /// Whether a read claim is true in the current state.
-    pub(super) fn shows(&self, claim: &Claim) -> bool {
+    pub(super) fn satisfies(&self, claim: &Claim) -> bool {
         match claim {
             Claim::Name(name, kinds, or_deleted) => {
                 kinds.contains(&self.kind(name)) || or_deleted.is_some_and(|validity| self.is_deleted(validity))
@@ -319,17 +319,17 @@ impl Account {
                 all.eq(listed.iter().map(|(name, said)| (name.as_str(), *said)))
             }
             Claim::Deleted(validity) => self.is_deleted(*validity),
-            Claim::UnlessDeleted(validity, claim) => self.is_deleted(*validity) || self.shows(claim),
+            Claim::UnlessDeleted(validity, claim) => self.is_deleted(*validity) || self.satisfies(claim),
             Claim::Gone(validity, uids) => uids.iter().any(|uid| self.is_gone(*validity, *uid)),
-            Claim::Message(_, Which::Slot(_), _) => true,
-            Claim::Message(validity, Which::Uid(uid), fact) => {
+            Claim::Message(_, MessageRef::Slot(_), _) => true,
+            Claim::Message(validity, MessageRef::Uid(uid), fact) => {
                 self.get(*validity).is_some_and(|mailbox| mailbox.has_fact(*uid, *fact))
                     || matches!(fact, Fact::IsNot(_)) && self.is_gone(*validity, *uid)
             }
             Claim::Snapshot {
                 validity,
                 messages,
-                holds_back,
+                may_include_expunged: holds_back,
                 uid_next_min,
             } => self
                 .get(*validity)
@@ -339,10 +339,12 @@ impl Account {
     }
 
     /// Returns the states that may follow a claim by the command at `by`. Empty if the claim is not possible now.
-    pub(super) fn after(&self, claim: &Claim, by: Span) -> Vec<Self> {
+    pub(super) fn successors(&self, claim: &Claim, by: Span) -> Vec<Self> {
         let one = |state: Option<Self>| Vec::from_iter(state);
         match claim {
-            Claim::Mailbox { name, validity, .. } => one(self.learn(name, *validity).filter(|next| next.shows(claim))),
+            Claim::Mailbox { name, validity, .. } => one(self
+                .learn_validity(name, *validity)
+                .filter(|next| next.satisfies(claim))),
             Claim::Append(target, messages) => self.add(target, messages, by),
             Claim::Copy {
                 validity,
@@ -371,7 +373,7 @@ impl Account {
             }
             Claim::Store(validity, uids, change) => one(self.store(*validity, uids, *change, by)),
             Claim::StoreSome(validity, uids, change) => {
-                let uids: Vec<_> = uids.iter().map(|uid| (*uid, Before::Anything)).collect();
+                let uids: Vec<_> = uids.iter().map(|uid| (*uid, Precondition::Anything)).collect();
                 let store = |some: Vec<_>| self.store(*validity, &some, *change, by);
                 subsets(&uids).into_iter().filter_map(store).collect()
             }
@@ -384,7 +386,7 @@ impl Account {
     }
 
     /// Records the first sighting of a mailbox's UIDVALIDITY. No other mailbox may ever have had that value.
-    fn learn(&self, name: &str, validity: u32) -> Option<Self> {
+    fn learn_validity(&self, name: &str, validity: u32) -> Option<Self> {
         let mailbox = self.mailboxes.get(name)?;
         let is_new = validity > mailbox.validity_above && !self.validities.contains(&validity);
         let mut next = (is_new && mailbox.validity.is_none() && !mailbox.is_level).then(|| self.clone())?;
@@ -396,7 +398,7 @@ impl Account {
 
     fn add(&self, target: &Target, messages: &[(Content, Flags)], by: Span) -> Vec<Self> {
         let is_target = |name: &str, mailbox: &Mailbox| match target {
-            Target::Told(validity, uids) => {
+            Target::Reported(validity, uids) => {
                 let next = (mailbox.last_uid + 1..).take(messages.len());
                 mailbox.validity == Some(*validity) && next.eq(uids.iter().copied())
             }
@@ -413,13 +415,13 @@ impl Account {
     }
 
     /// Expunged messages are skipped (RFC 2180, section 4.2).
-    fn store(&self, validity: u32, uids: &[(u32, Before)], change: Change, by: Span) -> Option<Self> {
+    fn store(&self, validity: u32, uids: &[(u32, Precondition)], change: Change, by: Span) -> Option<Self> {
         let mut next = self.clone();
         for message in &mut next.get_mut(validity)?.messages {
             match uids.iter().find(|(uid, _)| *uid == message.uid) {
                 None => {}
-                Some((_, Before::Gone)) => return None,
-                Some((_, Before::Flags(flags))) if *flags != message.flags => return None,
+                Some((_, Precondition::Gone)) => return None,
+                Some((_, Precondition::Flags(flags))) if *flags != message.flags => return None,
                 Some(_) => message.set_flags(change.apply(message.flags), by),
             }
         }

@@ -6,18 +6,18 @@ use std::collections::BTreeMap;
 use rand::RngExt;
 use rand::rngs::StdRng;
 
-use super::command::{Cache, Change, Command, Content, Dialect, Flags, Items, Key, Set};
+use super::command::{Cache, Change, Command, Content, Extensions, Flags, Items, Key, Set};
 use super::connection::Connection;
 use super::view::View;
 
 /// The mailboxes that clients create, rename and delete.
 const NAMES: [&str; 4] = ["m1", "m2", "m1/x", "m2/x"];
 /// From this message count on, a client moves messages instead of copying them.
-const CROWDED: u32 = 10;
+const MOVE_THRESHOLD: u32 = 10;
 
 /// The kind of command that clients prefer in half of their turns. Races need many commands of one kind.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Habit {
+pub(super) enum CommandBias {
     None,
     Store,
     /// COPY and MOVE.
@@ -34,18 +34,18 @@ pub(super) struct WorkloadMix {
     pub(super) names_one_in: u32,
     /// How many of [`Flags::NAMES`] the clients use.
     pub(super) flag_kinds: usize,
-    pub(super) habit: Habit,
+    pub(super) habit: CommandBias,
     /// The number of message contents generated so far.
     pub(super) contents: Cell<u32>,
 }
 
 /// The random choices of one client.
-pub(super) struct Choice<'a> {
+pub(super) struct CommandChooser<'a> {
     pub(super) rng: StdRng,
     pub(super) taste: &'a WorkloadMix,
 }
 
-impl Choice<'_> {
+impl CommandChooser<'_> {
     pub(super) fn below(&mut self, bound: u32) -> u32 {
         self.rng.random_range(0..bound)
     }
@@ -54,9 +54,9 @@ impl Choice<'_> {
         self.below(bound) == 0
     }
 
-    pub(super) fn dialect(&mut self) -> Dialect {
+    pub(super) fn dialect(&mut self) -> Extensions {
         let tracking = self.below(4);
-        Dialect {
+        Extensions {
             rev2: self.one_in(3),
             condstore: tracking >= 2 || self.one_in(4),
             qresync: tracking >= 2,
@@ -105,7 +105,7 @@ impl Choice<'_> {
     }
 
     /// Picks up to three messages of a non-empty view.
-    fn few(&mut self, view: &View) -> Set {
+    fn pick_few(&mut self, view: &View) -> Set {
         let by_uid = self.one_in(2);
         let number = |at: u32| match by_uid {
             true => view.entries[at as usize].uid.unwrap_or(1),
@@ -122,8 +122,8 @@ impl Choice<'_> {
         Set { by_uid, ranges }
     }
 
-    fn some(&mut self, view: &View) -> Set {
-        let mut set = self.few(view);
+    fn pick_set(&mut self, view: &View) -> Set {
+        let mut set = self.pick_few(view);
         if self.one_in(3) {
             set.ranges = vec![(if self.one_in(2) { 1 } else { set.ranges[0].0 }, None)];
         }
@@ -138,9 +138,9 @@ impl Choice<'_> {
             && self.one_in(2)
         {
             match self.taste.habit {
-                Habit::None => {}
-                Habit::Store => return self.store(view, connection.dialect),
-                Habit::Copy | Habit::Leave => return self.copy(view),
+                CommandBias::None => {}
+                CommandBias::Store => return self.store(view, connection.dialect),
+                CommandBias::Copy | CommandBias::Leave => return self.copy(view),
             }
         }
         match (self.below(40), &connection.view) {
@@ -171,44 +171,44 @@ impl Choice<'_> {
         }
     }
 
-    fn on_messages(&mut self, view: &View, dialect: Dialect) -> Command {
+    fn on_messages(&mut self, view: &View, dialect: Extensions) -> Command {
         match self.below(22) {
             0 if dialect.condstore => {
                 let (by_uid, ranges) = (true, vec![(1, None)]);
                 Command::Fetch(Set { by_uid, ranges }, Items::ChangedSince(view.first_modseq))
             }
-            0..3 => Command::Fetch(self.some(view), Items::Flags),
-            3 => Command::Fetch(self.some(view), Items::Peek),
-            4 => Command::Fetch(self.few(view), Items::Body),
+            0..3 => Command::Fetch(self.pick_set(view), Items::Flags),
+            3 => Command::Fetch(self.pick_set(view), Items::Peek),
+            4 => Command::Fetch(self.pick_few(view), Items::Body),
             5..8 => Command::Search {
                 by_uid: self.one_in(2),
                 key: match self.below(5) {
-                    0 => Key::Within(self.some(view)),
+                    0 => Key::Within(self.pick_set(view)),
                     1 => Key::Subject(Content(self.below(self.taste.contents.get().max(1)))),
                     _ => Key::Flag(self.flag(), self.one_in(2)),
                 },
                 is_extended: self.one_in(3),
             },
             8..12 => self.copy(view),
-            12 => Command::Expunge(Some(self.few(view)).filter(|set| set.by_uid)),
+            12 => Command::Expunge(Some(self.pick_few(view)).filter(|set| set.by_uid)),
             _ => self.store(view, dialect),
         }
     }
 
     fn copy(&mut self, view: &View) -> Command {
         Command::Copy {
-            set: self.few(view),
+            set: self.pick_few(view),
             to: if self.one_in(3) { self.own_name() } else { self.name() },
-            moves: view.len() >= CROWDED || self.one_in(2),
+            moves: view.len() >= MOVE_THRESHOLD || self.one_in(2),
         }
     }
 
-    fn store(&mut self, view: &View, dialect: Dialect) -> Command {
+    fn store(&mut self, view: &View, dialect: Extensions) -> Command {
         let is_conditional = dialect.condstore && self.one_in(3);
         let set = if is_conditional {
-            self.few(view)
+            self.pick_few(view)
         } else {
-            self.some(view)
+            self.pick_set(view)
         };
         let known = view.named(&set).first().and_then(|entry| entry.version);
         Command::Store {

@@ -14,13 +14,13 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
-use super::choice::{Choice, Habit, WorkloadMix};
-use super::command::{Cache, Command, Dialect, Flags, Items, Set};
-use super::completion::PUSHED_WITHIN;
-use super::connection::{Connection, needed};
+use super::choice::{CommandBias, CommandChooser, WorkloadMix};
+use super::command::{Cache, Command, Extensions, Flags, Items, Set};
+use super::completion::PUSH_TIMEOUT;
+use super::connection::{Connection, required};
 use super::history::History;
 use super::response::{self, Response};
-use super::{Lie, Report, Rule, Violation};
+use super::{InjectedBug, Report, Rule, Violation};
 
 /// Nodes of a cluster.
 pub(super) const NODES: usize = 3;
@@ -30,10 +30,10 @@ const TURNS: usize = 16;
 /// The turns of all clients of a run.
 pub(super) const TURNS_OF_RUN: usize = CLIENTS * TURNS;
 /// Longer than all server timeouts that can apply to one command.
-const ANSWER_WITHIN: Duration = Duration::from_secs(120);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long a client retries to log in, or to read the account at the end.
-const SERVED_WITHIN: Duration = Duration::from_secs(120);
-const RETRY_AFTER: Duration = Duration::from_millis(50);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(120);
+const RETRY_DELAY: Duration = Duration::from_millis(50);
 /// A client cuts its connection during one command in so many.
 const CUT_ONE_IN: u32 = 30;
 
@@ -55,14 +55,14 @@ pub(super) struct Run<'a, S> {
     servers: &'a S,
     seed: u64,
     user: String,
-    lie: Option<Lie>,
+    lie: Option<InjectedBug>,
     taste: WorkloadMix,
     history: RefCell<History>,
 }
 
 impl<'a, S: Servers> Run<'a, S> {
     /// `user` is a new account with the password `demo`. If `is_calm`, no faults are injected into the servers.
-    pub(super) fn new(servers: &'a S, seed: u64, user: String, is_calm: bool, lie: Option<Lie>) -> Self {
+    pub(super) fn new(servers: &'a S, seed: u64, user: String, is_calm: bool, lie: Option<InjectedBug>) -> Self {
         let mut rng = StdRng::seed_from_u64(seed);
         Self {
             servers,
@@ -73,7 +73,12 @@ impl<'a, S: Servers> Run<'a, S> {
                 favourite: if rng.random_ratio(2, 3) { "INBOX" } else { "m1" },
                 names_one_in: [5, 15, 50][rng.random_range(0..3)],
                 flag_kinds: [2, 2, Flags::NAMES.len()][rng.random_range(0..3)],
-                habit: [Habit::None, Habit::Store, Habit::Copy, Habit::Leave][rng.random_range(0..4)],
+                habit: [
+                    CommandBias::None,
+                    CommandBias::Store,
+                    CommandBias::Copy,
+                    CommandBias::Leave,
+                ][rng.random_range(0..4)],
                 contents: Cell::new(0),
             },
             history: RefCell::new(History::new(is_calm)),
@@ -81,7 +86,7 @@ impl<'a, S: Servers> Run<'a, S> {
     }
 
     fn client(&self, number: usize) -> Client<'_, S> {
-        let mut choice = Choice {
+        let mut choice = CommandChooser {
             rng: StdRng::seed_from_u64(self.seed ^ ((number as u64 + 1) << 48)),
             taste: &self.taste,
         };
@@ -99,22 +104,22 @@ impl<'a, S: Servers> Run<'a, S> {
     pub(super) async fn prepare(&self) {
         let mut client = self.client(CLIENTS);
         client.log_in().await;
-        client.ask(Command::Create("m1".to_owned())).await;
+        client.execute(Command::Create("m1".to_owned())).await;
         let append = client.choice.append(self.taste.favourite.to_owned(), 4);
-        client.ask(append).await;
-        client.hang_up("leaves");
+        client.execute(append).await;
+        client.disconnect("leaves");
     }
 
-    pub(super) async fn play(&self) {
-        join_all((0..CLIENTS).map(|number| self.client(number).play())).await;
+    pub(super) async fn run_clients(&self) {
+        join_all((0..CLIENTS).map(|number| self.client(number).run_commands())).await;
     }
 
     /// Reads all mailboxes, so that every change is observed. All faults must have ended.
     pub(super) async fn audit(&self) {
-        let (mut client, end) = (self.client(CLIENTS + 1), self.servers.now() + SERVED_WITHIN);
+        let (mut client, end) = (self.client(CLIENTS + 1), self.servers.now() + RETRY_TIMEOUT);
         while client.log_in().await && client.read_all().await.is_none() && self.is_in_time(end) {
-            client.hang_up("begins anew");
-            self.servers.sleep(RETRY_AFTER).await;
+            client.disconnect("begins anew");
+            self.servers.sleep(RETRY_DELAY).await;
         }
     }
 
@@ -127,7 +132,7 @@ impl<'a, S: Servers> Run<'a, S> {
 
     fn is_in_time(&self, end: Duration) -> bool {
         let history = &mut *self.history.borrow_mut();
-        history.judge(needed(
+        history.record_breach(required(
             (self.servers.now() < end).then_some(()),
             Rule::Answer,
             "service in time",
@@ -151,8 +156,8 @@ struct Link<S> {
 struct Client<'a, S: Servers> {
     run: &'a Run<'a, S>,
     number: usize,
-    dialect: Dialect,
-    choice: Choice<'a>,
+    dialect: Extensions,
+    choice: CommandChooser<'a>,
     node: usize,
     link: Option<Link<S::Stream>>,
     /// By the name of the mailbox.
@@ -164,7 +169,7 @@ impl<S: Servers> Client<'_, S> {
         Duration::from_micros(self.choice.below(bound * 1_000).into())
     }
 
-    async fn play(mut self) {
+    async fn run_commands(mut self) {
         for _ in 0..TURNS {
             if self.log_in().await {
                 self.take_turn().await;
@@ -172,33 +177,37 @@ impl<S: Servers> Client<'_, S> {
             self.run.servers.count_turn();
         }
         // The final command checks that the client's copy is still correct.
-        self.ask(Command::Noop).await;
-        self.hang_up("leaves");
+        self.execute(Command::Noop).await;
+        self.disconnect("leaves");
     }
 
     async fn take_turn(&mut self) {
         let pause = self.millis(6);
-        self.listen(pause, |_| false).await;
+        self.read_responses(pause, |_| false).await;
         let Some(link) = &self.link else { return };
         let command = self.choice.next(&link.model, &self.caches);
         if self.choice.one_in(CUT_ONE_IN) {
             return self.cut_during(command).await;
         }
-        self.ask(command).await;
-        self.follow_up().await;
+        self.execute(command).await;
+        self.fetch_new_uids().await;
         // A QRESYNC client leaves and returns, as a phone does.
-        let leaves_one_in = if self.run.taste.habit == Habit::Leave { 2 } else { 12 };
+        let leaves_one_in = if self.run.taste.habit == CommandBias::Leave {
+            2
+        } else {
+            12
+        };
         if self.dialect.qresync && self.choice.one_in(leaves_one_in) {
-            self.hang_up("leaves");
+            self.disconnect("leaves");
         }
     }
 
     /// Fetches the UIDs of new messages before anything else, as mail clients do.
-    async fn follow_up(&mut self) {
+    async fn fetch_new_uids(&mut self) {
         while let Some(Link { model, .. }) = &self.link
             && let Some(view) = &model.view
         {
-            let command = match view.first_nameless() {
+            let command = match view.first_without_uid() {
                 _ if model.may_have_left => Command::Unselect,
                 Some(first) => {
                     let (by_uid, ranges) = (false, vec![(first, Some(view.len()))]);
@@ -210,14 +219,14 @@ impl<S: Servers> Client<'_, S> {
                     return;
                 }
             };
-            self.ask(command).await;
+            self.execute(command).await;
         }
     }
 
     /// Connects to another node unless it is connected. Returns `false` if the run has failed.
     async fn log_in(&mut self) -> bool {
         let run = self.run;
-        let end = run.servers.now() + SERVED_WITHIN;
+        let end = run.servers.now() + RETRY_TIMEOUT;
         while run.is_in_time(end) {
             if self.link.is_some() {
                 return true;
@@ -230,10 +239,10 @@ impl<S: Servers> Client<'_, S> {
                 listed: Vec::new(),
             });
             self.await_answer(|model| model.is_greeted).await;
-            let is_in = self.ask(Command::Login(run.user.clone())).await;
-            if !is_in || self.dialect != Dialect::default() && !self.ask(Command::Enable(self.dialect)).await {
-                self.hang_up("tries another node");
-                run.servers.sleep(RETRY_AFTER).await;
+            let is_in = self.execute(Command::Login(run.user.clone())).await;
+            if !is_in || self.dialect != Extensions::default() && !self.execute(Command::Enable(self.dialect)).await {
+                self.disconnect("tries another node");
+                run.servers.sleep(RETRY_DELAY).await;
             }
         }
         false
@@ -241,7 +250,7 @@ impl<S: Servers> Client<'_, S> {
 
     /// `None` if a command has failed.
     async fn read_all(&mut self) -> Option<()> {
-        self.ask(Command::List).await.then_some(())?;
+        self.execute(Command::List).await.then_some(())?;
         let names = std::mem::take(&mut self.link.as_mut()?.listed);
         for name in names.into_iter().chain(["INBOX".to_owned()]) {
             let (is_read_only, cache) = (true, None);
@@ -251,9 +260,9 @@ impl<S: Servers> Client<'_, S> {
                 is_read_only,
                 cache,
             };
-            self.ask(examine).await.then_some(())?;
-            self.follow_up().await;
-            self.ask(Command::Fetch(Set { by_uid, ranges }, Items::Peek))
+            self.execute(examine).await.then_some(())?;
+            self.fetch_new_uids().await;
+            self.execute(Command::Fetch(Set { by_uid, ranges }, Items::Peek))
                 .await
                 .then_some(())?;
         }
@@ -261,16 +270,16 @@ impl<S: Servers> Client<'_, S> {
     }
 
     /// Returns whether the answer is OK.
-    async fn ask(&mut self, command: Command) -> bool {
+    async fn execute(&mut self, command: Command) -> bool {
         let is_idle = matches!(command, Command::Idle);
         let Some(line) = self.begin(command) else { return false };
         self.send(&format!("{line}\r\n")).await;
         if is_idle {
             self.await_answer(|model| model.is_idling() || model.pending.is_none())
                 .await;
-            let is_long = self.run.history.borrow().is_calm && self.choice.one_in(4);
-            let time = self.millis(50) + if is_long { PUSHED_WITHIN * 2 } else { Duration::ZERO };
-            self.listen(time, |model| model.pending.is_none()).await;
+            let is_long = self.run.history.borrow().is_fault_free && self.choice.one_in(4);
+            let time = self.millis(50) + if is_long { PUSH_TIMEOUT * 2 } else { Duration::ZERO };
+            self.read_responses(time, |model| model.pending.is_none()).await;
             if let Some(link) = self.link.as_ref().filter(|link| link.model.is_idling()) {
                 link.model
                     .note(self.run.servers.now(), "C: DONE", &mut self.run.history.borrow_mut());
@@ -290,12 +299,12 @@ impl<S: Servers> Client<'_, S> {
                 link.model.withdraw(&mut self.run.history.borrow_mut());
             }
             self.send(&line[..sent]).await;
-            return self.hang_up(&format!("cuts the connection after {sent} octets"));
+            return self.disconnect(&format!("cuts the connection after {sent} octets"));
         }
         self.send(&format!("{line}\r\n")).await;
         let time = self.millis(4);
-        self.listen(time, |model| model.pending.is_none()).await;
-        self.hang_up("cuts the connection");
+        self.read_responses(time, |model| model.pending.is_none()).await;
+        self.disconnect("cuts the connection");
     }
 
     fn begin(&mut self, command: Command) -> Option<String> {
@@ -316,23 +325,23 @@ impl<S: Servers> Client<'_, S> {
     }
 
     async fn await_answer(&mut self, is_enough: fn(&Connection) -> bool) {
-        self.listen(ANSWER_WITHIN, is_enough).await;
+        self.read_responses(REPLY_TIMEOUT, is_enough).await;
         if self.link.as_ref().is_some_and(|link| !is_enough(&link.model)) {
-            self.hang_up("waits no longer");
+            self.disconnect("waits no longer");
             self.run
                 .history
                 .borrow_mut()
-                .judge(needed(None, Rule::Answer, "an answer in time"));
+                .record_breach(required(None, Rule::Answer, "an answer in time"));
         }
     }
 
     /// Passes responses to the model until `is_enough` holds, the time expires, or the connection ends.
-    async fn listen(&mut self, time: Duration, is_enough: fn(&Connection) -> bool) {
+    async fn read_responses(&mut self, time: Duration, is_enough: fn(&Connection) -> bool) {
         let run = self.run;
         let mut over = pin!(run.servers.sleep(time));
         while let Some(link) = &mut self.link {
             if link.model.has_said_bye || run.history.borrow().has_failed() {
-                return self.hang_up("leaves");
+                return self.disconnect("leaves");
             }
             if is_enough(&link.model) {
                 return;
@@ -340,7 +349,7 @@ impl<S: Servers> Client<'_, S> {
             if let Some(length) = response::length(&link.input) {
                 let line = String::from_utf8_lossy(&link.input[..length - 2]).into_owned();
                 link.input.drain(..length);
-                link.hear(line, run.lie, run.servers.now(), &mut run.history.borrow_mut());
+                link.receive_line(line, run.lie, run.servers.now(), &mut run.history.borrow_mut());
                 continue;
             }
             link.input.reserve(4_096);
@@ -349,14 +358,14 @@ impl<S: Servers> Client<'_, S> {
                 Either::Right(_) => return,
             };
             if !is_open {
-                self.hang_up("loses the connection");
+                self.disconnect("loses the connection");
                 let history = &mut *run.history.borrow_mut();
-                history.judge(needed((!history.is_calm).then_some(()), Rule::Answer, "BYE"));
+                history.record_breach(required((!history.is_fault_free).then_some(()), Rule::Answer, "BYE"));
             }
         }
     }
 
-    fn hang_up(&mut self, why: &str) {
+    fn disconnect(&mut self, why: &str) {
         if let Some(mut link) = self.link.take() {
             let history = &mut *self.run.history.borrow_mut();
             link.model.note(self.run.servers.now(), why, history);
@@ -366,7 +375,7 @@ impl<S: Servers> Client<'_, S> {
 }
 
 impl<S> Link<S> {
-    fn hear(&mut self, line: String, lie: Option<Lie>, time: Duration, history: &mut History) {
+    fn receive_line(&mut self, line: String, lie: Option<InjectedBug>, time: Duration, history: &mut History) {
         let command = self.model.pending.as_ref().map(|pending| &pending.command);
         if matches!(command, Some(Command::List))
             && let Some(Response::List(name, attributes)) = response::parse(&line)
@@ -379,7 +388,7 @@ impl<S> Link<S> {
             None => vec![line],
         };
         for line in lines {
-            self.model.hear(time, &line, history);
+            self.model.receive(time, &line, history);
         }
     }
 }

@@ -5,14 +5,14 @@ use std::fmt;
 
 /// What a client has enabled.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Dialect {
+pub(super) struct Extensions {
     pub(super) rev2: bool,
     pub(super) condstore: bool,
     /// Only together with `condstore`.
     pub(super) qresync: bool,
 }
 
-impl Dialect {
+impl Extensions {
     /// The arguments of its ENABLE.
     pub(super) fn names(self) -> Vec<&'static str> {
         let all = [
@@ -150,7 +150,7 @@ pub(super) struct Cache {
 #[derive(Clone, Debug)]
 pub(super) enum Command {
     Login(String),
-    Enable(Dialect),
+    Enable(Extensions),
     Select {
         name: String,
         is_read_only: bool,
@@ -228,7 +228,7 @@ impl Command {
     }
 
     /// Whether sequence numbers must not change while the command runs (RFC 3501, section 7.4.1; RFC 7162, section 3.2.10.2).
-    pub(super) fn keeps_numbers(&self, dialect: Dialect) -> bool {
+    pub(super) fn keeps_numbers(&self, dialect: Extensions) -> bool {
         match self {
             Self::Search {
                 key: Key::Within(set), ..
@@ -239,13 +239,13 @@ impl Command {
     }
 
     /// Returns the command text without tag and line ending.
-    pub(super) fn text(&self, dialect: Dialect) -> String {
+    pub(super) fn text(&self, dialect: Extensions) -> String {
         let uid = if self.is_by_uid() { "UID " } else { "" };
         let text = format!("{uid}{} {}", self.name(), self.arguments(dialect));
         text.trim_end_matches(' ').to_owned()
     }
 
-    fn arguments(&self, dialect: Dialect) -> String {
+    fn arguments(&self, dialect: Extensions) -> String {
         let when = |is: bool, text: &'static str| if is { text } else { "" };
         match self {
             Self::Close | Self::Unselect | Self::Noop | Self::Idle | Self::Expunge(None) => String::new(),

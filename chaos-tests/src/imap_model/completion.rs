@@ -5,16 +5,16 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::account::{Before, Claim, Fact, Kind, Target, Which};
-use super::command::{Cache, Change, Command, Dialect, Flags, Items};
-use super::connection::{Connection, NO_MAILBOX, Pending, needed};
+use super::account::{Claim, Fact, Kind, MessageRef, Precondition, Target};
+use super::command::{Cache, Change, Command, Extensions, Flags, Items};
+use super::connection::{Connection, NO_MAILBOX, Pending, required};
 use super::history::History;
 use super::response::{Code, Response, Status};
 use super::view::{Entry, Resync, View};
 use super::{Breach, Rule, require};
 
 /// Without faults, a client in IDLE is notified of a change within this time.
-pub(super) const PUSHED_WITHIN: Duration = Duration::from_secs(2);
+pub(super) const PUSH_TIMEOUT: Duration = Duration::from_secs(2);
 
 impl Connection {
     pub(super) fn complete(
@@ -28,11 +28,11 @@ impl Connection {
         match status {
             Status::Ok => {
                 history.report.count(pending.command.name());
-                self.accepted(&mut pending, code, history)?;
+                self.check_ok(&mut pending, code, history)?;
             }
-            Status::No => self.refused(&pending, code, history)?,
+            Status::No => self.check_rejection(&pending, code, history)?,
             Status::Bad if self.may_have_left => (self.view, self.may_have_left) = (None, false),
-            Status::Bad | Status::Bye => return needed(None, Rule::Answer, "OK or NO"),
+            Status::Bad | Status::Bye => return required(None, Rule::Answer, "OK or NO"),
         }
         let Some(view) = &mut self.view else { return Ok(()) };
         // RFC 7162, section 3.2: HIGHESTMODSEQ takes precedence over the MODSEQ of messages.
@@ -52,12 +52,12 @@ impl Connection {
     }
 
     /// Each rejection must give a reason that was true while the command ran (RFC 5530).
-    fn refused(&self, pending: &Pending, code: &Code, history: &mut History) -> Result<(), Breach> {
+    fn check_rejection(&self, pending: &Pending, code: &Code, history: &mut History) -> Result<(), Breach> {
         let validity = self.view.as_ref().map(|view| view.validity);
         let is_read_only = self.view.as_ref().is_some_and(|view| view.is_read_only);
         let name = |name: &String, kinds| Claim::Name(name.clone(), kinds, None);
         let reason = match (code.name.as_str(), &pending.command, validity) {
-            ("UNAVAILABLE", ..) if !history.is_calm => {
+            ("UNAVAILABLE", ..) if !history.is_fault_free => {
                 history.report.count("NO for a fault");
                 return Ok(());
             }
@@ -74,14 +74,14 @@ impl Connection {
             }
             // An expunged message can still be read (DESIGN M11), unless its mailbox is gone, too.
             ("EXPUNGEISSUED", Command::Fetch(..), Some(validity)) => Claim::Deleted(validity),
-            _ => return needed(None, Rule::Answer, "OK, or another reason"),
+            _ => return required(None, Rule::Answer, "OK, or another reason"),
         };
         history.report.count("NO for a reason");
         history.claim(Rule::Answer, pending.begin, None, reason);
         Ok(())
     }
 
-    fn accepted(&mut self, pending: &mut Pending, code: &Code, history: &mut History) -> Result<(), Breach> {
+    fn check_ok(&mut self, pending: &mut Pending, code: &Code, history: &mut History) -> Result<(), Breach> {
         let begin = pending.begin;
         let mut change_names = |claim| {
             history.claim(Rule::Names, begin, None, claim);
@@ -91,7 +91,7 @@ impl Connection {
             Command::Enable(dialect) => {
                 for name in dialect.names() {
                     let has_name = |names: &[String]| names.iter().any(|it| it.eq_ignore_ascii_case(name));
-                    let mut heard = pending.heard.iter();
+                    let mut heard = pending.received.iter();
                     let is_enabled = heard.any(|it| matches!(it, Response::Enabled(names) if has_name(names)));
                     require!(is_enabled && has_name(&self.capabilities), Answer, "{name} is missing");
                     history.report.count(name);
@@ -123,36 +123,36 @@ impl Connection {
             Command::Status(name) => self.status(pending, name, history)?,
             Command::Append(name, messages) => {
                 let told = code.number(0).zip(code.set(1)).filter(|_| code.name == "APPENDUID");
-                let (validity, uids) = needed(told, Rule::Answer, "APPENDUID")?;
+                let (validity, uids) = required(told, Rule::Answer, "APPENDUID")?;
                 let named = history.claim(Rule::Names, begin, None, mailbox(name, validity, u32::MAX));
-                let append = Claim::Append(Target::Told(validity, uids), messages);
+                let append = Claim::Append(Target::Reported(validity, uids), messages);
                 let step = history.claim(Rule::Change, begin, Some(named), append);
                 if let Some(view) = self.view.as_ref().filter(|view| view.validity == validity) {
                     shows_own_change(view, pending, step, self.dialect, history);
                 }
             }
-            _ if self.view.is_some() => self.accepted_in_mailbox(pending, code, history)?,
+            _ if self.view.is_some() => self.check_ok_in_mailbox(pending, code, history)?,
             _ => {}
         }
         Ok(())
     }
 
-    fn accepted_in_mailbox(&mut self, pending: &Pending, code: &Code, history: &mut History) -> Result<(), Breach> {
+    fn check_ok_in_mailbox(&mut self, pending: &Pending, code: &Code, history: &mut History) -> Result<(), Breach> {
         let (begin, dialect) = (pending.begin, self.dialect);
-        let view = needed(self.view.as_mut(), Rule::Answer, "a selected mailbox")?;
+        let view = required(self.view.as_mut(), Rule::Answer, "a selected mailbox")?;
         let is_allowed = !(view.is_read_only && changes_selected(&pending.command));
         require!(is_allowed, Answer, "EXAMINE allows no change");
         let mut fresh_since = None;
         let change = match &pending.command {
             Command::Noop => {
                 fresh_since = Some(begin);
-                if history.is_calm && !dialect.rev2 {
+                if history.is_fault_free && !dialect.rev2 {
                     view.check_recent()?;
                 }
                 None
             }
             Command::Idle => {
-                fresh_since = history.is_calm.then(|| history.ago(PUSHED_WITHIN).max(begin));
+                fresh_since = history.is_fault_free.then(|| history.ago(PUSH_TIMEOUT).max(begin));
                 None
             }
             Command::Expunge(set) => {
@@ -161,7 +161,7 @@ impl Connection {
                 Some(history.claim(Rule::Change, begin, None, expunge))
             }
             Command::Search { .. } => {
-                let results = pending.heard.iter().filter(|it| matches!(it, Response::Found(..)));
+                let results = pending.received.iter().filter(|it| matches!(it, Response::Found(..)));
                 require!(results.count() == 1, Answer, "SEARCH has one result");
                 None
             }
@@ -190,18 +190,18 @@ impl Connection {
         history: &mut History,
     ) -> Result<(), Breach> {
         let (begin, dialect) = (pending.begin, self.dialect);
-        let code = |name| needed(pending.codes(name).next(), Rule::Answer, name);
-        let number = |name| needed(code(name)?.number::<u32>(0), Rule::Form, "a number");
+        let code = |name| required(pending.codes(name).next(), Rule::Answer, name);
+        let number = |name| required(code(name)?.number::<u32>(0), Rule::Form, "a number");
         let (validity, uid_next) = (number("UIDVALIDITY")?, number("UIDNEXT")?);
         let mut first_modseq = 0;
         if dialect.condstore {
-            first_modseq = needed(code("HIGHESTMODSEQ")?.number(0), Rule::Form, "a number")?;
+            first_modseq = required(code("HIGHESTMODSEQ")?.number(0), Rule::Form, "a number")?;
             note_highest_modseq(pending, validity, first_modseq, history)?;
         }
         if pending.closed.is_some() && (dialect.rev2 || dialect.qresync) {
             code("CLOSED")?;
         }
-        let has = |is: fn(&Response) -> bool| pending.heard.iter().any(is);
+        let has = |is: fn(&Response) -> bool| pending.received.iter().any(is);
         require!(has(|it| matches!(it, Response::Flags)), Answer, "FLAGS is missing");
         require!(
             dialect.rev2 || has(|it| matches!(it, Response::Recent(_))),
@@ -213,11 +213,11 @@ impl Connection {
             Answer,
             "LIST is missing"
         );
-        let exists = pending.heard.iter().find_map(|response| match response {
+        let exists = pending.received.iter().find_map(|response| match response {
             Response::Exists(count) => Some(*count as usize),
             _ => None,
         });
-        let slots_end = history.slots.len() + needed(exists, Rule::Answer, "EXISTS")?;
+        let slots_end = history.slots.len() + required(exists, Rule::Answer, "EXISTS")?;
         let expected = cache
             .filter(|cache| cache.validity == validity)
             .map(|cache| cache.messages);
@@ -235,7 +235,7 @@ impl Connection {
             ..View::default()
         });
         let named = history.claim(Rule::Fresh, begin, None, mailbox(name, validity, uid_next));
-        for response in std::mem::take(&mut pending.heard) {
+        for response in std::mem::take(&mut pending.received) {
             self.untagged(response, Some(pending), history)?;
         }
         if let Some(view) = &self.view {
@@ -245,15 +245,15 @@ impl Connection {
     }
 
     fn status(&self, pending: &Pending, name: String, history: &mut History) -> Result<(), Breach> {
-        let values = pending.heard.iter().find_map(|response| match response {
+        let values = pending.received.iter().find_map(|response| match response {
             Response::Status(of, values) if *of == name => Some(values.clone()),
             _ => None,
         });
-        let mut values = needed(values, Rule::Answer, "STATUS")?;
+        let mut values = required(values, Rule::Answer, "STATUS")?;
         let validity = values.remove("UIDVALIDITY").and_then(|it| u32::try_from(it).ok());
-        let validity = needed(validity, Rule::Answer, "UIDVALIDITY")?;
+        let validity = required(validity, Rule::Answer, "UIDVALIDITY")?;
         if self.dialect.condstore {
-            let highest = needed(values.remove("HIGHESTMODSEQ"), Rule::Answer, "HIGHESTMODSEQ")?;
+            let highest = required(values.remove("HIGHESTMODSEQ"), Rule::Answer, "HIGHESTMODSEQ")?;
             note_highest_modseq(pending, validity, highest, history)?;
         }
         require!(
@@ -289,8 +289,8 @@ fn mailbox(name: String, validity: u32, uid_next_max: u32) -> Claim {
 }
 
 /// Without faults a session shows its own change before it answers. If the mailbox is deleted meanwhile, BYE follows the answer.
-fn shows_own_change(view: &View, pending: &Pending, step: usize, dialect: Dialect, history: &mut History) {
-    if history.is_calm {
+fn shows_own_change(view: &View, pending: &Pending, step: usize, dialect: Extensions, history: &mut History) {
+    if history.is_fault_free {
         let snapshot = view.snapshot(pending.command.keeps_numbers(dialect), 0);
         let claim = Claim::UnlessDeleted(view.validity, Box::new(snapshot));
         history.claim(Rule::Fresh, pending.begin, Some(step), claim);
@@ -311,7 +311,7 @@ fn note_highest_modseq(pending: &Pending, validity: u32, highest: u64, history: 
 
 fn list(pending: &Pending, history: &mut History) -> Result<(), Breach> {
     let mut listed = BTreeMap::new();
-    for response in &pending.heard {
+    for response in &pending.received {
         let Response::List(name, attributes) = response else {
             continue;
         };
@@ -350,16 +350,16 @@ fn fetch(
                     view.claim_gone(Rule::Resync, uid, history);
                 }
             }
-            (_, None, _) => return needed(None, Rule::Answer, "these items of every named message"),
+            (_, None, _) => return required(None, Rule::Answer, "these items of every named message"),
             (Items::Body, Some(answer), Some(uid)) if answer.flags.is_some_and(|flags| !flags.has(Flags::SEEN)) => {
-                unseen.push((uid, Before::Anything));
+                unseen.push((uid, Precondition::Anything));
             }
             _ => {}
         }
     }
     if qresync && matches!(items, Items::ChangedSince(_)) {
-        for uid in &view.left[..pending.left_before] {
-            let mut heard = pending.heard.iter();
+        for uid in &view.removed_uids[..pending.left_before] {
+            let mut heard = pending.received.iter();
             let is_told = heard.any(|it| matches!(it, Response::VanishedEarlier(uids) if uids.contains(uid)));
             require!(is_told, Resync, "UID {uid} has vanished since");
         }
@@ -383,14 +383,14 @@ fn store(view: &mut View, pending: &Pending, code: &Code, history: &mut History)
     let mut modified = Vec::new();
     if code.name == "MODIFIED" {
         history.report.count("MODIFIED");
-        for number in needed(
+        for number in required(
             code.set(0).filter(|_| unchanged_since.is_some()),
             Rule::Form,
             "no MODIFIED",
         )? {
             let by_number = || view.entries.get(number as usize - 1)?.uid;
             let uid = if set.by_uid { Some(number) } else { by_number() };
-            modified.push(needed(
+            modified.push(required(
                 uid.filter(|uid| pending.uids().contains(uid)),
                 Rule::Conditional,
                 "only named messages",
@@ -403,7 +403,7 @@ fn store(view: &mut View, pending: &Pending, code: &Code, history: &mut History)
     for entry in &pending.named {
         let Some(uid) = entry.uid else { continue };
         let told = pending.fetched(entry).rfind(|fetched| fetched.flags.is_some());
-        if told.is_none() && history.is_calm && (!is_silent || unchanged_since.is_some()) {
+        if told.is_none() && history.is_fault_free && (!is_silent || unchanged_since.is_some()) {
             view.claim_gone(Rule::Answer, uid, history);
         }
         if modified.contains(&uid) {
@@ -412,7 +412,7 @@ fn store(view: &mut View, pending: &Pending, code: &Code, history: &mut History)
             }
             continue;
         }
-        stored.push((uid, before(entry, unchanged_since)));
+        stored.push((uid, precondition(entry, unchanged_since)));
         if let Some(at) = view.position(uid).filter(|_| is_silent && told.is_none()) {
             let entry = &mut view.entries[at];
             (entry.flags, entry.is_assumed) = (entry.flags.map(|flags| change.apply(flags)), true);
@@ -424,11 +424,11 @@ fn store(view: &mut View, pending: &Pending, code: &Code, history: &mut History)
 }
 
 /// Returns the precondition that held for a message that a STORE changed.
-fn before(entry: &Entry, unchanged_since: Option<u64>) -> Before {
+fn precondition(entry: &Entry, unchanged_since: Option<u64>) -> Precondition {
     match entry.version.zip(unchanged_since) {
-        Some(((modseq, _), since)) if modseq > since => Before::Gone,
-        Some(((modseq, flags), since)) if modseq == since => Before::Flags(flags),
-        _ => Before::Anything,
+        Some(((modseq, _), since)) if modseq > since => Precondition::Gone,
+        Some(((modseq, flags), since)) if modseq == since => Precondition::Flags(flags),
+        _ => Precondition::Anything,
     }
 }
 
@@ -448,7 +448,7 @@ fn copy(
     };
     let read = |code: &Code| Some((code.number::<u32>(0)?, code.set(1)?, code.set(2)?));
     let told = told
-        .map(|code| needed(read(code), Rule::Form, "three parts of COPYUID"))
+        .map(|code| required(read(code), Rule::Form, "three parts of COPYUID"))
         .transpose()?;
     let is_copied = |uid: &u32| told.as_ref().is_some_and(|(_, copied, _)| copied.contains(uid));
     for uid in pending.uids().into_iter().filter(|uid| !is_copied(uid)) {
@@ -456,7 +456,7 @@ fn copy(
         // A deviation listed in rfc-index.md (RFC 2180, section 4.4.1): COPY may skip a message only if its expunge overlaps the
         // COPY.
         if !pending.command.is_by_uid() {
-            let exists = Claim::Message(view.validity, Which::Uid(uid), Fact::Exists);
+            let exists = Claim::Message(view.validity, MessageRef::Uid(uid), Fact::Exists);
             history.claim(Rule::Change, begin, None, exists);
         }
     }
@@ -474,7 +474,7 @@ fn copy(
         validity: view.validity,
         named: pending.uids(),
         copied: Some(copied),
-        target: Target::Told(validity, uids),
+        target: Target::Reported(validity, uids),
         moves,
     };
     let step = history.claim(Rule::Change, begin, Some(named), copy);

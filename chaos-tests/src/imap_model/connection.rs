@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::account::{Before, Claim, Kind, Line, Target};
-use super::command::{Change, Command, Dialect, Flags, Items};
+use super::account::{Claim, Kind, Line, Precondition, Target};
+use super::command::{Change, Command, Extensions, Flags, Items};
 use super::history::History;
 use super::response::{self, Code, Extended, Fetched, Response, Status};
 use super::view::{Entry, View};
@@ -30,7 +30,7 @@ pub(super) struct Pending {
     /// The FETCH responses so far, each with its slot.
     pub(super) fetched: Vec<(usize, Fetched)>,
     /// The other responses that the completion needs.
-    pub(super) heard: Vec<Response>,
+    pub(super) received: Vec<Response>,
 }
 
 impl Pending {
@@ -46,7 +46,7 @@ impl Pending {
 
     /// The untagged codes of this name.
     pub(super) fn codes(&self, name: &str) -> impl DoubleEndedIterator<Item = &Code> {
-        self.heard.iter().filter_map(move |response| match response {
+        self.received.iter().filter_map(move |response| match response {
             Response::Untagged(Status::Ok, code) if code.name == name => Some(code),
             _ => None,
         })
@@ -61,7 +61,7 @@ pub(super) struct Connection {
     pub(super) is_greeted: bool,
     pub(super) has_said_bye: bool,
     pub(super) capabilities: Vec<String>,
-    pub(super) dialect: Dialect,
+    pub(super) dialect: Extensions,
     pub(super) view: Option<View>,
     /// The client deleted a mailbox while one was selected. The RFCs do not specify what is selected then.
     pub(super) may_have_left: bool,
@@ -80,7 +80,7 @@ impl Connection {
     }
 
     pub(super) fn is_idling(&self) -> bool {
-        let mut heard = self.pending.iter().flat_map(|pending| &pending.heard);
+        let mut heard = self.pending.iter().flat_map(|pending| &pending.received);
         heard.any(|response| matches!(response, Response::Continue))
     }
 
@@ -105,12 +105,12 @@ impl Connection {
             named: view
                 .zip(command.set())
                 .map_or(Vec::new(), |(view, set)| view.named(set)),
-            left_before: view.map_or(0, |view| view.left.len()),
+            left_before: view.map_or(0, |view| view.removed_uids.len()),
             modseqs_before: history.modseqs.clone(),
             closed: self.view.take_if(|_| matches!(command, Command::Select { .. })),
             command,
             fetched: Vec::new(),
-            heard: Vec::new(),
+            received: Vec::new(),
         });
         line
     }
@@ -122,14 +122,14 @@ impl Connection {
     }
 
     /// Checks a response.
-    pub(super) fn hear(&mut self, time: Duration, line: &str, history: &mut History) {
+    pub(super) fn receive(&mut self, time: Duration, line: &str, history: &mut History) {
         self.note(time, &format!("S: {line}"), history);
-        let outcome = self.judge(line, history);
-        history.judge(outcome);
+        let outcome = self.check_response(line, history);
+        history.record_breach(outcome);
     }
 
-    fn judge(&mut self, line: &str, history: &mut History) -> Result<(), Breach> {
-        let response = needed(
+    fn check_response(&mut self, line: &str, history: &mut History) -> Result<(), Breach> {
+        let response = required(
             response::parse(line),
             Rule::Form,
             "a response that these commands may get",
@@ -146,7 +146,7 @@ impl Connection {
         match response {
             Response::Tagged(tag, status, code) => {
                 let pending = self.take_pending(history).filter(|pending| pending.tag == tag);
-                let pending = needed(pending, Rule::Form, "a command with this tag")?;
+                let pending = required(pending, Rule::Form, "a command with this tag")?;
                 self.complete(pending, status, &code, history)
             }
             Response::Untagged(Status::Bye, code) => self.bye(&code, history),
@@ -155,7 +155,7 @@ impl Connection {
                 let outcome = match &mut pending {
                     // The view needs the UIDVALIDITY, which may come last.
                     Some(pending) if matches!(pending.command, Command::Select { .. }) => {
-                        pending.heard.push(response);
+                        pending.received.push(response);
                         Ok(())
                     }
                     pending => self.untagged(response, pending.as_mut(), history),
@@ -172,7 +172,7 @@ impl Connection {
         self.has_said_bye = true;
         history.report.count("BYE");
         if code.name == "UNAVAILABLE" {
-            require!(!history.is_calm, Answer, "the server gives up without a fault");
+            require!(!history.is_fault_free, Answer, "the server gives up without a fault");
         } else if let Some(Pending {
             command: Command::Select { name, .. },
             begin,
@@ -183,7 +183,7 @@ impl Connection {
             let closed = closed.as_ref().map(|view| view.validity);
             history.claim(Rule::Names, *begin, None, Claim::Name(name.clone(), NO_MAILBOX, closed));
         } else {
-            let view = needed(self.view.as_ref(), Rule::Answer, "a reason for BYE")?;
+            let view = required(self.view.as_ref(), Rule::Answer, "a reason for BYE")?;
             history.claim_by_now(Rule::Names, Claim::Deleted(view.validity));
         }
         Ok(())
@@ -196,7 +196,7 @@ impl Connection {
         history: &mut History,
     ) -> Result<(), Breach> {
         let (dialect, command) = (self.dialect, pending.as_ref().map(|pending| &pending.command));
-        let view = needed(self.view.as_mut(), Rule::Form, "a selected mailbox");
+        let view = required(self.view.as_mut(), Rule::Form, "a selected mailbox");
         if matches!(response, Response::Expunge(_) | Response::Vanished(_)) {
             let may_come = command.is_some_and(|command| !command.keeps_numbers(dialect));
             require!(may_come, ExpungeTime, "sequence numbers must not change now");
@@ -238,10 +238,10 @@ impl Connection {
             }
             Response::Found(found, extended) => {
                 let (Some(Command::Search { by_uid, key, .. }), Some(pending)) = (command, &pending) else {
-                    return needed(None, Rule::Form, "a SEARCH");
+                    return required(None, Rule::Form, "a SEARCH");
                 };
                 check_form_of_search(pending, found, extended.as_ref(), dialect)?;
-                view?.found(key, *by_uid, found, history)?;
+                view?.check_search(key, *by_uid, found, history)?;
             }
             Response::Continue => require!(
                 matches!(command, Some(Command::Idle)),
@@ -252,7 +252,7 @@ impl Connection {
             _ => {}
         }
         if let Some(pending) = pending {
-            pending.heard.push(response);
+            pending.received.push(response);
         }
         Ok(())
     }
@@ -293,7 +293,7 @@ impl Connection {
                 Some(_) => Claim::StoreSome(validity, uids, change),
                 None => Claim::Store(
                     validity,
-                    uids.iter().map(|uid| (*uid, Before::Anything)).collect(),
+                    uids.iter().map(|uid| (*uid, Precondition::Anything)).collect(),
                     change,
                 ),
             },
@@ -309,7 +309,7 @@ impl Connection {
 }
 
 /// `what` says what is missing.
-pub(super) fn needed<T>(value: Option<T>, rule: Rule, what: &str) -> Result<T, Breach> {
+pub(super) fn required<T>(value: Option<T>, rule: Rule, what: &str) -> Result<T, Breach> {
     value.ok_or_else(|| Breach {
         rule,
         what: format!("the model expects {what}"),
@@ -317,7 +317,7 @@ pub(super) fn needed<T>(value: Option<T>, rule: Rule, what: &str) -> Result<T, B
 }
 
 /// RFC 3501, section 6.4.8; RFC 9051, section 7.5.2; RFC 7162, section 3.1.
-fn check_items(fetched: &Fetched, command: Option<&Command>, dialect: Dialect) -> Result<(), Breach> {
+fn check_items(fetched: &Fetched, command: Option<&Command>, dialect: Extensions) -> Result<(), Breach> {
     let is_asked = matches!(command, Some(Command::Fetch(..) | Command::Store { .. }));
     let needs_uid = command.is_some_and(Command::is_by_uid) || !is_asked && (dialect.rev2 || dialect.condstore);
     require!(fetched.uid.is_some() || !needs_uid, Form, "the UID is missing");
@@ -336,7 +336,7 @@ fn check_form_of_search(
     pending: &Pending,
     found: &[u32],
     extended: Option<&Extended>,
-    dialect: Dialect,
+    dialect: Extensions,
 ) -> Result<(), Breach> {
     let is_extended = matches!(pending.command, Command::Search { is_extended: true, .. });
     let expects_extended = is_extended || dialect.rev2;

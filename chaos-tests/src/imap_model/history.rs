@@ -15,7 +15,7 @@ use super::{Breach, Report, Rule, Violation};
 #[derive(Default)]
 pub(super) struct History {
     /// No faults are injected into the servers. Failures and late notifications then have no excuse.
-    pub(super) is_calm: bool,
+    pub(super) is_fault_free: bool,
     pub(super) report: Report,
     /// Commands that wait for their answer, IDLE not counted.
     pub(super) in_flight: usize,
@@ -35,7 +35,7 @@ pub(super) struct History {
 impl History {
     pub(super) fn new(is_calm: bool) -> Self {
         Self {
-            is_calm,
+            is_fault_free: is_calm,
             ..Self::default()
         }
     }
@@ -84,7 +84,7 @@ impl History {
     }
 
     /// Records the first breach.
-    pub(super) fn judge(&mut self, outcome: Result<(), Breach>) {
+    pub(super) fn record_breach(&mut self, outcome: Result<(), Breach>) {
         if let (None, Err(breach)) = (&self.breach, outcome) {
             self.breach = Some((self.now(), breach));
         }

@@ -19,13 +19,13 @@ use replication::{
 };
 use tokio::sync::oneshot;
 
-use super::Lie;
+use super::InjectedBug;
 use super::client::NODES;
 use crate::sim::world::lock;
 
 /// With faults, one call in so many fails.
 const FAILS_ONE_IN: u32 = 30;
-const REASON: &str = "the simulator injects a fault";
+const FAULT_REASON: &str = "the simulator injects a fault";
 
 /// A group whose replicas lag behind one shared log.
 pub(super) struct LaggingGroup {
@@ -34,14 +34,14 @@ pub(super) struct LaggingGroup {
     replicas: [MemoryGroups<MailMachine>; NODES],
     rng: Mutex<StdRng>,
     pub(super) has_faults: AtomicBool,
-    lie: Option<Lie>,
+    lie: Option<InjectedBug>,
 }
 
 impl LaggingGroup {
-    pub(super) fn new(id: GroupId, seed: u64, lie: Option<Lie>) -> Self {
+    pub(super) fn new(id: GroupId, seed: u64, lie: Option<InjectedBug>) -> Self {
         let replica = |_| {
             let mut replica = MemoryReplica::new(id);
-            replica.level = Level::KNOWN;
+            replica.level = Level::MAX_SUPPORTED;
             MemoryGroups::new([replica])
         };
         Self {
@@ -57,7 +57,7 @@ impl LaggingGroup {
     /// Returns one node's client for the group.
     pub(super) fn client(self: &Arc<Self>, node: usize) -> Arc<dyn GroupClient> {
         let group = self.clone();
-        Arc::new(Front { group, node })
+        Arc::new(NodeClient { group, node })
     }
 
     fn below(&self, bound: u32) -> u32 {
@@ -75,7 +75,7 @@ impl LaggingGroup {
     }
 
     fn applied(&self, node: usize) -> Token {
-        self.replicas[node].applied_here(self.id).unwrap_or_default()
+        self.replicas[node].local_applied_index(self.id).unwrap_or_default()
     }
 
     /// Applies the log to a replica up to `through`. Returns the last entry's result if the replica had not applied it yet.
@@ -109,9 +109,12 @@ impl LaggingGroup {
     }
 
     async fn propose(self: Arc<Self>, command: Command) -> Result<Applied, ProposeError> {
-        let (group, reason) = (self.id, REASON.to_owned());
+        let (group, reason) = (self.id, FAULT_REASON.to_owned());
         self.delay(30).await;
-        if self.lie == Some(Lie::RefusedButDone) && self.has_faults.load(Ordering::Relaxed) && self.below(4) == 0 {
+        if self.lie == Some(InjectedBug::RefusedButDone)
+            && self.has_faults.load(Ordering::Relaxed)
+            && self.below(4) == 0
+        {
             self.commit(command);
             return Err(ProposeError::NotDone { group, reason });
         }
@@ -128,7 +131,7 @@ impl LaggingGroup {
                 false => ProposeError::Uncertain { group, reason },
             });
         }
-        let again = (self.lie == Some(Lie::Twice) && self.below(10) == 0).then(|| command.clone());
+        let again = (self.lie == Some(InjectedBug::Twice) && self.below(10) == 0).then(|| command.clone());
         let applied = self.commit(command);
         if let Some(command) = again {
             self.commit(command);
@@ -139,7 +142,7 @@ impl LaggingGroup {
 
     async fn begin_read(&self) -> Result<(), ReadError> {
         self.delay(30).await;
-        let (group, reason) = (self.id, REASON);
+        let (group, reason) = (self.id, FAULT_REASON);
         match self.fails() {
             true => Err(ReadError::Unavailable {
                 group,
@@ -150,18 +153,18 @@ impl LaggingGroup {
     }
 }
 
-struct Front {
+struct NodeClient {
     group: Arc<LaggingGroup>,
     node: usize,
 }
 
-impl Front {
+impl NodeClient {
     fn replica(&self) -> &MemoryGroups<MailMachine> {
         &self.group.replicas[self.node]
     }
 }
 
-impl GroupClient for Front {
+impl GroupClient for NodeClient {
     fn propose(&self, _: GroupId, command: Command, _: Duration) -> BoxFuture<'_, Result<Applied, ProposeError>> {
         let (group, (answer, answered)) = (self.group.clone(), oneshot::channel());
         // The proposal continues even if its node crashes.
@@ -173,7 +176,7 @@ impl GroupClient for Front {
         Box::pin(async move {
             self.group.begin_read().await?;
             let token = match self.group.lie {
-                Some(Lie::StaleReads) => self.group.applied(self.node),
+                Some(InjectedBug::StaleReads) => self.group.applied(self.node),
                 _ => self.group.latest(),
             };
             self.group.delay(30).await;
@@ -205,7 +208,7 @@ impl GroupClient for Front {
     }
 
     fn subscribe(&self, group: GroupId, topic: u64) -> Feed {
-        let topic = if self.group.lie == Some(Lie::NoNews) {
+        let topic = if self.group.lie == Some(InjectedBug::NoPush) {
             u64::MAX
         } else {
             topic
@@ -222,10 +225,10 @@ impl GroupClient for Front {
     }
 
     fn level(&self, _: GroupId) -> Level {
-        Level::KNOWN
+        Level::MAX_SUPPORTED
     }
 
-    fn applied_here(&self, _: GroupId) -> Option<Token> {
+    fn local_applied_index(&self, _: GroupId) -> Option<Token> {
         Some(self.group.applied(self.node))
     }
 }

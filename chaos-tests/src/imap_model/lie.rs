@@ -6,7 +6,7 @@ use super::command::Command;
 
 /// One way to break a rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lie {
+pub enum InjectedBug {
     /// A node treats its local replica as the latest state.
     StaleReads,
     /// The group applies a change twice.
@@ -14,7 +14,7 @@ pub enum Lie {
     /// The group rejects a change but applies it.
     RefusedButDone,
     /// Sessions learn of changes only when they ask.
-    NoNews,
+    NoPush,
     /// An EXPUNGE comes during a FETCH.
     ExpungeInFetch,
     /// An EXISTS takes the place of an EXPUNGE.
@@ -45,13 +45,13 @@ pub enum Lie {
     NoVanished,
 }
 
-impl Lie {
+impl InjectedBug {
     /// Each injected bug, with the rule that the model must report for it.
     pub const ALL: &[(Self, Rule)] = &[
         (Self::StaleReads, Rule::Fresh),
         (Self::Twice, Rule::Change),
         (Self::RefusedButDone, Rule::Existence),
-        (Self::NoNews, Rule::Fresh),
+        (Self::NoPush, Rule::Fresh),
         (Self::ExpungeInFetch, Rule::ExpungeTime),
         (Self::ExistsShrinks, Rule::Numbers),
         (Self::WrongExpunge, Rule::Existence),

@@ -35,7 +35,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::AddAssign;
 
-pub use lie::Lie;
+pub use lie::InjectedBug;
 pub use simulated::{Groups, Simulator};
 
 /// The rules that a server must follow.

@@ -14,7 +14,7 @@ use super::account::{Account, Claim, Line, NEVER, Span};
 /// The search gives up after so many states.
 const STATES_MAX: usize = 200_000;
 /// The search backtracks this many steps before it assumes that one more unanswered command took effect.
-const DOUBT: usize = 60;
+const BACKTRACK_STEPS: usize = 60;
 
 /// A claim that is true at some instant of its span.
 pub(super) struct Step {
@@ -60,7 +60,7 @@ impl State {
                 continue;
             }
             if self.may_take(step, horizon) {
-                if self.account.shows(&step.claim) {
+                if self.account.satisfies(&step.claim) {
                     self.is_taken[at] = true;
                     continue;
                 }
@@ -104,7 +104,7 @@ pub(super) fn find(steps: &[Step]) -> Result<(), Stuck> {
             if seen.insert(state.digest()) {
                 for step in next {
                     let assumed = state.assumed + usize::from(steps[step].span.end == NEVER);
-                    let promise = state.first_open + (steps.len() - assumed) * DOUBT;
+                    let promise = state.first_open + (steps.len() - assumed) * BACKTRACK_STEPS;
                     choices.push((promise, states.len(), Reverse(step), assumed));
                 }
                 states.push(state);
@@ -114,7 +114,7 @@ pub(super) fn find(steps: &[Step]) -> Result<(), Stuck> {
             break;
         };
         let from = &states[from];
-        for account in from.account.after(&steps[step].claim, steps[step].span) {
+        for account in from.account.successors(&steps[step].claim, steps[step].span) {
             let mut is_taken = from.is_taken.clone();
             is_taken[step] = true;
             reached.push(State {

@@ -41,7 +41,7 @@ pub fn run(seeds: Range<u64>, mut report: impl FnMut(u64, Result<Report, Violati
             }
         }
         if has_failed {
-            eprintln!("the cluster is kept in {}", cluster.keep().display());
+            eprintln!("the cluster is kept in {}", cluster.preserve_dir().display());
         }
     }
 }
@@ -83,17 +83,17 @@ fn run_at_once(runtime: &Runtime, cluster: &mut Cluster, runs: &[(u64, u32)]) ->
                 runs.iter().for_each(|run| run.note_fault("kill", &details));
             }
         };
-        let _over = Over(&servers.is_over);
-        runtime.block_on(async { tokio::join!(join_all(runs.iter().map(Run::play)), note_kills) });
+        let _over = DoneGuard(&servers.is_over);
+        runtime.block_on(async { tokio::join!(join_all(runs.iter().map(Run::run_clients)), note_kills) });
     });
     runtime.block_on(join_all(runs.iter().map(Run::audit)));
     runs.into_iter().map(Run::verdict).collect()
 }
 
 /// Unblocks the thread that kills nodes if the clients panic.
-struct Over<'a>(&'a AtomicBool);
+struct DoneGuard<'a>(&'a AtomicBool);
 
-impl Drop for Over<'_> {
+impl Drop for DoneGuard<'_> {
     fn drop(&mut self) {
         self.0.store(true, Ordering::Relaxed);
     }

@@ -157,7 +157,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-fn words<'a>(items: &[Item<'a>]) -> Option<Vec<&'a str>> {
+fn atoms<'a>(items: &[Item<'a>]) -> Option<Vec<&'a str>> {
     let word = |item: &Item<'a>| match item {
         Word(word) => Some(*word),
         List(_) => None,
@@ -165,8 +165,8 @@ fn words<'a>(items: &[Item<'a>]) -> Option<Vec<&'a str>> {
     items.iter().map(word).collect()
 }
 
-fn capitals(items: &[Item<'_>]) -> Option<Vec<String>> {
-    Some(words(items)?.into_iter().map(str::to_ascii_uppercase).collect())
+fn uppercase_atoms(items: &[Item<'_>]) -> Option<Vec<String>> {
+    Some(atoms(items)?.into_iter().map(str::to_ascii_uppercase).collect())
 }
 
 fn nonzero(word: &str) -> Option<u32> {
@@ -193,22 +193,22 @@ fn data(items: &[Item<'_>]) -> Option<Response> {
         [Word(number), Word("EXPUNGE")] => Response::Expunge(nonzero(number)?),
         [Word(number), Word("FETCH"), List(items)] => Response::Fetch(nonzero(number)?, fetched(items)?),
         [Word("FLAGS"), List(_)] => Response::Flags,
-        [Word("ENABLED"), names @ ..] => Response::Enabled(capitals(names)?),
+        [Word("ENABLED"), names @ ..] => Response::Enabled(uppercase_atoms(names)?),
         [Word("VANISHED"), Word(set)] => Response::Vanished(numbers(set)?),
-        [Word("VANISHED"), List(tag), Word(set)] if words(tag)? == ["EARLIER"] => {
+        [Word("VANISHED"), List(tag), Word(set)] if atoms(tag)? == ["EARLIER"] => {
             Response::VanishedEarlier(numbers(set)?)
         }
         [Word("SEARCH"), found @ ..] => {
-            Response::Found(words(found)?.into_iter().map(nonzero).collect::<Option<_>>()?, None)
+            Response::Found(atoms(found)?.into_iter().map(nonzero).collect::<Option<_>>()?, None)
         }
-        [Word("ESEARCH"), List(tag), rest @ ..] => extended(&words(tag)?, &words(rest)?)?,
+        [Word("ESEARCH"), List(tag), rest @ ..] => extended(&atoms(tag)?, &atoms(rest)?)?,
         [Word("STATUS"), Word(name), List(items)] => {
             let pair = |pair: &[&str]| Some((pair[0].to_owned(), pair.get(1)?.parse().ok()?));
-            let values = words(items)?.chunks(2).map(pair).collect::<Option<_>>()?;
+            let values = atoms(items)?.chunks(2).map(pair).collect::<Option<_>>()?;
             Response::Status((*name).to_owned(), values)
         }
         [Word("LIST"), List(attributes), Word("/"), Word(name), ..] => {
-            Response::List((*name).to_owned(), capitals(attributes)?)
+            Response::List((*name).to_owned(), uppercase_atoms(attributes)?)
         }
         _ => return None,
     })
@@ -219,11 +219,11 @@ fn fetched(items: &[Item<'_>]) -> Option<Fetched> {
     for pair in items.chunks(2) {
         match pair {
             [Word("UID"), Word(uid)] => fetched.uid = Some(nonzero(uid)?),
-            [Word("MODSEQ"), List(modseq)] => fetched.modseq = Some(words(modseq)?.join(" ").parse().ok()?),
+            [Word("MODSEQ"), List(modseq)] => fetched.modseq = Some(atoms(modseq)?.join(" ").parse().ok()?),
             [Word("BODY[]"), Word(text)] => fetched.content = Some(Content::of(text)?),
             [Word("FLAGS"), List(names)] => {
                 let mut flags = Flags::default();
-                for name in words(names)? {
+                for name in atoms(names)? {
                     match name {
                         "\\Recent" => fetched.is_recent = true,
                         _ => flags.0 |= 1 << Flags::NAMES.iter().position(|known| *known == name)?,

@@ -5,8 +5,6 @@
 //! Sessions run on the simulator's executor. Their timers come from a tokio runtime with a paused clock, which the run advances
 //! in steps.
 
-use mailbox::MailLayer;
-use net::peer::Peer;
 use std::cell::RefCell;
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
@@ -22,8 +20,10 @@ use futures::future::{AbortHandle, abortable, join};
 use imap_server::ImapContext;
 use mail_model::{Level, Secret};
 use mail_session::SessionContext;
+use mailbox::MailLayer;
 use mailstore::{MailMachine, Mailstore};
 use net::connection::Connection;
+use net::peer::Peer;
 use node_base::settings::Settings;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -36,7 +36,7 @@ use tokio::sync::watch;
 
 use super::client::{NODES, Run, Servers};
 use super::lagging::LaggingGroup;
-use super::{Lie, Report, Violation};
+use super::{InjectedBug, Report, Violation};
 use crate::sim::world::World;
 use crate::sim::{Shape, nemesis, unfit};
 
@@ -48,7 +48,7 @@ const STREAM_BYTES: usize = 64 << 10;
 /// The step by which the sessions' clock advances.
 const TICK: Duration = Duration::from_millis(20);
 /// The number of whole-node faults in a run.
-const STRIKES: usize = 2;
+const NODE_FAULTS: usize = 2;
 
 /// The group implementation below the mail stores.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -101,7 +101,7 @@ impl Simulator {
     ///
     /// # Panics
     /// When the simulated cluster does not start.
-    pub fn run(&self, seed: u64, groups: Groups, lie: Option<Lie>) -> Result<Report, Violation> {
+    pub fn run(&self, seed: u64, groups: Groups, lie: Option<InjectedBug>) -> Result<Report, Violation> {
         let runtime = Builder::new_current_thread().enable_time().start_paused(true).build();
         let runtime = Arc::new(runtime.expect("a runtime without I/O"));
         let _timers = runtime.enter();
@@ -109,8 +109,8 @@ impl Simulator {
         simulation::run(seed, async {
             simulation::spawn(tick(runtime.clone()));
             let below = match groups {
-                Groups::Lagging => Below::Lagging(Arc::new(LaggingGroup::new(self.account.group, seed, lie))),
-                Groups::Replicated => Below::Replicated(self.found(seed).await),
+                Groups::Lagging => Backend::Lagging(Arc::new(LaggingGroup::new(self.account.group, seed, lie))),
+                Groups::Replicated => Backend::Replicated(self.bootstrap(seed).await),
             };
             let cluster = Cluster {
                 simulator: self,
@@ -125,8 +125,8 @@ impl Simulator {
             let run = Run::new(&cluster, seed, USER.to_owned(), is_calm, lie);
             run.prepare().await;
             match is_calm {
-                true => run.play().await,
-                false => drop(join(run.play(), cluster.inject_faults(&run, seed)).await),
+                true => run.run_clients().await,
+                false => drop(join(run.run_clients(), cluster.inject_faults(&run, seed)).await),
             }
             cluster.set_failing_calls(false);
             run.audit().await;
@@ -134,18 +134,18 @@ impl Simulator {
         })
     }
 
-    async fn found(&self, seed: u64) -> Arc<World> {
+    async fn bootstrap(&self, seed: u64) -> Arc<World> {
         let group = self.account.group;
         let shape = Shape {
             groups: group.0,
             ..Shape::THREE_NODES
         };
-        let world = Arc::new(World::new(seed, shape).running(Arc::new(MailMachine)));
+        let world = Arc::new(World::new(seed, shape).with_state_machine(Arc::new(MailMachine)));
         world.start_machines().await.expect("empty disks start");
         let running: Vec<_> = world.machines.iter().filter_map(|it| it.replicator()).collect();
         loop {
             for (_, replicator) in &running {
-                if replicator.take_up_level(group, Level::KNOWN).await == Ok(Some(Level::KNOWN)) {
+                if replicator.raise_level(group, Level::MAX_SUPPORTED).await == Ok(Some(Level::MAX_SUPPORTED)) {
                     return world;
                 }
             }
@@ -162,7 +162,7 @@ async fn tick(runtime: Arc<Runtime>) {
     }
 }
 
-enum Below {
+enum Backend {
     Lagging(Arc<LaggingGroup>),
     Replicated(Arc<World>),
 }
@@ -176,20 +176,20 @@ struct Node {
 struct Cluster<'a> {
     simulator: &'a Simulator,
     runtime: &'a Runtime,
-    below: Below,
+    below: Backend,
     nodes: RefCell<[Option<Node>; NODES]>,
 }
 
 impl Cluster<'_> {
     fn client(&self, node: usize) -> Arc<dyn GroupClient> {
         match &self.below {
-            Below::Lagging(group) => group.client(node),
-            Below::Replicated(world) => Arc::new(world.machines[node].replicator().expect("it runs").1),
+            Backend::Lagging(group) => group.client(node),
+            Backend::Replicated(world) => Arc::new(world.machines[node].replicator().expect("it runs").1),
         }
     }
 
     async fn start_missing(&self) {
-        if let Below::Replicated(world) = &self.below {
+        if let Backend::Replicated(world) = &self.below {
             nemesis::restart_all(world)
                 .await
                 .expect("nodes start on what their disks hold");
@@ -240,13 +240,13 @@ impl Cluster<'_> {
     fn crash(&self, node: usize) {
         let sessions = self.nodes.borrow_mut()[node].take().map(|node| node.sessions);
         sessions.iter().flatten().for_each(AbortHandle::abort);
-        if let Below::Replicated(world) = &self.below {
-            world.crash(&world.machines[node], nemesis::some_crash(world));
+        if let Backend::Replicated(world) = &self.below {
+            world.crash(&world.machines[node], nemesis::random_crash(world));
         }
     }
 
     fn set_failing_calls(&self, fail: bool) {
-        if let Below::Lagging(group) = &self.below {
+        if let Backend::Lagging(group) = &self.below {
             group.has_faults.store(fail, Ordering::Relaxed);
         }
     }
@@ -255,14 +255,14 @@ impl Cluster<'_> {
     async fn inject_faults(&self, run: &Run<'_, Self>, seed: u64) {
         let mut rng = StdRng::seed_from_u64(!seed);
         self.set_failing_calls(true);
-        for _ in 0..STRIKES {
+        for _ in 0..NODE_FAULTS {
             self.sleep(Duration::from_millis(rng.random_range(10..200))).await;
             let node = rng.random_range(0..NODES);
-            let (kind, lasting_ms) = self.strike(node, rng.random_range(0..6));
+            let (kind, lasting_ms) = self.inject_node_fault(node, rng.random_range(0..6));
             run.note_fault(kind, &format!("at n{}", node + 1));
             self.sleep(Duration::from_millis(rng.random_range(0..lasting_ms))).await;
-            if let Below::Replicated(world) = &self.below {
-                world.network.mend();
+            if let Backend::Replicated(world) = &self.below {
+                world.network.heal();
                 unfit::set_unfit(&world.machines[node], Vec::new());
             }
             self.start_missing().await;
@@ -270,8 +270,8 @@ impl Cluster<'_> {
     }
 
     /// Returns the name of the fault, and for how many milliseconds it may last.
-    fn strike(&self, node: usize, choice: u32) -> (&'static str, u64) {
-        let Below::Replicated(world) = &self.below else {
+    fn inject_node_fault(&self, node: usize, choice: u32) -> (&'static str, u64) {
+        let Backend::Replicated(world) = &self.below else {
             self.crash(node);
             return ("crash", 50);
         };
@@ -282,7 +282,7 @@ impl Cluster<'_> {
                 ("power cut", 100)
             }
             1 => {
-                nemesis::part(world, machine);
+                nemesis::partition(world, machine);
                 ("partition", 2_000)
             }
             2 => {

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use super::account::{Claim, Fact, Line, Which};
+use super::account::{Claim, Fact, Line, MessageRef};
 use super::command::{Cache, Flags, Key, Set};
 use super::history::History;
 use super::response::Fetched;
@@ -48,7 +48,7 @@ pub(super) struct View {
     /// The last RECENT.
     pub(super) recent: u32,
     /// The UIDs that have left the view, in that order.
-    pub(super) left: Vec<u32>,
+    pub(super) removed_uids: Vec<u32>,
     /// The HIGHESTMODSEQ of its SELECT.
     pub(super) first_modseq: u64,
     /// The client has been notified of every change up to this MODSEQ (RFC 7162, section 3.2).
@@ -62,7 +62,7 @@ impl View {
     }
 
     /// The number of the first message whose UID the client does not know.
-    pub(super) fn first_nameless(&self) -> Option<u32> {
+    pub(super) fn first_without_uid(&self) -> Option<u32> {
         let mut numbered = (1..).zip(&self.entries);
         numbered.find_map(|(number, entry)| entry.uid.is_none().then_some(number))
     }
@@ -95,19 +95,22 @@ impl View {
     }
 
     /// Claims that the view is the whole mailbox.
-    pub(super) fn snapshot(&self, holds_back: bool, uid_next_min: u32) -> Claim {
-        let messages = self.entries.iter().map(|entry| (Which::Slot(entry.slot), entry.flags));
+    pub(super) fn snapshot(&self, may_include_expunged: bool, uid_next_min: u32) -> Claim {
+        let messages = self
+            .entries
+            .iter()
+            .map(|entry| (MessageRef::Slot(entry.slot), entry.flags));
         Claim::Snapshot {
             validity: self.validity,
             messages: messages.collect(),
-            holds_back,
+            may_include_expunged,
             uid_next_min,
         }
     }
 
     fn claim(&mut self, rule: Rule, at: usize, fact: Fact, history: &mut History) {
         let entry = &mut self.entries[at];
-        let claim = Claim::Message(self.validity, Which::Slot(entry.slot), fact);
+        let claim = Claim::Message(self.validity, MessageRef::Slot(entry.slot), fact);
         if matches!(fact, Fact::Flags(_) | Fact::Flag(..)) {
             entry.seen_by = Some(history.claim(rule, self.fresh_since, entry.seen_by, claim));
         } else {
@@ -136,7 +139,7 @@ impl View {
     pub(super) fn expunge(&mut self, number: u32, history: &mut History) -> Result<(), Breach> {
         let at = self.at(number)?;
         if let Some(uid) = self.entries.remove(at).uid {
-            self.note_left(uid, history);
+            self.record_removal(uid, history);
         }
         Ok(())
     }
@@ -155,17 +158,17 @@ impl View {
             .get(at)
             .is_some_and(|entry| entry.uid.is_none_or(|it| it == uid));
         require!(
-            fits && !self.left.contains(&uid),
+            fits && !self.removed_uids.contains(&uid),
             Numbers,
             "the session has no UID {uid}"
         );
         self.entries.remove(at);
-        self.note_left(uid, history);
+        self.record_removal(uid, history);
         Ok(())
     }
 
-    fn note_left(&mut self, uid: u32, history: &mut History) {
-        self.left.push(uid);
+    fn record_removal(&mut self, uid: u32, history: &mut History) {
+        self.removed_uids.push(uid);
         self.forget(uid);
         self.claim_gone(Rule::Existence, uid, history);
     }
@@ -219,7 +222,7 @@ impl View {
         let ascends = before.iter().filter_map(|entry| entry.uid).all(|other| other < uid)
             && after.iter().filter_map(|entry| entry.uid).all(|other| other > uid);
         require!(ascends, Numbers, "UIDs do not ascend with the sequence numbers");
-        require!(!self.left.contains(&uid), Numbers, "UID {uid} was expunged");
+        require!(!self.removed_uids.contains(&uid), Numbers, "UID {uid} was expunged");
         let entry = &mut self.entries[at];
         (entry.uid, history.slots[entry.slot]) = (Some(uid), Some(uid));
         let Some(resync) = &mut self.resync else { return Ok(()) };
@@ -246,7 +249,7 @@ impl View {
 
     /// Once the client knows all UIDs, its cache must have no message that the view lacks.
     pub(super) fn end_resync(&mut self) -> Result<(), Breach> {
-        if self.first_nameless().is_none()
+        if self.first_without_uid().is_none()
             && let Some(Resync { expected, .. }) = self.resync.take()
         {
             let uids = expected.keys();
@@ -277,7 +280,7 @@ impl View {
     }
 
     /// Checks the result of SEARCH.
-    pub(super) fn found(
+    pub(super) fn check_search(
         &mut self,
         key: &Key,
         by_uid: bool,

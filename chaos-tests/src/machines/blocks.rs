@@ -12,9 +12,9 @@ pub struct Block {
     /// The line of the page on which the block starts, counted from 1.
     pub line: usize,
     /// Names of machines, or `outside`.
-    pub places: Vec<String>,
+    pub hosts: Vec<String>,
     /// The reason why the block is not run, if it is excluded.
-    pub left_out: Option<String>,
+    pub skip_reason: Option<String>,
     /// The commands.
     pub text: String,
 }
@@ -44,8 +44,8 @@ pub fn blocks(page: &str) -> Result<Vec<Block>, String> {
         };
         blocks.push(Block {
             line: at + 1,
-            places: places.split_whitespace().map(str::to_owned).collect(),
-            left_out,
+            hosts: places.split_whitespace().map(str::to_owned).collect(),
+            skip_reason: left_out,
             text: body.join("\n") + "\n",
         });
     }
@@ -55,7 +55,7 @@ pub fn blocks(page: &str) -> Result<Vec<Block>, String> {
 impl Block {
     /// Returns the block's commands whose first word is not in `allowed`. Used for excluded blocks.
     #[must_use]
-    pub fn beyond(&self, allowed: &[&str]) -> Vec<String> {
+    pub fn disallowed_commands(&self, allowed: &[&str]) -> Vec<String> {
         let words = self.text.lines().filter_map(|line| line.split_whitespace().next());
         words
             .filter(|word| !allowed.contains(word))
@@ -69,20 +69,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_block_says_where_it_runs_and_why_it_is_left_out() {
+    fn block_header_gives_hosts_and_skip_reason() {
         let page = "# A\n\n```sh on n1 n2\nls\necho a\n```\ntext\n```toml\nx = 1\n```\n\
                     ```sh on n1, not in the test: no network\napt-get update\n```\n";
         let found = blocks(page).unwrap();
         assert_eq!(found.len(), 2);
         assert_eq!((found[0].line, found[0].text.as_str()), (3, "ls\necho a\n"));
-        assert_eq!(found[0].places, ["n1", "n2"]);
-        assert_eq!(found[1].left_out.as_deref(), Some("no network"));
-        assert!(found[1].beyond(&["apt-get"]).is_empty());
-        assert_eq!(found[0].beyond(&["ls"]), ["echo"]);
+        assert_eq!(found[0].hosts, ["n1", "n2"]);
+        assert_eq!(found[1].skip_reason.as_deref(), Some("no network"));
+        assert!(found[1].disallowed_commands(&["apt-get"]).is_empty());
+        assert_eq!(found[0].disallowed_commands(&["ls"]), ["echo"]);
     }
 
     #[test]
-    fn a_block_of_commands_that_says_nothing_is_an_error() {
+    fn shell_block_without_hosts_is_an_error() {
         assert_eq!(
             blocks("```sh\nls\n```\n").unwrap_err(),
             "line 1: it does not say where it runs"

@@ -29,11 +29,11 @@ use limits::{BLOCK_WITHIN, DISK_BYTES, JOURNAL_LINES, WORLD_WITHIN};
 /// The host that represents the rest of the world, `192.0.2.1`.
 pub const OUTSIDE: &str = "outside";
 /// A PATH that includes administration programs.
-const SEARCHED: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const ADMIN_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /// The specification of a machine.
 #[derive(Clone, Copy, Debug)]
-pub struct Shape {
+pub struct MachineSpec {
     /// The host name. The machine is reachable as `NAME.example.org`, and all machines as `mail.example.org`.
     pub name: &'static str,
     /// Its address, in `192.0.2.0/24`.
@@ -43,18 +43,18 @@ pub struct Shape {
 }
 
 /// Three machines without disks.
-pub const THREE: [Shape; 3] = [
-    Shape {
+pub const THREE: [MachineSpec; 3] = [
+    MachineSpec {
         name: "n1",
         address: "192.0.2.11",
         disks: 0,
     },
-    Shape {
+    MachineSpec {
         name: "n2",
         address: "192.0.2.12",
         disks: 0,
     },
-    Shape {
+    MachineSpec {
         name: "n3",
         address: "192.0.2.13",
         disks: 0,
@@ -67,14 +67,14 @@ pub struct World {
     first: Child,
     /// The PID of the first process, as the host sees it.
     inside: String,
-    shapes: Vec<Shape>,
+    shapes: Vec<MachineSpec>,
     /// Held open, so that the disks last as long as this value.
     _disks: Vec<File>,
 }
 
 /// The result of a command.
 #[derive(Debug)]
-pub struct Ended {
+pub struct CommandResult {
     /// Whether it exited with 0.
     pub is_success: bool,
     /// Its standard output.
@@ -87,12 +87,12 @@ pub struct Ended {
 ///
 /// # Errors
 /// The reason why it cannot.
-pub fn may_have_machines() -> Result<(), String> {
+pub fn check_host_support() -> Result<(), String> {
     let try_all = "mount -t tmpfs tmpfs /mnt && ip link add type veth && \
                    nft 'add table inet t; add chain inet t c { type filter hook input priority 0; }' && losetup -f";
     let mut unshare = Command::new("unshare");
     unshare.args(["--mount", "--net", "--pid", "--fork", "sh", "-c", try_all]);
-    let tried = unshare.env("PATH", SEARCHED).output();
+    let tried = unshare.env("PATH", ADMIN_PATH).output();
     match tried {
         Err(error) => Err(format!("unshare does not run: {error}")),
         Ok(output) if output.status.success() => Ok(()),
@@ -105,14 +105,16 @@ pub fn may_have_machines() -> Result<(), String> {
 /// # Panics
 /// When the host cannot run machines and the variable is not set.
 #[must_use]
-pub fn are_left_out() -> bool {
-    const EXCEPTION: &str = "HOLDFAST_WITHOUT_NAMESPACES";
-    let Err(reason) = may_have_machines() else { return false };
+pub fn should_skip() -> bool {
+    const SKIP_ENV: &str = "HOLDFAST_WITHOUT_NAMESPACES";
+    let Err(reason) = check_host_support() else {
+        return false;
+    };
     assert!(
-        std::env::var_os(EXCEPTION).is_some(),
-        "there can be no machines here, and {EXCEPTION} is not set: {reason}"
+        std::env::var_os(SKIP_ENV).is_some(),
+        "there can be no machines here, and {SKIP_ENV} is not set: {reason}"
     );
-    eprintln!("left out, as {EXCEPTION} says: {reason}");
+    eprintln!("left out, as {SKIP_ENV} says: {reason}");
     true
 }
 
@@ -122,7 +124,7 @@ pub fn are_left_out() -> bool {
 /// # Panics
 /// When one fails.
 #[must_use]
-pub fn play(script: &str, shapes: &[Shape], steps: &str) -> String {
+pub fn run_steps(script: &str, shapes: &[MachineSpec], steps: &str) -> String {
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let built = &*crate::process::directory();
     let world = World::start(shapes, &source, built);
@@ -130,7 +132,7 @@ pub fn play(script: &str, shapes: &[Shape], steps: &str) -> String {
     let variables = [("SOURCE", &*source), ("BUILT", built), ("SHARED", &shared)];
     let variables = variables.map(|(name, path)| (name, path.to_str().expect("UTF-8")));
     let steps = format!(". \"$SOURCE/chaos-tests/machines/{script}\"\n{steps}");
-    world.must(OUTSIDE, &steps, "", &variables)
+    world.run_checked(OUTSIDE, &steps, "", &variables)
 }
 
 impl World {
@@ -139,7 +141,7 @@ impl World {
     /// # Panics
     /// When the setup is denied. Call [`check_host_support`] first.
     #[must_use]
-    pub fn start(shapes: &[Shape], source: &Path, built: &Path) -> Self {
+    pub fn start(shapes: &[MachineSpec], source: &Path, built: &Path) -> Self {
         let dir = tempfile::Builder::new()
             .prefix("holdfast-machines-")
             .tempdir()
@@ -164,7 +166,7 @@ impl World {
             .arg(scripts.join("world.sh"))
             .args([memory.as_path(), source, built, &scripts.join("bin")])
             .args(descriptions)
-            .env("PATH", SEARCHED)
+            .env("PATH", ADMIN_PATH)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped());
         let mut first = unshare.spawn().expect("unshare runs");
@@ -191,7 +193,7 @@ impl World {
     /// # Panics
     /// When they cannot be run at all.
     #[must_use]
-    pub fn run(&self, place: &str, commands: &str, input: &str, variables: &[(&str, &str)]) -> Ended {
+    pub fn run(&self, host: &str, commands: &str, input: &str, variables: &[(&str, &str)]) -> CommandResult {
         let OpenptyResult { master, slave } = openpty(None, None).expect("a terminal");
         let mut enter = Command::new("timeout");
         enter
@@ -208,14 +210,14 @@ impl World {
                 "-p",
                 "--",
             ]);
-        if place != OUTSIDE {
-            let pid = self.shared().join(format!("{place}.pid"));
+        if host != OUTSIDE {
+            let pid = self.shared().join(format!("{host}.pid"));
             let script = "exec nsenter -t $(cat \"$0\") -m -n -u -- \"$@\"";
             enter.args(["sh", "-c", script]).arg(pid);
         }
         enter.args(["bash", "-euo", "pipefail", "-c", &format!("cd\n{commands}")]);
         enter
-            .env("PATH", SEARCHED)
+            .env("PATH", ADMIN_PATH)
             .envs(variables.iter().copied())
             .stdin(slave)
             .stdout(Stdio::piped())
@@ -225,7 +227,7 @@ impl World {
         let output = enter.output().expect("timeout and nsenter run");
         // Dropping this hangs up the terminal, so do it only after the commands have ended.
         drop(typing);
-        Ended {
+        CommandResult {
             is_success: output.status.success(),
             output: String::from_utf8_lossy(&output.stdout).into_owned(),
             errors: String::from_utf8_lossy(&output.stderr).into_owned(),
@@ -236,7 +238,7 @@ impl World {
     ///
     /// # Panics
     /// When the commands fail. The message includes the machines' journals.
-    pub fn must(&self, place: &str, commands: &str, input: &str, variables: &[(&str, &str)]) -> String {
+    pub fn run_checked(&self, place: &str, commands: &str, input: &str, variables: &[(&str, &str)]) -> String {
         let ended = self.run(place, commands, input, variables);
         assert!(
             ended.is_success,
@@ -276,7 +278,7 @@ fn attach(backing: &PathBuf) -> (File, String) {
     let losetup = |arguments: &[&str]| {
         let output = Command::new("losetup")
             .args(arguments)
-            .env("PATH", SEARCHED)
+            .env("PATH", ADMIN_PATH)
             .output()
             .expect("losetup runs");
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -293,12 +295,12 @@ fn attach(backing: &PathBuf) -> (File, String) {
 /// Waits until the machines are ready.
 fn await_ready(first: &mut Child) {
     let output = first.stdout.take().expect("it was asked for");
-    let (tell, told) = mpsc::channel();
+    let (ready_tx, told) = mpsc::channel();
     thread::spawn(move || {
         let mut line = String::new();
         let read = BufReader::new(output).read_line(&mut line);
         // If the receiver is gone, the test has timed out.
-        let _ = tell.send(read.map(|_| line));
+        let _ = ready_tx.send(read.map(|_| line));
     });
     let line = told.recv_timeout(WORLD_WITHIN);
     let is_ready = matches!(&line, Ok(Ok(line)) if line == "ready\n");

@@ -75,7 +75,7 @@ pub fn lf(message: &[u8]) -> Vec<u8> {
 /// line separates header and body.
 #[must_use]
 pub fn as_smtp_carries(message: &[u8]) -> Vec<u8> {
-    let message = with_mended_lines(&with_last_line_end(message));
+    let message = normalize_line_endings(&with_last_line_end(message));
     let lines: Vec<&[u8]> = message.split_inclusive(|byte| *byte == b'\n').collect();
     let is_field = |number: usize| lines.get(number).is_some_and(|line| is_field(line, number == 0));
     let is_end = |number: usize| lines.get(number).is_some_and(|line| *line == b"\r\n");
@@ -113,7 +113,7 @@ pub fn as_delivered(message: &[u8]) -> Vec<u8> {
 }
 
 /// Normalizes line endings to CR LF. A CR within a line becomes a space before the first empty line, and a line ending after it.
-fn with_mended_lines(message: &[u8]) -> Vec<u8> {
+fn normalize_line_endings(message: &[u8]) -> Vec<u8> {
     let (mut out, mut lone_cr) = (Vec::new(), &b" "[..]);
     for line in message.split_inclusive(|byte| *byte == b'\n') {
         let mut text = line.strip_suffix(b"\n").unwrap_or(line);
@@ -202,7 +202,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_line_gets_the_end_it_lacks() {
+    fn missing_line_endings_are_added() {
         assert_eq!(crlf(b"a\nb\r\n\n\r"), b"a\r\nb\r\n\r\n\r");
         assert_eq!(lf(b"a\nb\r\n\r\n\r"), b"a\nb\n\n\r");
         assert_eq!(as_smtp_carries(b""), b"\r\n");
@@ -219,12 +219,12 @@ mod tests {
     }
 
     #[test]
-    fn dots_are_doubled_where_lines_begin() {
+    fn leading_dots_are_stuffed() {
         assert_eq!(dot_stuffed(b".\r\na.\r\n..b\r\n"), b"..\r\na.\r\n...b\r\n");
     }
 
     #[test]
-    fn the_first_fault_counts() {
+    fn smtp_refusal_reports_the_first_fault() {
         assert_eq!(smtp_refusal(b"a\r\n"), None);
         assert_eq!(smtp_refusal(b"a"), None);
         assert_eq!(smtp_refusal(b"a\nb"), None);

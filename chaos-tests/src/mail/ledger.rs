@@ -163,7 +163,7 @@ mod tests {
         (trace + bytes).into_bytes()
     }
 
-    fn sound() -> Vec<Vec<u8>> {
+    fn intact_messages() -> Vec<Vec<u8>> {
         vec![
             delivered("m1@x", USER, "Subject: 1\r\n\r\n.\r\n"),
             b"Subject: 2\n\nx".to_vec(),
@@ -175,43 +175,43 @@ mod tests {
     }
 
     #[test]
-    fn what_was_sent_is_all_there() {
-        assert_eq!(faults(&sound()), "");
-        let mut sent = sound();
+    fn intact_messages_have_no_faults() {
+        assert_eq!(faults(&intact_messages()), "");
+        let mut sent = intact_messages();
         sent[1] = b"Subject: 2\r\n\r\nx\r\n".to_vec();
         assert_eq!(ledger().faults(USER, &sent, as_pop3_sends), Vec::<String>::new());
         assert_eq!((ledger().count(USER), ledger().count("bob@demo.test")), (2, 1));
     }
 
     #[test]
-    fn losses_show() {
-        assert_eq!(faults(&sound()[1..]), "one is lost");
-        assert_eq!(faults(&sound()[..1]), "two is lost, or not as it was");
+    fn lost_messages_are_detected() {
+        assert_eq!(faults(&intact_messages()[1..]), "one is lost");
+        assert_eq!(faults(&intact_messages()[..1]), "two is lost, or not as it was");
     }
 
     #[test]
-    fn doubles_show() {
+    fn duplicates_are_detected() {
         for number in 0..2 {
-            let mut found = sound();
+            let mut found = intact_messages();
             found.push(found[number].clone());
             assert!(!faults(&found).is_empty(), "{number}");
         }
     }
 
     #[test]
-    fn one_octet_shows() {
+    fn one_changed_octet_is_detected() {
         // The server may word the origin and the time as it likes.
         let free = ["a by b", "; now"].map(|text| {
-            let start = sound()[0]
+            let start = intact_messages()[0]
                 .windows(text.len())
                 .position(|window| window == text.as_bytes());
             start.map(|start| start..start + text.len()).expect("it is there")
         });
         for number in 0..2 {
-            let places =
-                (0..sound()[number].len()).filter(|at| number == 1 || free.iter().all(|free| !free.contains(at)));
+            let places = (0..intact_messages()[number].len())
+                .filter(|at| number == 1 || free.iter().all(|free| !free.contains(at)));
             for at in places {
-                let mut found = sound();
+                let mut found = intact_messages();
                 found[number].remove(at);
                 assert!(!faults(&found).is_empty(), "{number} without {at}");
             }
@@ -219,8 +219,8 @@ mod tests {
     }
 
     #[test]
-    fn mail_of_another_user_shows() {
-        let mut found = sound();
+    fn mail_of_another_user_is_detected() {
+        let mut found = intact_messages();
         found.push(b"three".to_vec());
         assert!(faults(&found).starts_with("nobody sent these 5 octets"));
         let found = [

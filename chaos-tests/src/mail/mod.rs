@@ -35,7 +35,7 @@ impl Message {
 
 /// Returns the generated messages: each unusual case once, and `random` more that `seed` determines.
 #[must_use]
-pub fn of_our_own(seed: u64, random: usize) -> Vec<Message> {
+pub fn generated(seed: u64, random: usize) -> Vec<Message> {
     let mut messages = odd::messages();
     messages.extend(odd_mime::messages());
     messages.extend(random::messages(seed, random));
@@ -49,15 +49,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_seed_makes_the_messages() {
-        let messages = of_our_own(3, 100);
-        assert_eq!(messages, of_our_own(3, 100));
-        assert_ne!(messages, of_our_own(4, 100));
+    fn seed_determines_the_messages() {
+        let messages = generated(3, 100);
+        assert_eq!(messages, generated(3, 100));
+        assert_ne!(messages, generated(4, 100));
     }
 
     #[test]
     fn no_two_messages_are_alike() {
-        let messages = of_our_own(1, 200);
+        let messages = generated(1, 200);
         assert!(messages.len() > 300, "{}", messages.len());
         let names: BTreeSet<_> = messages.iter().map(|message| &message.name).collect();
         let bytes: BTreeSet<_> = messages.iter().map(|message| &message.bytes).collect();
@@ -65,8 +65,8 @@ mod tests {
     }
 
     #[test]
-    fn most_may_go_by_smtp_and_every_refusal_is_provoked() {
-        let messages = of_our_own(1, 200);
+    fn most_messages_are_valid_for_smtp_and_every_refusal_occurs() {
+        let messages = generated(1, 200);
         let refusals: Vec<_> = messages
             .iter()
             .filter_map(|message| smtp_refusal(&message.bytes))

@@ -6,7 +6,7 @@ const HEADER: &str = "From: ann@example.org\r\nTo: team@demo.test\r\nMIME-Versio
 
 /// Returns all of these messages.
 pub(super) fn messages() -> Vec<Message> {
-    let parts = [sound(), deep_and_wide(), boundaries(), encodings()];
+    let parts = [well_formed(), deep_and_wide(), boundaries(), encodings()];
     parts.into_iter().flatten().collect()
 }
 
@@ -24,7 +24,7 @@ fn multipart(name: &str, subtype: &str, boundary: &str, body: impl AsRef<str>) -
     )
 }
 
-fn sound() -> Vec<Message> {
+fn well_formed() -> Vec<Message> {
     let alternative = "--b\r\nContent-Type: text/plain; charset=utf-8\r\n\r\nGrüße\r\n\
         --b\r\nContent-Type: text/html; charset=utf-8\r\n\r\n<p>Grüße</p>\r\n--b--\r\n";
     let attached = "--b\r\n\r\nSee below.\r\n--b\r\nContent-Type: image/png; name=\"a.png\"\r\n\

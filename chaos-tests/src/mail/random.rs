@@ -12,17 +12,17 @@ const BODY_BYTES_MAX: usize = 200_000;
 
 /// `count` messages.
 pub(super) fn messages(seed: u64, count: usize) -> Vec<Message> {
-    let mut maker = Maker {
+    let mut maker = Generator {
         rng: StdRng::seed_from_u64(seed),
     };
     (0..count).map(|number| maker.message(seed, number)).collect()
 }
 
-struct Maker {
+struct Generator {
     rng: StdRng,
 }
 
-impl Maker {
+impl Generator {
     fn message(&mut self, seed: u64, number: usize) -> Message {
         let mut bytes = format!("Message-ID: <{seed}.{number}@random.example>\r\n").into_bytes();
         self.fields(&mut bytes);

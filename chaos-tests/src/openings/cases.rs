@@ -5,7 +5,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use super::rig::Rig;
-use crate::fault_fs::{Call, FileKind, Links, Listing, Traced, Wrong};
+use crate::fault_fs::{Call, CallFault, FileKind, Links, Listing, TracedCall};
 
 const BLOCK: usize = 32 << 10;
 const HEADER: usize = 7;
@@ -17,7 +17,7 @@ pub(super) struct Case {
 }
 
 pub(super) enum Fault {
-    Once(Traced, Wrong),
+    Once(TracedCall, CallFault),
     NoLinks(Links),
     /// The file has different contents or is missing. The string describes the damage.
     Damage(PathBuf, Option<Vec<u8>>, String),
@@ -37,14 +37,14 @@ impl fmt::Display for Fault {
 pub(super) fn all(rig: &Rig) -> Vec<Case> {
     let mut cases = Vec::new();
     let mut add = |kind, fault| cases.push(Case { kind, fault });
-    wrong_calls(rig, &mut add);
+    faulty_calls(rig, &mut add);
     for call in &rig.calls_of_writer {
         let changes = matches!(
             call.call,
             Call::Write | Call::Create | Call::Remove | Call::Rename | Call::Sync
         );
         if changes && !is_text_log(&call.path) {
-            add("power cut at a call", Fault::Once(call.clone(), Wrong::PowerCut));
+            add("power cut at a call", Fault::Once(call.clone(), CallFault::PowerCut));
         }
     }
     for links in [Links::Symbolic, Links::Any] {
@@ -57,13 +57,13 @@ pub(super) fn all(rig: &Rig) -> Vec<Case> {
     cases
 }
 
-fn wrong_calls(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
+fn faulty_calls(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
     for (number, call) in (1_u64..).zip(&rig.calls_of_reader) {
         let once = |wrong| Fault::Once(call.clone(), wrong);
         match call.call {
             Call::Read => {
-                let any_bit = Wrong::Bit(number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 8);
-                for wrong in [any_bit, Wrong::Zeros, Wrong::End, Wrong::Error] {
+                let any_bit = CallFault::Bit(number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 8);
+                for wrong in [any_bit, CallFault::Zeros, CallFault::End, CallFault::Error] {
                     add("a read wrong once", once(wrong));
                 }
             }
@@ -71,7 +71,7 @@ fn wrong_calls(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
                 let names = rig.files.keys().filter(|path| path.starts_with("shelf/db")).count();
                 let short = (0..names).map(Listing::Without);
                 for listing in short.chain([Listing::Empty, Listing::Garbled]) {
-                    add("a listing wrong once", once(Wrong::Listing(listing)));
+                    add("a listing wrong once", once(CallFault::Listing(listing)));
                 }
             }
             _ => {}
@@ -83,8 +83,9 @@ fn wrong_calls(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
 fn flipped_headers(rig: &Rig, path: &Path, bytes: &[u8], add: &mut impl FnMut(&'static str, Fault)) {
     let headers = headers(path, bytes);
     for at in headers.iter().flat_map(|start| *start..start + HEADER) {
-        let offset =
-            |call: &Traced| Some(at as u64 - call.range.as_ref().filter(|range| range.contains(&(at as u64)))?.start);
+        let offset = |call: &TracedCall| {
+            Some(at as u64 - call.range.as_ref().filter(|range| range.contains(&(at as u64)))?.start)
+        };
         let reads = rig
             .calls_of_reader
             .iter()
@@ -99,7 +100,7 @@ fn flipped_headers(rig: &Rig, path: &Path, bytes: &[u8], add: &mut impl FnMut(&'
                 Fault::Damage(path.to_owned(), Some(flipped), what),
             );
             if let Some((call, offset)) = last_read {
-                let wrong = Wrong::Bit(8 * offset + u64::from(bit));
+                let wrong = CallFault::Bit(8 * offset + u64::from(bit));
                 add("a header bit in one read", Fault::Once(call.clone(), wrong));
             }
         }

@@ -15,7 +15,7 @@ use tempfile::TempDir;
 use super::cases::Fault;
 use super::files::{self, Files};
 use super::user::{DOUBTFUL, REFUSED, Task};
-use crate::fault_fs::{self, FileKind, Loss, Mount, Traced, Wrong};
+use crate::fault_fs::{self, CallFault, FileKind, Loss, Mount, TracedCall};
 use crate::process::limits::PATIENCE;
 
 /// Openings that have written to the shelf before its last one.
@@ -43,9 +43,9 @@ pub(super) struct Rig {
     /// The same files after each earlier opening.
     pub(super) older: Vec<Files>,
     /// The calls of a process that opens, reads and closes the shelf.
-    pub(super) calls_of_reader: Vec<Traced>,
+    pub(super) calls_of_reader: Vec<TracedCall>,
     /// The calls of a process that also writes.
-    pub(super) calls_of_writer: Vec<Traced>,
+    pub(super) calls_of_writer: Vec<TracedCall>,
     /// The replica contents that the shelf's writer reported.
     acknowledged: String,
     /// All rows of its database.
@@ -97,7 +97,7 @@ impl Rig {
     }
 
     /// The calls of a task without a fault.
-    fn trace(&self, task: Task) -> Vec<Traced> {
+    fn trace(&self, task: Task) -> Vec<TracedCall> {
         self.reset(&self.files);
         self.mount.trace(None);
         assert_eq!(self.on_mount(task), self.acknowledged, "without a fault");
@@ -119,8 +119,8 @@ impl Rig {
         }
     }
 
-    fn run_once(&self, call: &Traced, wrong: Wrong) -> Result<Outcome, String> {
-        let is_cut = wrong == Wrong::PowerCut;
+    fn run_once(&self, call: &TracedCall, wrong: CallFault) -> Result<Outcome, String> {
+        let is_cut = wrong == CallFault::PowerCut;
         self.reset(&self.files);
         self.mount.trace(Some((call.clone(), wrong)));
         let said = self.on_mount(if is_cut { Task::Extend } else { Task::Read });
@@ -129,7 +129,7 @@ impl Rig {
             let seed = calls.len() as u64;
             let lost = self.mount.lose_unsynced(Loss::Some { seed });
             lost.expect("files can be changed");
-            self.expect_acknowledged(&self.behind_mount(Task::ReadOnce))?
+            self.expect_acknowledged(&self.on_backing_dir(Task::ReadOnce))?
         } else {
             self.expect_all_rows(&said)?
         };
@@ -141,7 +141,7 @@ impl Rig {
         before.remove(damaged);
         before.extend(content.map(|content| (damaged.to_owned(), content)));
         self.reset(&before);
-        let said = self.behind_mount(Task::ReadOnce);
+        let said = self.on_backing_dir(Task::ReadOnce);
         let after = files::read(self.mount.files());
         let lost = if said.starts_with(REFUSED) {
             before.iter().find(|(path, content)| after.get(*path) != Some(content))
@@ -161,16 +161,16 @@ impl Rig {
         }
     }
 
-    fn expect_acknowledged(&self, said: &str) -> Result<Outcome, String> {
-        match said == self.acknowledged {
+    fn expect_acknowledged(&self, output: &str) -> Result<Outcome, String> {
+        match output == self.acknowledged {
             true => Ok(Outcome::RowsEqual),
-            false => Err(format!("{said:?} instead of {:?}", self.acknowledged)),
+            false => Err(format!("{output:?} instead of {:?}", self.acknowledged)),
         }
     }
 
     /// Checks both the data that the opened shelf served and the data that it left on disk.
-    fn expect_all_rows(&self, said: &str) -> Result<Outcome, String> {
-        let outcome = self.expect_acknowledged(said)?;
+    fn expect_all_rows(&self, output: &str) -> Result<Outcome, String> {
+        let outcome = self.expect_acknowledged(output)?;
         self.expect_stored_rows().map(|()| outcome)
     }
 
@@ -186,7 +186,7 @@ impl Rig {
         let engine = RocksEngine::open(&ShelfLabel::new("stored", 1), &database, &self.pool);
         let (engine, mut rows) = (engine.map_err(|error| error.to_string())?, Rows::new());
         for column in Column::ALL {
-            let scanned = engine.scan_once(column, &KeyRange::all(), &mut |key, value| {
+            let scanned = engine.scan_uncached(column, &KeyRange::all(), &mut |key, value| {
                 rows.push((column.name(), key.to_vec(), value.to_vec()));
                 ControlFlow::Continue(())
             });
@@ -205,7 +205,7 @@ impl Rig {
     }
 
     /// Runs the task directly on the backing directory: much faster, and without call faults.
-    fn behind_mount(&self, task: Task) -> String {
+    fn on_backing_dir(&self, task: Task) -> String {
         self.use_shelf(task, self.mount.files())
     }
 

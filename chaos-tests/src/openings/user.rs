@@ -12,8 +12,8 @@ use bytes::Bytes;
 use clap::ValueEnum;
 use mail_model::{ClusterId, GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
 use shelf::{
-    Done, KeyRange, LogEntry, Next, Opened, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity,
-    StateTxn, Trial, piece,
+    Completion, KeyRange, LogEntry, NextAction, OpenOutcome, RecoveryEvent, ReplicaStore, SharedPool, Shelf,
+    ShelfConfig, ShelfError, ShelfIdentity, StateTxn, piece,
 };
 
 use crate::process::limits::{LOOK_EVERY, PATIENCE};
@@ -70,7 +70,7 @@ fn work(task: Task, root: &Path) -> Outcome<u64> {
         state_dir: root.join("state"),
         siblings: Vec::new(),
         epoch: 1,
-        knows: Level::KNOWN,
+        max_level: Level::MAX_SUPPORTED,
     };
     let pool = SharedPool::new(1, 8 << 20)?;
     if task == Task::Write && !config.dir.join("db").exists() {
@@ -84,24 +84,24 @@ fn work(task: Task, root: &Path) -> Outcome<u64> {
     let mut trials = Vec::new();
     loop {
         let trial = match shelf::open(&config, &pool) {
-            Ok(Opened::Sound(shelf, _)) => {
+            Ok(OpenOutcome::Trusted(shelf, _)) => {
                 let outcome = work_on(&shelf, task, &config);
                 assert!(shelf.close(PATIENCE));
                 match (outcome, shelf.failure()) {
-                    (Err(_), Some(failure)) if task == Task::Read => Trial::Failed(failure),
+                    (Err(_), Some(failure)) if task == Task::Read => RecoveryEvent::Failed(failure),
                     (outcome, _) => return outcome,
                 }
             }
-            Ok(Opened::Doubtful(doubtful)) => {
+            Ok(OpenOutcome::Doubtful(doubtful)) => {
                 let verdict = doubtful.verdict();
                 assert!(doubtful.close(PATIENCE));
                 return Err(format!("{DOUBTFUL}: {verdict}").into());
             }
-            Err(error) if task == Task::Read => Trial::NotOpened(error),
+            Err(error) if task == Task::Read => RecoveryEvent::OpenFailed(error),
             Err(error) => return Err(format!("{REFUSED}: {error}").into()),
         };
-        trials.extend([trial, Trial::Looked(shelf::examine(&config))]);
-        if shelf::judge(&[], &trials).next != Next::Open || trials.len() > TRIALS_MAX {
+        trials.extend([trial, RecoveryEvent::Examined(shelf::examine(&config))]);
+        if shelf::judge(&[], &trials).next != NextAction::Open || trials.len() > TRIALS_MAX {
             return Err(format!("{REFUSED}: {trials:?}").into());
         }
     }
@@ -167,12 +167,12 @@ fn install(store: &ReplicaStore) -> Outcome<()> {
 
 fn blob(index: LogIndex) -> Bytes {
     let text = format!("the body of entry {index}");
-    piece::encode(text.as_bytes(), piece::PiecePlace::Whole)
+    piece::encode(text.as_bytes(), piece::PiecePosition::Whole)
         .expect("it is small")
         .record
 }
 
-fn durably(begin: impl FnOnce(Done)) -> Outcome<()> {
+fn durably(begin: impl FnOnce(Completion)) -> Outcome<()> {
     let (sender, receiver) = mpsc::channel();
     begin(Box::new(move |result| drop(sender.send(result))));
     Ok(receiver.recv()??)

@@ -21,7 +21,7 @@ use super::demo::Demo;
 use super::limits::{GREET_WITHIN, LOG_LINES, LOOK_EVERY, PATIENCE, START_WITHIN};
 use super::ports::Ports;
 use super::programs::Programs;
-use crate::fault_fs::{Calls, Fault, FaultId, Loss, Lost, Mount};
+use crate::fault_fs::{Calls, Fault, FaultId, Loss, LostData, Mount};
 
 /// The size of a cluster.
 #[derive(Clone, Copy, Debug)]
@@ -121,7 +121,7 @@ impl Cluster {
             accounts: 0,
         };
         let cluster = Self::new(shape, 0, root);
-        cluster.take_ports();
+        cluster.rewrite_ports();
         cluster
     }
 
@@ -131,7 +131,7 @@ impl Cluster {
             shape,
             dir: root.path().join(DIR),
             root: Some(root),
-            ports: Ports::take(shape.nodes + spare_nodes),
+            ports: Ports::reserve(shape.nodes + spare_nodes),
             programs: Programs::get().clone(),
             demo: None,
             children: Vec::new(),
@@ -145,7 +145,7 @@ impl Cluster {
     }
 
     /// Replaces the ports in the cluster file with this cluster's ports.
-    fn take_ports(&self) {
+    fn rewrite_ports(&self) {
         let file = self.file();
         let text = fs::read_to_string(&file).expect("it was read before");
         let mut nodes = self.nodes();
@@ -219,13 +219,13 @@ impl Cluster {
     ///
     /// # Panics
     /// When one of them is not running, or the shelves are not on mounts.
-    pub fn cut_power(&mut self, nodes: &[u16], loss: Loss) -> Lost {
+    pub fn cut_power(&mut self, nodes: &[u16], loss: Loss) -> LostData {
         assert!(self.mounts(nodes).next().is_some(), "there are no mounts");
         let calls = Calls::All;
         let stand_still = |mount: &Mount| mount.inject(Fault::Hang { calls, lasting: None });
         let still: Vec<FaultId> = self.mounts(nodes).map(stand_still).collect();
         self.kill_all(nodes);
-        let mut lost = Lost::default();
+        let mut lost = LostData::default();
         for (mount, still) in self.mounts(nodes).zip(still) {
             lost += mount
                 .lose_unsynced(loss)
@@ -303,7 +303,7 @@ impl Cluster {
     /// # Panics
     /// When there is none.
     #[must_use]
-    pub fn said_with(&self, text: &str) -> &str {
+    pub fn output_line_containing(&self, text: &str) -> &str {
         let mut seen = self.demo.as_ref().expect("the demo runs").seen.iter();
         seen.find(|line| line.contains(text))
             .unwrap_or_else(|| panic!("the demo has not said {text:?}"))
@@ -314,7 +314,7 @@ impl Cluster {
     /// # Panics
     /// When there is none.
     #[must_use]
-    pub fn said(&self, start: &str) -> &str {
+    pub fn output_line_starting_with(&self, start: &str) -> &str {
         let demo = self.demo.as_ref().expect("the demo runs");
         let line = demo.seen.iter().find(|line| line.starts_with(start));
         line.unwrap_or_else(|| panic!("no line {start:?} of the demo in {:#?}", demo.seen))
@@ -391,7 +391,7 @@ impl Cluster {
         for node in nodes {
             wait_for(&format!("n{node} is gone"), || {
                 // A process cannot exit while one of its calls hangs.
-                self.mounts(nodes).for_each(Mount::let_go);
+                self.mounts(nodes).for_each(Mount::fail_blocked_calls);
                 (!self.is_running(*node)).then_some(())
             });
         }
@@ -531,7 +531,7 @@ impl Cluster {
 
     /// Kills nodes that the demo could not stop, so that none outlives its test. A node is identified by the file in its command
     /// line.
-    fn end_leftovers(&self) {
+    fn kill_leftover_nodes(&self) {
         let file = self.file().into_os_string().into_encoded_bytes();
         for entry in fs::read_dir("/proc").into_iter().flatten().flatten() {
             let command_line = fs::read(entry.path().join("cmdline")).unwrap_or_default();
@@ -546,7 +546,7 @@ impl Cluster {
     }
 
     /// Preserves the directory for inspection.
-    pub fn keep(&mut self) -> &Path {
+    pub fn preserve_dir(&mut self) -> &Path {
         if let Some(root) = self.root.take() {
             let _ = root.keep();
         }
@@ -554,7 +554,7 @@ impl Cluster {
     }
 
     /// Shows the end of each node's log on standard error.
-    pub fn show(&self) {
+    pub fn print_log_tails(&self) {
         for node in self.nodes() {
             let path = self.node_dir(node).join("log");
             let log = fs::read(&path).unwrap_or_default();
@@ -569,8 +569,8 @@ impl Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         if thread::panicking() {
-            self.show();
-            let dir = self.keep().display();
+            self.print_log_tails();
+            let dir = self.preserve_dir().display();
             eprintln!("the cluster is kept in {dir}");
         }
         // A node whose calls hang does not stop.
@@ -578,7 +578,7 @@ impl Drop for Cluster {
         if let Some(demo) = self.demo.take() {
             demo.stop(Signal::SIGTERM);
         }
-        self.end_leftovers();
+        self.kill_leftover_nodes();
         for (_, child) in &mut self.children {
             let _ = child.kill();
             let _ = child.wait();
@@ -602,10 +602,10 @@ fn greets(port: u16) -> bool {
 ///
 /// # Panics
 /// On a timeout.
-pub(super) fn wait_for<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
+pub(super) fn wait_for<T>(what: &str, mut poll: impl FnMut() -> Option<T>) -> T {
     let deadline = Instant::now() + PATIENCE;
     loop {
-        if let Some(found) = look() {
+        if let Some(found) = poll() {
             return found;
         }
         assert!(Instant::now() < deadline, "waited for {} s: {what}", PATIENCE.as_secs());

@@ -40,8 +40,8 @@ impl Demo {
     }
 
     /// Returns the next line that begins with `start`.
-    pub(super) fn line(&mut self, start: &str, within: Duration) -> String {
-        let deadline = Instant::now() + within;
+    pub(super) fn line(&mut self, start: &str, timeout: Duration) -> String {
+        let deadline = Instant::now() + timeout;
         loop {
             let left = deadline.saturating_duration_since(Instant::now());
             match self.lines.recv_timeout(left) {

@@ -16,5 +16,5 @@ mod programs;
 mod tool;
 
 pub use cluster::{Cluster, Shape};
-pub use own_network::OwnNetwork;
+pub use own_network::PrivateNetwork;
 pub use programs::{Programs, directory};

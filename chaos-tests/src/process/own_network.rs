@@ -11,9 +11,9 @@ const TABLE: &str = "inet cuts";
 
 /// The network namespace of the calling thread, and of all threads and processes that it starts from now on. It has only a
 /// loopback device.
-pub struct OwnNetwork(());
+pub struct PrivateNetwork(());
 
-impl OwnNetwork {
+impl PrivateNetwork {
     /// Permanently moves the calling thread into a new network namespace.
     ///
     /// # Panics
@@ -35,7 +35,7 @@ impl OwnNetwork {
     ///
     /// # Panics
     /// When that is not permitted.
-    pub fn resolve_by(&self, hosts: &str, resolvers: &str) {
+    pub fn set_resolver_files(&self, hosts: &str, resolvers: &str) {
         unshare(CloneFlags::CLONE_NEWNS).expect("mounts of its own take root");
         run("mount", &["--make-rprivate", "/"]);
         for (path, text) in [("/etc/hosts", hosts), ("/etc/resolv.conf", resolvers)] {
@@ -72,7 +72,7 @@ impl OwnNetwork {
     ///
     /// # Panics
     /// When the rules cannot be removed.
-    pub fn mend(&self) {
+    pub fn heal(&self) {
         run("nft", &[&format!("flush chain {TABLE} input")]);
     }
 }

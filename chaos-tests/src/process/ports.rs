@@ -31,11 +31,11 @@ impl Ports {
     ///
     /// # Panics
     /// On a timeout.
-    pub(super) fn take(nodes: u16) -> Self {
+    pub(super) fn reserve(nodes: u16) -> Self {
         let deadline = Instant::now() + PATIENCE;
         loop {
             let bases = (FIRST..=LAST - STEP * nodes).step_by(usize::from(STEP));
-            if let Some(ports) = bases.into_iter().find_map(|base| Self::try_take(base, nodes)) {
+            if let Some(ports) = bases.into_iter().find_map(|base| Self::try_reserve(base, nodes)) {
                 return ports;
             }
             assert!(
@@ -46,7 +46,7 @@ impl Ports {
         }
     }
 
-    fn try_take(base: u16, nodes: u16) -> Option<Self> {
+    fn try_reserve(base: u16, nodes: u16) -> Option<Self> {
         let guard = |node: u16| {
             let at = |port: u16| ("127.0.0.1", base + STEP * node + port);
             let guard = UdpSocket::bind(at(GUARD)).ok()?;
@@ -67,8 +67,8 @@ mod tests {
 
     #[test]
     fn two_clusters_get_different_ports() {
-        let (one, other) = (Ports::take(3), Ports::take(3));
+        let (one, other) = (Ports::reserve(3), Ports::reserve(3));
         assert!(one.base.abs_diff(other.base) >= 3 * STEP);
-        assert!(Ports::try_take(one.base + STEP, 3).is_none());
+        assert!(Ports::try_reserve(one.base + STEP, 3).is_none());
     }
 }

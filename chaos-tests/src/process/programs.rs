@@ -115,7 +115,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_program_is_stale_once_a_source_of_it_has_changed_or_is_gone() {
+    fn program_is_stale_when_a_source_changes_or_is_deleted() {
         let dir = tempfile::tempdir().unwrap();
         let (program, source) = (dir.path().join("program"), dir.path().join("the source.rs"));
         assert!(!is_fresh(&program));

@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use serde_json::Value;
 
-use super::client::patiently;
+use super::client::retry_while_temporary;
 use super::cluster::{Cluster, wait_for};
 use super::limits::{LOOK_EVERY, QUEUE_LOOKS, QUEUED_WITHIN};
 use super::programs::Programs;
@@ -21,7 +21,7 @@ impl Cluster {
     ///
     /// # Panics
     /// On a timeout.
-    pub fn wait_until_led(&self) {
+    pub fn wait_for_leaders(&self) {
         wait_for("every group has a leader", || {
             let (status, _) = self.status();
             let mut groups = status["groups"].as_array()?.iter();
@@ -57,7 +57,7 @@ impl Cluster {
     ///
     /// # Panics
     /// On a timeout.
-    pub fn wait_until_whole(&self) {
+    pub fn wait_until_fully_replicated(&self) {
         let runs = |replica: &Value| ["leader", "follower"].contains(&replica["state"].as_str().unwrap_or_default());
         let is_whole = |group: &Value| {
             let replicas = group["replicas"].as_array().expect("a list");
@@ -79,7 +79,7 @@ impl Cluster {
     pub fn wait_until_scrubbed(&self, node: u16, shelf: u16) {
         let name = format!("n{node}/shelf{shelf}");
         let scrubbed_ms = || {
-            self.told(&["shelf", "show", &name])["scrubbed_ms"]
+            self.tool_json(&["shelf", "show", &name])["scrubbed_ms"]
                 .as_u64()
                 .unwrap_or(0)
         };
@@ -96,13 +96,13 @@ impl Cluster {
     /// # Panics
     /// When all retries fail.
     #[must_use]
-    pub fn told(&self, arguments: &[&str]) -> Value {
+    pub fn tool_json(&self, arguments: &[&str]) -> Value {
         let ask = || {
             let output = self.tool(&[arguments, &["--json"]].concat());
             let told = serde_json::from_slice(&output.stdout);
             told.map_err(|error| format!("{arguments:?}: {error}: {}", String::from_utf8_lossy(&output.stderr)))
         };
-        patiently(|_: &String| true, ask).unwrap_or_else(|error| panic!("{error}"))
+        retry_while_temporary(|_: &String| true, ask).unwrap_or_else(|error| panic!("{error}"))
     }
 
     /// Returns the kinds of the events that the operator's tool lists with these arguments, in order.
@@ -111,7 +111,7 @@ impl Cluster {
     /// When the tool fails.
     #[must_use]
     pub fn events(&self, of: &[&str]) -> Vec<String> {
-        let events = self.told(&[&["events"], of].concat());
+        let events = self.tool_json(&[&["events"], of].concat());
         let events = events.as_array().expect("a list").iter();
         events
             .map(|event| event["kind"].as_str().expect("a word").to_owned())
@@ -138,7 +138,7 @@ impl Cluster {
     /// On a timeout.
     pub fn wait_for_levels(&self, knows: u64) -> Value {
         wait_for(&format!("every program knows level {knows}"), || {
-            let status = self.told(&["upgrade", "status"]);
+            let status = self.tool_json(&["upgrade", "status"]);
             let mut nodes = status["nodes"].as_array()?.iter();
             nodes.all(|node| node["knows"] == knows).then_some(status)
         })
@@ -157,8 +157,10 @@ impl Cluster {
                 false => Err(String::from_utf8_lossy(&ended.stderr).into_owned()),
             }
         };
-        patiently(|_: &String| true, finish).unwrap_or_else(|refusal| panic!("{refusal}"));
-        self.told(&["upgrade", "status"])["level"].as_u64().expect("a number")
+        retry_while_temporary(|_: &String| true, finish).unwrap_or_else(|refusal| panic!("{refusal}"));
+        self.tool_json(&["upgrade", "status"])["level"]
+            .as_u64()
+            .expect("a number")
     }
 
     /// Returns the mail that is queued for recipients whose groups are unreachable.
@@ -167,7 +169,7 @@ impl Cluster {
     /// When the operator's tool fails.
     #[must_use]
     pub fn queued(&self) -> Vec<Value> {
-        match self.told(&["queue"]) {
+        match self.tool_json(&["queue"]) {
             Value::Array(waiting) => waiting,
             other => panic!("no list: {other}"),
         }
@@ -202,7 +204,7 @@ impl Cluster {
     /// # Panics
     /// When it cannot be run.
     #[must_use]
-    pub fn tool_reading(&self, line: &str, arguments: &[&str]) -> Output {
+    pub fn tool_with_stdin(&self, line: &str, arguments: &[&str]) -> Output {
         let mut command = self.tool_command();
         command.args(arguments).stdin(Stdio::piped());
         let mut tool = command

@@ -12,19 +12,19 @@ use nix::unistd::Pid;
 
 use super::receiver::UNKNOWN;
 use super::{AUTHOR, Run, SHAPE, message};
-use crate::process::client::{Dialect, Imap, Smtp, Trouble, patiently};
+use crate::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
 
 /// AUTH PLAIN for [`AUTHOR`].
 const PLAIN: &str = "AHVzZXIxQGRlbW8udGVzdABkZW1v";
 
 /// strace, which kills a node at one sync of its shelf.
-struct Trap {
+struct SyncKiller {
     strace: Child,
     calls: BufReader<ChildStderr>,
     sync: usize,
 }
 
-impl Trap {
+impl SyncKiller {
     fn set(node: Pid, sync: usize) -> Self {
         let threads = fs::read_dir(format!("/proc/{node}/task")).expect("it runs");
         let is_committer = |thread: &fs::DirEntry| {
@@ -46,7 +46,7 @@ impl Trap {
     }
 
     /// Stops strace, and returns whether it killed the node.
-    fn has_sprung(mut self) -> bool {
+    fn has_killed(mut self) -> bool {
         let pid = Pid::from_raw(self.strace.id().try_into().expect("a pid"));
         kill(pid, Signal::SIGTERM).expect("nobody has waited for it");
         let mut calls = String::new();
@@ -65,21 +65,21 @@ impl Run {
         let before = notices().expect("all is well");
         for sync in 1.. {
             let is_done = |run: &Self, notices: Option<u32>| notices >= Some(before + sync) && run.is_queue_empty();
-            let trap = Trap::set(self.cluster.pid(node), sync as usize);
+            let trap = SyncKiller::set(self.cluster.pid(node), sync as usize);
             self.receiver.with(|state| state.suspect_below = u64::MAX);
             self.submit(node, other);
-            await_that(|| !self.cluster.is_running(node) || is_done(self, notices()));
-            let was_killed = trap.has_sprung();
+            wait_until(|| !self.cluster.is_running(node) || is_done(self, notices()));
+            let was_killed = trap.has_killed();
             if was_killed {
-                await_that(|| !self.cluster.is_running(node));
+                wait_until(|| !self.cluster.is_running(node));
                 self.receiver.with(|state| state.suspect_below = state.connections);
                 self.cluster.start_node(node);
                 self.cluster.wait_until_up(node);
-                self.cluster.wait_until_whole();
+                self.cluster.wait_until_fully_replicated();
                 self.strikes += 1;
             }
             self.receiver.with(|state| state.suspect_below = 0);
-            await_that(|| is_done(self, notices()));
+            wait_until(|| is_done(self, notices()));
             let told = notices().map(|count| count - before);
             if told != Some(sync) {
                 return Err(format!("at sync {sync}: {told:?} notices for as many messages"));
@@ -96,14 +96,14 @@ impl Run {
     fn submit(&mut self, node: u16, other: u16) {
         let to = ["x@far.example".to_owned(), format!("{UNKNOWN}far.example")];
         let send = |node| {
-            let mut smtp = Smtp::connect(self.cluster.port(node, 587), Dialect::Smtp)?;
+            let mut smtp = Smtp::connect(self.cluster.port(node, 587), SmtpProtocol::Smtp)?;
             smtp.log_in(PLAIN)?;
             smtp.deliver(AUTHOR, &to, message(self.sent).as_bytes()).remove(0)?;
             // The message is accepted, whether or not QUIT succeeds.
             drop(smtp.quit());
-            Ok::<_, Trouble>(())
+            Ok::<_, ClientError>(())
         };
-        let taken = send(node).or_else(|_| patiently(|_| true, || send(other)));
+        let taken = send(node).or_else(|_| retry_while_temporary(|_| true, || send(other)));
         taken.expect("it is taken");
         self.sent += 1;
     }
@@ -115,6 +115,6 @@ impl Run {
 }
 
 /// Waits until a condition holds or the timeout expires. The checks that follow reveal which.
-fn await_that(mut holds: impl FnMut() -> bool) {
-    let _ = patiently(|()| true, || holds().then_some(()).ok_or(()));
+fn wait_until(mut holds: impl FnMut() -> bool) {
+    let _ = retry_while_temporary(|()| true, || holds().then_some(()).ok_or(()));
 }

@@ -15,7 +15,7 @@ use nix::sys::signal::{Signal, kill};
 
 use self::receiver::NUMBER_FIELD;
 pub use self::receiver::Receiver;
-use crate::process::client::{Dialect, Smtp, Trouble, patiently};
+use crate::process::client::{ClientError, Smtp, SmtpProtocol, retry_while_temporary};
 use crate::process::{Cluster, Shape};
 
 const SHAPE: Shape = Shape {
@@ -30,7 +30,7 @@ const BURST: u64 = 40;
 
 /// What happens to the node that sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub enum Harm {
+pub enum SenderFault {
     /// It is killed right before the remote server's 250, and restarted.
     KillBefore,
     /// It is killed right after the remote server's 250, and restarted.
@@ -51,20 +51,20 @@ pub struct Report {
     /// Messages that were accepted. All have arrived.
     pub sent: u64,
     /// Injected faults.
-    pub strikes: usize,
+    pub faults: usize,
     /// Messages that were in flight during a fault.
     pub in_flight: usize,
     /// Those of them that arrived twice.
-    pub doubled: usize,
+    pub duplicated: usize,
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
             sent,
-            strikes,
+            faults: strikes,
             in_flight,
-            doubled,
+            duplicated: doubled,
         } = self;
         write!(
             f,
@@ -80,7 +80,7 @@ impl fmt::Display for Report {
 ///
 /// # Panics
 /// When the cluster does not start, or accepts no mail.
-pub fn run(harms: &[Harm]) -> Result<Report, String> {
+pub fn run(harms: &[SenderFault]) -> Result<Report, String> {
     let receiver = Receiver::start().expect("a port is free");
     let cluster = relaying_to(SHAPE, receiver.port);
     let mut run = Run {
@@ -93,15 +93,15 @@ pub fn run(harms: &[Harm]) -> Result<Report, String> {
         if let Err(violation) = run.round(*harm, node) {
             return Err(format!(
                 "{harm:?} of n{node}: {violation}; see {}",
-                run.cluster.keep().display()
+                run.cluster.preserve_dir().display()
             ));
         }
     }
     Ok(run.receiver.with(|state| Report {
         sent: run.sent,
-        strikes: run.strikes,
+        faults: run.strikes,
         in_flight: state.in_flight.len(),
-        doubled: state.arrivals.values().filter(|count| **count > 1).count(),
+        duplicated: state.arrivals.values().filter(|count| **count > 1).count(),
     }))
 }
 
@@ -138,11 +138,11 @@ pub fn relay_to(cluster: &Cluster, port: u16) {
 pub fn send(cluster: &Cluster, node: u16, number: u64) {
     let to = [format!("x@far{}.example", number % 7)];
     let send = || {
-        let mut smtp = Smtp::connect(cluster.port(node, 25), Dialect::Smtp)?;
+        let mut smtp = Smtp::connect(cluster.port(node, 25), SmtpProtocol::Smtp)?;
         smtp.deliver(AUTHOR, &to, message(number).as_bytes()).remove(0)?;
         smtp.quit()
     };
-    patiently(Trouble::is_temporary, send).expect("it is taken");
+    retry_while_temporary(ClientError::is_temporary, send).expect("it is taken");
 }
 
 fn message(number: u64) -> String {
@@ -157,8 +157,8 @@ struct Run {
 }
 
 impl Run {
-    fn round(&mut self, harm: Harm, node: u16) -> Result<(), String> {
-        if harm == Harm::EachCommit {
+    fn round(&mut self, harm: SenderFault, node: u16) -> Result<(), String> {
+        if harm == SenderFault::EachCommit {
             return self.kill_in_each_commit(node);
         }
         self.strikes += 1;
@@ -170,40 +170,40 @@ impl Run {
         }
         let pid = self.cluster.pid(node);
         match harm {
-            Harm::KillBefore | Harm::Loss | Harm::EachCommit => self.cluster.kill(node),
-            Harm::KillAfter => {
+            SenderFault::KillBefore | SenderFault::Loss | SenderFault::EachCommit => self.cluster.kill(node),
+            SenderFault::KillAfter => {
                 self.receiver.with(|state| state.is_holding = false);
                 self.receiver.wait_until(|state| state.held == 0);
                 self.cluster.kill(node);
             }
-            Harm::Freeze => kill(pid, Signal::SIGSTOP).expect("it runs"),
-            Harm::Stop => {
+            SenderFault::Freeze => kill(pid, Signal::SIGSTOP).expect("it runs"),
+            SenderFault::Stop => {
                 self.receiver.with(|state| state.is_holding = false);
                 self.cluster.stop_node(node);
             }
         }
         self.receiver
             .with(|state| (state.is_holding, state.suspect_below) = (false, state.connections));
-        if matches!(harm, Harm::KillBefore | Harm::KillAfter) {
+        if matches!(harm, SenderFault::KillBefore | SenderFault::KillAfter) {
             self.cluster.start_node(node);
         }
         let sent = self.sent;
         self.receiver.wait_until(|state| state.arrivals.len() as u64 == sent);
         // One empty result is enough, since nothing is added to the queue. Each poll waits a long time for a frozen node.
-        let look = || match self.cluster.queued().len() {
+        let poll = || match self.cluster.queued().len() {
             0 => Ok(()),
             left => Err(format!("{left} messages stay in the queue")),
         };
-        patiently(|_| true, look)?;
+        retry_while_temporary(|_| true, poll)?;
         self.receiver.with(|state| state.suspect_below = 0);
         match harm {
-            Harm::Freeze => kill(pid, Signal::SIGCONT).expect("it is there"),
-            Harm::Loss | Harm::Stop => self.cluster.start_node(node),
-            Harm::KillBefore | Harm::KillAfter | Harm::EachCommit => {}
+            SenderFault::Freeze => kill(pid, Signal::SIGCONT).expect("it is there"),
+            SenderFault::Loss | SenderFault::Stop => self.cluster.start_node(node),
+            SenderFault::KillBefore | SenderFault::KillAfter | SenderFault::EachCommit => {}
         }
         self.cluster.wait_until_up(node);
-        self.cluster.wait_until_whole();
-        self.check(if harm == Harm::Stop { BURST } else { 0 })
+        self.cluster.wait_until_fully_replicated();
+        self.check(if harm == SenderFault::Stop { BURST } else { 0 })
     }
 
     fn send_burst(&mut self, node: u16) {

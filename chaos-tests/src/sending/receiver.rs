@@ -119,7 +119,7 @@ impl Shared {
                 "QUIT" => return stream.write_all(b"221 bye\r\n"),
                 "DATA" => {
                     stream.write_all(b"354 go on\r\n")?;
-                    self.take(connection, read_message(&mut lines)?);
+                    self.accept_message(connection, read_message(&mut lines)?);
                     let replied = stream.write_all(b"250 taken\r\n");
                     self.with(|state| state.held -= 1);
                     replied?;
@@ -135,7 +135,7 @@ impl Shared {
     }
 
     /// Counts a message, and waits until it may be answered.
-    fn take(&self, connection: u64, number: u64) {
+    fn accept_message(&self, connection: u64, number: u64) {
         self.with(|state| {
             *state.arrivals.entry(number).or_default() += 1;
             if connection < state.suspect_below {

@@ -15,9 +15,9 @@ use super::world::World;
 /// Clients on each node.
 const CLIENTS: usize = 3;
 /// Timeout for one request.
-const WITHIN: Duration = Duration::from_secs(6);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(6);
 /// How long a group gets no writes.
-const LULL: Duration = Duration::from_secs(8);
+const QUIET_PERIOD: Duration = Duration::from_secs(8);
 
 /// Running clients.
 pub struct Load {
@@ -35,7 +35,7 @@ pub fn start(world: &Arc<World>) -> Load {
 #[must_use]
 pub fn start_with_lulls(world: &Arc<World>) -> Load {
     start_as(world, |group| {
-        !(simulation::elapsed().as_secs() / LULL.as_secs() + u64::from(group.0)).is_multiple_of(4)
+        !(simulation::elapsed().as_secs() / QUIET_PERIOD.as_secs() + u64::from(group.0)).is_multiple_of(4)
     })
 }
 
@@ -50,7 +50,7 @@ fn start_as(world: &Arc<World>, takes_writes: fn(GroupId) -> bool) -> Load {
             let (world, stop, running) = (world.clone(), load.stop.clone(), load.running.clone());
             simulation::spawn(async move {
                 while !stop.load(Ordering::Relaxed) {
-                    if !world.is_left_alone.load(Ordering::Relaxed) {
+                    if !world.clients_paused.load(Ordering::Relaxed) {
                         step(&world, node, takes_writes).await;
                     }
                     simulation::sleep(Duration::from_millis(1 + world.random(40))).await;
@@ -114,7 +114,7 @@ pub async fn append(
 ) -> Result<u64, ProposeError> {
     let command = journal::append(replicator.level(group), key, value);
     let blob = with_blob.then(|| {
-        piece::encode(&body(value), piece::PiecePlace::Whole)
+        piece::encode(&body(value), piece::PiecePosition::Whole)
             .expect("one piece")
             .record
     });
@@ -130,7 +130,7 @@ pub(super) async fn propose(
     group: GroupId,
     command: Command,
 ) -> Result<u64, ProposeError> {
-    let applied = replicator.propose(group, command, WITHIN).await?;
+    let applied = replicator.propose(group, command, REQUEST_TIMEOUT).await?;
     Ok(journal::position(&applied.reply))
 }
 
@@ -138,11 +138,16 @@ pub(super) async fn propose(
 async fn read(world: &Arc<World>, node: usize, replicator: &Replicator<SimTypes>, group: GroupId, key: u8) {
     let journal = world.journal(&world.machines[node]);
     let promised = world.oracle.promised(group, key);
-    let Ok(token) = replicator.read_index(group, WITHIN).await else {
+    let Ok(token) = replicator.read_index(group, REQUEST_TIMEOUT).await else {
         return;
     };
-    let Ok(answer) = replicator.query(group, token, Bytes::from(vec![key]), WITHIN).await else {
+    let Ok(answer) = replicator
+        .query(group, token, Bytes::from(vec![key]), REQUEST_TIMEOUT)
+        .await
+    else {
         return;
     };
-    world.oracle.saw(group, key, &promised, &journal.items(&answer.reply));
+    world
+        .oracle
+        .check_read(group, key, &promised, &journal.items(&answer.reply));
 }

@@ -12,11 +12,11 @@ use super::oracle::Violation;
 use super::world::{Machine, World};
 
 /// The minimum skew.
-const WRONG_MS: i64 = 6_000;
+const SKEW_MS_MIN: i64 = 6_000;
 /// A smaller skew is followed. A larger one counts as a clock jump.
 const HOUR_MS: i64 = 3_600_000;
 /// Time within which a leader with a wrong clock must hand over its group.
-const SEEN_TO: Duration = Duration::from_secs(3);
+const HANDOVER_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Skews clocks for `duration`.
 ///
@@ -30,8 +30,8 @@ pub async fn inject_faults(world: &Arc<World>, duration: Duration) -> Result<BTr
         let machine = world.pick(&world.machines);
         let ahead = if world.random(2) == 0 { 1 } else { -1 };
         let (kind, skew_ms) = match world.random(2) {
-            0 => ("wrong clock", WRONG_MS + random(world, HOUR_MS - 2 * WRONG_MS)),
-            _ => ("clock that jumps", HOUR_MS + WRONG_MS + random(world, 9 * HOUR_MS)),
+            0 => ("wrong clock", SKEW_MS_MIN + random(world, HOUR_MS - 2 * SKEW_MS_MIN)),
+            _ => ("clock that jumps", HOUR_MS + SKEW_MS_MIN + random(world, 9 * HOUR_MS)),
         };
         machine.skew(ahead * skew_ms);
         let restarts = world.random(3) == 0;
@@ -39,7 +39,7 @@ pub async fn inject_faults(world: &Arc<World>, duration: Duration) -> Result<BTr
             world.crash(machine, Crash::KeepAll);
             world.start(machine).await?;
         }
-        simulation::sleep(SEEN_TO).await;
+        simulation::sleep(HANDOVER_TIMEOUT).await;
         // A running node ignores a clock jump, so its time stays correct.
         let is_off = skew_ms < HOUR_MS || restarts;
         if is_off {

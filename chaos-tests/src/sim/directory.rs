@@ -7,13 +7,13 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
 use cluster_directory::{
-    AdvanceReplica, ChangeError, DirectoryCommand, DirectoryMachine, DrainShelf, Found, NewNode, NewReplica, NewShelf,
-    Read, Rejection, RetireReplicas, Topology,
+    AdvanceReplica, BootstrapCluster, ChangeError, DirectoryCommand, DirectoryMachine, DrainShelf, NewNode, NewReplica,
+    NewShelf, Read, Rejection, RetireReplicas, Topology,
 };
 use futures::FutureExt;
 use mail_model::{ClusterId, GroupId, Level, LevelMark, NodeId, ReplicaId, ShelfId};
 use placement::{
-    Assignment, GroupPlan, Groups, Labels, ReplicaPlace, ShelfSite, Stage, by_group, is_whole, vacancies,
+    Assignment, GroupPlan, Groups, Labels, ReplicaPlace, ShelfSite, Stage, by_group, is_complete_group, vacancies,
     wanted_members,
 };
 use replication::testing::{MemoryGroups, MemoryReplica};
@@ -22,7 +22,7 @@ use super::levels::Levels;
 use super::world::{World, lock, wall_ms};
 
 /// A bootstrap must name a replica of the system group. This one is on no machine, and [`Rows`] omits it.
-const NOWHERE: (ReplicaId, ReplicaPlace) = (
+const SYSTEM_REPLICA: (ReplicaId, ReplicaPlace) = (
     ReplicaId(10_000),
     ReplicaPlace {
         node: NodeId([0; 16]),
@@ -53,9 +53,9 @@ pub(super) struct Rows {
 impl Rows {
     fn read(system_group: &Arc<MemoryGroups<DirectoryMachine>>) -> Self {
         let directory = cluster_directory::Directory::new(system_group.clone());
-        let topology = at_once(directory.topology(Read::Fresh)).expect("it is in memory");
+        let topology = expect_ready(directory.topology(Read::Fresh)).expect("it is in memory");
         let topology = topology.expect("it is founded");
-        let shelves = topology.shelves.iter().filter(|info| info.id != NOWHERE.1.shelf);
+        let shelves = topology.shelves.iter().filter(|info| info.id != SYSTEM_REPLICA.1.shelf);
         let spots = Vec::from_iter(shelves.map(|info| ShelfSite {
             node: info.record.node,
             shelf: info.id,
@@ -88,12 +88,12 @@ impl Rows {
     }
 }
 
-fn at_once<T>(call: impl Future<Output = T>) -> T {
+fn expect_ready<T>(call: impl Future<Output = T>) -> T {
     call.now_or_never().expect("a group in memory waits for nothing")
 }
 
-fn founding(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Found {
-    let places = || places.iter().chain([&NOWHERE.1]);
+fn bootstrap_command(places: &[ReplicaPlace], groups: &[GroupPlan]) -> BootstrapCluster {
+    let places = || places.iter().chain([&SYSTEM_REPLICA.1]);
     let names: BTreeMap<_, _> = places().map(|place| (place.node, place.node.to_string())).collect();
     let shelf = |place: &ReplicaPlace| NewShelf {
         id: place.shelf,
@@ -101,7 +101,7 @@ fn founding(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Found {
         name: place.shelf.to_string(),
     };
     let voters = groups.iter().map(|plan| (plan.group, &plan.voters[..]));
-    let voters: BTreeMap<_, _> = voters.chain([(GroupId::SYSTEM, &[NOWHERE][..])]).collect();
+    let voters: BTreeMap<_, _> = voters.chain([(GroupId::SYSTEM, &[SYSTEM_REPLICA][..])]).collect();
     let replicas = voters.iter().flat_map(|(&group, voters)| {
         voters.iter().map(move |(id, place)| NewReplica {
             id: *id,
@@ -110,7 +110,7 @@ fn founding(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Found {
             learner: false,
         })
     });
-    Found {
+    BootstrapCluster {
         cluster: ClusterId([1; 16]),
         version: 1,
         nodes: names.into_iter().map(|(id, name)| NewNode { id, name }).collect(),
@@ -127,10 +127,10 @@ impl Directory {
     /// Creates the directory for the groups as they are bootstrapped.
     pub(super) fn of(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Self {
         let mut replica = MemoryReplica::new(GroupId::SYSTEM);
-        (replica.level, replica.now_ms) = (Level::KNOWN, wall_ms());
+        (replica.level, replica.now_ms) = (Level::MAX_SUPPORTED, wall_ms());
         let system_group = Arc::new(MemoryGroups::new([replica]));
         let directory = cluster_directory::Directory::new(system_group.clone());
-        at_once(directory.change(founding(places, groups))).expect("the shape is possible");
+        expect_ready(directory.change(bootstrap_command(places, groups))).expect("the shape is possible");
         let rows = Rows::read(&system_group);
         Self {
             levels: Levels::of(rows.nodes.iter().copied(), rows.groups.keys().copied()),
@@ -154,7 +154,7 @@ impl Directory {
         self.system_group.replica(GroupId::SYSTEM, |replica| {
             replica.now_ms = wall_ms().max(replica.now_ms + 1);
         });
-        match at_once(cluster_directory::Directory::new(self.system_group.clone()).change(command)) {
+        match expect_ready(cluster_directory::Directory::new(self.system_group.clone()).change(command)) {
             Ok(_) => *lock(&self.rows) = Arc::new(Rows::read(&self.system_group)),
             Err(ChangeError::Rejected(rejection)) => return Err(rejection),
             Err(error) => panic!("a group in memory fails: {error}"),
@@ -164,7 +164,7 @@ impl Directory {
 
     /// Applies a command that was decided on the latest rows. Panics if the directory rejects it.
     #[track_caller]
-    pub(super) fn enter(&self, command: impl Into<DirectoryCommand>) {
+    pub(super) fn must_apply(&self, command: impl Into<DirectoryCommand>) {
         let command = command.into();
         assert_eq!(self.change(command.clone()), Ok(()), "{command:?}");
     }
@@ -183,7 +183,7 @@ impl Directory {
         let Some(row) = rows.live().find(|row| row.replica == replica && row.stage < stage) else {
             return;
         };
-        self.enter(AdvanceReplica { replica, stage });
+        self.must_apply(AdvanceReplica { replica, stage });
         if stage == Stage::Member && row.succeeds.is_some() {
             self.successions.fetch_add(1, Ordering::Relaxed);
         }
@@ -197,12 +197,15 @@ impl Directory {
 
     /// Whether every group has all its replicas, and none is being moved.
     #[must_use]
-    pub fn is_whole(&self) -> bool {
-        self.rows().groups.iter().all(|(group, rows)| is_whole(rows, *group))
+    pub fn is_fully_replicated(&self) -> bool {
+        self.rows()
+            .groups
+            .iter()
+            .all(|(group, rows)| is_complete_group(rows, *group))
     }
 
     /// Returns the replicas that are being moved, and those that still lack a replacement.
-    pub(super) fn in_motion(&self) -> Vec<Assignment> {
+    pub(super) fn moving_replicas(&self) -> Vec<Assignment> {
         let all = self.rows();
         let vacant = all.groups.iter().flat_map(|(group, rows)| vacancies(rows, *group));
         let on_its_way = all.live().filter(|row| row.stage != Stage::Member);
@@ -217,7 +220,7 @@ impl Directory {
     }
 
     /// Enables or disables moves of intact replicas. Cancels every drain.
-    pub(super) fn let_intact_move(&self, may_move: bool) {
+    pub(super) fn allow_intact_moves(&self, may_move: bool) {
         self.moves_intact.store(may_move, Ordering::Relaxed);
         self.drain_only(None);
     }
@@ -236,7 +239,7 @@ impl Directory {
         for info in &self.rows().topology.shelves {
             let (shelf, drained) = (info.id, Some(info.id) == wanted);
             if info.record.drained != drained {
-                self.enter(DrainShelf {
+                self.must_apply(DrainShelf {
                     shelf,
                     drained,
                     accept_risk: false,

@@ -12,7 +12,7 @@ use super::world::{Machine, Running, World};
 const MISREADS_MAX: u64 = 12;
 
 /// Injects a fault into one disk of a machine, and returns the fault's name.
-pub(super) fn spoil(world: &World, machine: &Machine) -> &'static str {
+pub(super) fn inject_fault(world: &World, machine: &Machine) -> &'static str {
     let (_, disk) = world.pick(&machine.disks);
     let mut faults = disk.faults();
     let class = *world.pick(&[ErrorClass::Link, ErrorClass::Medium]);
@@ -43,15 +43,15 @@ pub(super) fn spoil(world: &World, machine: &Machine) -> &'static str {
 }
 
 /// Stops a machine that is still running with a failed shelf. In the simulator, a shelf reopens only when its node restarts.
-pub(super) fn end_failed(world: &World, machine: &Machine) {
+pub(super) fn stop_if_shelf_failed(world: &World, machine: &Machine) {
     let has_failed = |running: Running| running.shelves.values().any(|shelf| shelf.failure().is_some());
     if machine.running().is_some_and(has_failed) {
-        world.crash(machine, nemesis::some_crash(world));
+        world.crash(machine, nemesis::random_crash(world));
     }
 }
 
 /// Clears the faults of a machine's disks, except hangs and lies.
-pub(super) fn mend(machine: &Machine) {
+pub(super) fn clear_faults(machine: &Machine) {
     for (_, disk) in &machine.disks {
         let faults = disk.faults();
         disk.set_faults(MemFaults {

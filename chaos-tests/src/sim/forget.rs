@@ -16,11 +16,11 @@ use shelf::{Crash, MemDisk, MemFaults, ReplicaState, Shelf};
 
 use super::nemesis;
 use super::oracle::Violation;
-use super::world::{CLOSED_WITHIN, Machine, World};
+use super::world::{CLOSE_TIMEOUT, Machine, World};
 
 /// After this long without faults, synced entries are acknowledged and the acknowledgements have arrived. The other nodes learn
 /// that a leader has synced an entry shortly after the client does, so the leader gets no new requests during this time.
-const KNOWN: Duration = Duration::from_secs(1);
+const ACK_SETTLE_TIME: Duration = Duration::from_secs(1);
 /// Maximum number of synced batches that are lost.
 const BATCHES_MAX: u64 = 800;
 
@@ -28,31 +28,31 @@ const BATCHES_MAX: u64 = 800;
 ///
 /// # Errors
 /// When a replica on that disk runs again although it has less than it acknowledged.
-pub async fn forget(world: &Arc<World>) -> Result<(), Violation> {
-    world.network.mend();
+pub async fn lose_synced_data(world: &Arc<World>) -> Result<(), Violation> {
+    world.network.heal();
     nemesis::set_on_all(world, |faults| *faults = MemFaults::default());
     // A node with a wrong clock leaves a group without a leader for a while, and then no node would observe anything.
     world.machines.iter().for_each(|machine| machine.skew(0));
     nemesis::restart_all(world).await?;
-    simulation::sleep(3 * KNOWN).await;
+    simulation::sleep(3 * ACK_SETTLE_TIME).await;
     let machine = world.pick(&world.machines);
     let others: Vec<_> = world.machines.iter().filter(|other| other.id != machine.id).collect();
     let misses = *world.pick(&others);
     if world.random(2) == 0 {
         cut_off(world, misses);
     }
-    simulation::sleep(KNOWN).await;
+    simulation::sleep(ACK_SETTLE_TIME).await;
     let (shelf, disk) = world.pick(&machine.disks);
     let before = last_entries(machine, *shelf);
-    world.is_left_alone.store(true, Ordering::Relaxed);
-    simulation::sleep(KNOWN).await;
-    world.is_left_alone.store(false, Ordering::Relaxed);
-    if !world.directory.is_whole() {
+    world.clients_paused.store(true, Ordering::Relaxed);
+    simulation::sleep(ACK_SETTLE_TIME).await;
+    world.clients_paused.store(false, Ordering::Relaxed);
+    if !world.directory.is_fully_replicated() {
         // Another disk's loss has been detected meanwhile, and no group survives two such losses.
         return Ok(());
     }
     let batches = usize::try_from(1 + world.random(BATCHES_MAX)).unwrap_or(1);
-    let rest = nemesis::some_crash(world);
+    let rest = nemesis::random_crash(world);
     world.crash_each(machine, |id| match id == *shelf {
         true => Crash::LoseSynced { batches },
         false => rest,
@@ -65,7 +65,7 @@ pub async fn forget(world: &Arc<World>) -> Result<(), Violation> {
             return Err(Violation::NotNoticed { replica, before, now });
         }
     }
-    world.network.mend();
+    world.network.heal();
     if let Some(knows) = others.into_iter().find(|other| other.id != misses.id) {
         cut_off(world, knows);
     }
@@ -105,6 +105,6 @@ fn read_disk(disk: &MemDisk) -> Result<BTreeMap<ReplicaId, u64>, Violation> {
             found.insert(replica.id, last.max(purged));
         }
     }
-    let _closed = shelf.close(CLOSED_WITHIN);
+    let _closed = shelf.close(CLOSE_TIMEOUT);
     Ok(found)
 }

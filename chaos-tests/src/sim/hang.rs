@@ -12,9 +12,9 @@ use super::oracle::Violation;
 use super::world::World;
 
 /// How long a disk hangs.
-const HANGS: Duration = Duration::from_secs(10);
+const HANG_DURATION: Duration = Duration::from_secs(10);
 /// How long a group may take for a write meanwhile.
-const GOES_ON_WITHIN: Duration = Duration::from_secs(1);
+const WRITE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Hangs every disk once.
 ///
@@ -26,7 +26,7 @@ pub async fn hang_each(world: &Arc<World>) -> Result<BTreeMap<&'static str, usiz
         let mut hanging = disk.faults();
         hanging.stalled = true;
         disk.set_faults(hanging.clone());
-        let end = simulation::elapsed() + HANGS;
+        let end = simulation::elapsed() + HANG_DURATION;
         while simulation::elapsed() < end {
             write_everywhere(world).await?;
             simulation::sleep(Duration::from_millis(world.random(400))).await;
@@ -46,8 +46,7 @@ pub(super) async fn write_everywhere(world: &Arc<World>) -> Result<(), Violation
         for plan in &world.groups {
             let group = plan.group;
             let value = world.oracle.begin(group, 0, true);
-            let appended =
-                simulation::timeout(GOES_ON_WITHIN, client::append(&replicator, group, 0, value, true)).await;
+            let appended = simulation::timeout(WRITE_TIMEOUT, client::append(&replicator, group, 0, value, true)).await;
             let what = match appended {
                 Some(Ok(position)) => {
                     world.oracle.acknowledged(value, position);

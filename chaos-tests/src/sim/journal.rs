@@ -27,7 +27,7 @@ use replication::{AppliedAt, Command, KeyRange, ShelfError, StateMachine, StateT
 pub const KEYS: u8 = 4;
 
 /// The level after the last one that the product knows.
-pub const NEXT: Level = Level(Level::KNOWN.0 + 1);
+pub const NEXT: Level = Level(Level::MAX_SUPPORTED.0 + 1);
 
 /// Bytes of an item before [`NEXT`].
 const ITEM_BYTES: usize = 16;
@@ -91,13 +91,13 @@ pub struct Journal {
     /// The highest level that the program knows.
     pub knows: Level,
     /// This part breaks the rule: it depends on what the program knows.
-    pub wilful: Option<Part>,
+    pub ignores_group_level: Option<Part>,
 }
 
 impl Journal {
     /// Whether a part uses the [`NEXT`] behaviour in a group at `level`.
     fn is_next(self, part: Part, level: Level) -> bool {
-        self.knows >= NEXT && (level >= NEXT || self.wilful == Some(part))
+        self.knows >= NEXT && (level >= NEXT || self.ignores_group_level == Some(part))
     }
 
     /// Bytes of each item of a list.
@@ -146,7 +146,7 @@ impl Journal {
         }
     }
 
-    fn note_last(self, txn: &mut StateTxn<'_>, level: Level, value: &[u8]) -> Result<(), ShelfError> {
+    fn record_last_value(self, txn: &mut StateTxn<'_>, level: Level, value: &[u8]) -> Result<(), ShelfError> {
         let kept = if self.is_next(Part::Limits, level) { 5 } else { 7 };
         let mut last = txn.get(b"l")?.map(|last| last.to_vec()).unwrap_or_default();
         last.extend_from_slice(value);
@@ -179,7 +179,7 @@ impl StateMachine for Journal {
         }
         let count = list.len() / self.item_bytes(&list);
         txn.put(row, list);
-        self.note_last(txn, at.level, value)?;
+        self.record_last_value(txn, at.level, value)?;
         txn.emit(u64::from(key), value.to_vec());
         let mut reply = (count as u64).to_be_bytes().to_vec();
         reply.extend(self.is_next(Part::Replies, at.level).then_some(0));

@@ -12,12 +12,12 @@ use shelf::Crash;
 
 use super::journal::{self, NEXT, Part};
 use super::oracle::{self, Violation};
-use super::unfit::{SEEN_TO, set_unfit};
+use super::unfit::{HANDOVER_TIMEOUT, set_unfit};
 use super::world::{Machine, World};
-use super::{HEAL, Report, Shape, client, hang, nemesis, rules};
+use super::{HEAL_TIMEOUT, Report, Shape, client, hang, nemesis, rules};
 
 /// Enough time for every shelf to finish its pending syncs.
-const SYNCED: Duration = Duration::from_millis(50);
+const SYNC_WAIT: Duration = Duration::from_millis(50);
 
 /// A rule that lets different program versions coexist safely.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,25 +72,25 @@ pub fn run(seed: u64, rule: LevelRule, is_in_force: bool) -> Result<Report, Viol
     simulation::run(seed, async move {
         let world = Arc::new(World::new(seed, shape));
         if !is_in_force {
-            world.take_out(rule);
+            world.disable_rule(rule);
         }
         for machine in &world.machines[..rule.newer_programs()] {
             machine.install(NEXT);
         }
         world.start_all().await?;
         nemesis::heal(&world).await?;
-        until(|| world.directory.levels.know_all()).await;
+        wait_until(|| world.directory.levels.all_announced()).await;
         match rule {
             LevelRule::KnownToAll => raise(&world, is_in_force),
-            LevelRule::MarkedBefore => go_back_before_it_is_taken_up(&world).await?,
-            LevelRule::NothingAboveGroup => take_group_for_newer(&world, is_in_force).await,
-            LevelRule::Follows(Part::Frames) => lead_from(&world, &world.machines[1..]).await,
+            LevelRule::MarkedBefore => downgrade_before_level_is_adopted(&world).await?,
+            LevelRule::NothingAboveGroup => propose_above_group_level(&world, is_in_force).await,
+            LevelRule::Follows(Part::Frames) => move_leaders_to(&world, &world.machines[1..]).await,
             LevelRule::Follows(_) => write_and_compare(&world).await?,
             LevelRule::NothingNewer => {
                 raise(&world, true);
                 write_and_compare(&world).await?;
             }
-            LevelRule::ShelfSaysLevel => go_back_after_it_is_taken_up(&world).await?,
+            LevelRule::ShelfSaysLevel => downgrade_after_level_is_adopted(&world).await?,
         }
         nemesis::heal(&world).await?;
         oracle::scan(&world).await
@@ -98,9 +98,9 @@ pub fn run(seed: u64, rule: LevelRule, is_in_force: bool) -> Result<Report, Viol
 }
 
 /// Waits for a condition that is certain to become true.
-async fn until(is_so: impl Fn() -> bool) {
-    let end = simulation::elapsed() + HEAL;
-    while !is_so() && simulation::elapsed() < end {
+async fn wait_until(condition: impl Fn() -> bool) {
+    let end = simulation::elapsed() + HEAL_TIMEOUT;
+    while !condition() && simulation::elapsed() < end {
         simulation::sleep(Duration::from_millis(5)).await;
     }
 }
@@ -112,30 +112,30 @@ async fn write_and_compare(world: &Arc<World>) -> Result<(), Violation> {
 }
 
 /// Moves the leadership of all groups to the `leading` machines.
-async fn lead_from(world: &World, leading: &[Machine]) {
+async fn move_leaders_to(world: &World, leading: &[Machine]) {
     for machine in &world.machines {
         let leads = leading.iter().any(|one| one.id == machine.id);
         let shelves = machine.disks.iter().map(|(shelf, _)| *shelf);
         set_unfit(machine, shelves.filter(|_| !leads).collect());
     }
-    simulation::sleep(SEEN_TO).await;
+    simulation::sleep(HANDOVER_TIMEOUT).await;
 }
 
 /// Tries to raise the cluster to a level that one of the programs does not know.
 fn raise(world: &World, asks: bool) {
-    world.old_ones_stay.store(true, Ordering::Relaxed);
+    world.keep_old_programs.store(true, Ordering::Relaxed);
     match asks {
         // It may be refused.
         true => drop(world.directory.levels.raise()),
-        false => world.directory.levels.raise_blindly(),
+        false => world.directory.levels.raise_unchecked(),
     }
 }
 
 /// Downgrades some machines to the older program and restarts them. `crash` determines which data survives.
-async fn go_back(world: &Arc<World>, machines: &[Machine], crash: Crash) -> Result<(), Violation> {
+async fn downgrade(world: &Arc<World>, machines: &[Machine], crash: Crash) -> Result<(), Violation> {
     for machine in machines {
         world.crash(machine, crash);
-        machine.install(Level::KNOWN);
+        machine.install(Level::MAX_SUPPORTED);
     }
     for machine in machines {
         world.start(machine).await?;
@@ -144,20 +144,20 @@ async fn go_back(world: &Arc<World>, machines: &[Machine], crash: Crash) -> Resu
 }
 
 /// Two of three nodes are downgraded just as the level is raised. While they run, the group must accept writes.
-async fn go_back_before_it_is_taken_up(world: &Arc<World>) -> Result<(), Violation> {
+async fn downgrade_before_level_is_adopted(world: &Arc<World>) -> Result<(), Violation> {
     let (newer, older) = world.machines.split_at(1);
-    world.old_ones_stay.store(true, Ordering::Relaxed);
-    world.directory.levels.raise_blindly();
-    go_back(world, older, Crash::KeepAll).await?;
-    lead_from(world, newer).await;
+    world.keep_old_programs.store(true, Ordering::Relaxed);
+    world.directory.levels.raise_unchecked();
+    downgrade(world, older, Crash::KeepAll).await?;
+    move_leaders_to(world, newer).await;
     hang::write_everywhere(world).await?;
-    world.old_ones_stay.store(false, Ordering::Relaxed);
+    world.keep_old_programs.store(false, Ordering::Relaxed);
     Ok(())
 }
 
 /// A node encodes a command for a level that its group has not adopted, as it could after continuing from an old copy. Without
 /// the rule, the leader does not learn the command's level.
-async fn take_group_for_newer(world: &World, is_in_force: bool) {
+async fn propose_above_group_level(world: &World, is_in_force: bool) {
     let (group, machine) = (world.groups[0].group, &world.machines[0]);
     let Some((_, replicator)) = machine.replicator() else {
         return;
@@ -171,18 +171,18 @@ async fn take_group_for_newer(world: &World, is_in_force: bool) {
 
 /// A node is downgraded after its group has adopted the level. Its disk has that entry in the log, but nothing of the level in
 /// its rows.
-async fn go_back_after_it_is_taken_up(world: &Arc<World>) -> Result<(), Violation> {
+async fn downgrade_after_level_is_adopted(world: &Arc<World>) -> Result<(), Violation> {
     let (group, machine) = (world.groups[0].group, &world.machines[2]);
-    world.directory.levels.raise_blindly();
+    world.directory.levels.raise_unchecked();
     let has_taken_up = |machine: &Machine| {
         let replicator = machine.replicator();
         replicator.is_some_and(|(_, replicator)| replicator.level(group) >= NEXT)
     };
-    until(|| has_taken_up(machine)).await;
-    simulation::sleep(SYNCED).await;
-    world.old_ones_stay.store(true, Ordering::Relaxed);
-    go_back(world, std::slice::from_ref(machine), Crash::LoseUnsynced).await?;
+    wait_until(|| has_taken_up(machine)).await;
+    simulation::sleep(SYNC_WAIT).await;
+    world.keep_old_programs.store(true, Ordering::Relaxed);
+    downgrade(world, std::slice::from_ref(machine), Crash::LoseUnsynced).await?;
     write_and_compare(world).await?;
-    world.old_ones_stay.store(false, Ordering::Relaxed);
+    world.keep_old_programs.store(false, Ordering::Relaxed);
     Ok(())
 }

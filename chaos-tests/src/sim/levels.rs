@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::FutureExt;
-use mail_model::{GroupId, Level, LevelMark, NodeId, NotRaised, may_raise};
+use mail_model::{GroupId, Level, LevelMark, NodeId, RaiseLevelError, may_raise};
 use replication::Replicator;
 use replication::simulation::{self, SimTypes};
 use shelf::Crash;
@@ -23,7 +23,7 @@ use super::world::{Machine, Running, World};
 use super::{disks, nemesis};
 
 /// How long a machine waits for a group to adopt a level before it continues with other work.
-const TAKEN_UP_WITHIN: Duration = Duration::from_secs(2);
+const ADOPT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The directory's level state.
 pub struct Levels(Mutex<Rows>);
@@ -41,8 +41,8 @@ impl Levels {
     /// Creates the state of a cluster that the older program bootstrapped.
     pub(super) fn of(nodes: impl Iterator<Item = NodeId>, groups: impl Iterator<Item = GroupId>) -> Self {
         Self(Mutex::new(Rows {
-            cluster: Level::KNOWN,
-            wanted: Level::KNOWN,
+            cluster: Level::MAX_SUPPORTED,
+            wanted: Level::MAX_SUPPORTED,
             nodes: nodes.map(|node| (node, None)).collect(),
             groups: groups.map(|group| (group, Level::FIRST)).collect(),
         }))
@@ -64,12 +64,12 @@ impl Levels {
     }
 
     /// Whether every program has announced its level.
-    pub(super) fn know_all(&self) -> bool {
+    pub(super) fn all_announced(&self) -> bool {
         self.rows().nodes.values().all(Option::is_some)
     }
 
     /// Raises the cluster to the next level.
-    pub(super) fn raise(&self) -> Result<(), NotRaised> {
+    pub(super) fn raise(&self) -> Result<(), RaiseLevelError> {
         let mut rows = self.rows();
         let to = rows.cluster.next();
         let nodes = rows.nodes.iter().map(|(node, knows)| (*node, *knows));
@@ -80,7 +80,7 @@ impl Levels {
     }
 
     /// Raises the level without any checks.
-    pub(super) fn raise_blindly(&self) {
+    pub(super) fn raise_unchecked(&self) {
         let mut rows = self.rows();
         rows.cluster = rows.cluster.next();
     }
@@ -98,7 +98,7 @@ impl Levels {
         self.rows().groups.remove(&group);
     }
 
-    fn note(&self, group: GroupId, level: Level) {
+    fn record_group_level(&self, group: GroupId, level: Level) {
         let mut rows = self.rows();
         let noted = rows.groups.entry(group).or_default();
         *noted = level.max(*noted);
@@ -106,9 +106,13 @@ impl Levels {
 }
 
 /// Gives each machine one of the two programs, before it starts for the first time.
-pub(super) fn mix(world: &World) {
+pub(super) fn assign_mixed_programs(world: &World) {
     for machine in &world.machines {
-        machine.install(if world.random(4) == 0 { Level::KNOWN } else { NEXT });
+        machine.install(if world.random(4) == 0 {
+            Level::MAX_SUPPORTED
+        } else {
+            NEXT
+        });
     }
 }
 
@@ -116,17 +120,20 @@ pub(super) fn mix(world: &World) {
 /// running.
 pub(super) fn announce(world: &World, machine: &Machine, running: &Running) -> bool {
     let Running { replicator, shelves } = running;
-    if world.network.reaches_most(machine.id, world.members().count()) {
+    if world.network.reaches_majority(machine.id, world.members().count()) {
         let seen = shelves
             .values()
             .map(|shelf| shelf.level().level)
             .max()
             .unwrap_or_default();
-        let cluster = world.directory.levels.announce(machine.id, world.takes(machine), seen);
+        let cluster = world
+            .directory
+            .levels
+            .announce(machine.id, world.max_accepted_level(machine), seen);
         replicator.record_level(&LevelMark::of(cluster));
     }
-    let is_too_old = replicator.met_newer_level().now_or_never().is_some();
-    if !is_too_old || world.old_ones_stay.load(Ordering::Relaxed) {
+    let is_too_old = replicator.wait_for_unsupported_level().now_or_never().is_some();
+    if !is_too_old || world.keep_old_programs.load(Ordering::Relaxed) {
         return true;
     }
     world.crash(machine, Crash::KeepAll);
@@ -135,25 +142,25 @@ pub(super) fn announce(world: &World, machine: &Machine, running: &Running) -> b
 }
 
 /// Makes a group that this machine leads adopt the next level, if the cluster is at a higher one.
-pub(super) async fn take_up(world: &World, replicator: &Replicator<SimTypes>, group: GroupId) {
+pub(super) async fn adopt_level(world: &World, replicator: &Replicator<SimTypes>, group: GroupId) {
     let levels = &world.directory.levels;
     let (noted, allowed) = (levels.group(group), levels.cluster());
     if noted >= allowed {
         return;
     }
     // Without a majority, the entry waits until there is one.
-    let taken_up = simulation::timeout(TAKEN_UP_WITHIN, replicator.take_up_level(group, allowed)).await;
+    let taken_up = simulation::timeout(ADOPT_TIMEOUT, replicator.raise_level(group, allowed)).await;
     if let Some(Ok(Some(level))) = taken_up {
-        levels.note(group, level);
+        levels.record_group_level(group, level);
     }
 }
 
 /// Starts a machine with the other program, and returns the outcome.
 pub(super) async fn change_program(world: &Arc<World>, machine: &Machine) -> Result<&'static str, Violation> {
     let is_newer = machine.knows() < NEXT;
-    world.crash(machine, nemesis::some_crash(world));
-    machine.install(if is_newer { NEXT } else { Level::KNOWN });
-    disks::mend(machine);
+    world.crash(machine, nemesis::random_crash(world));
+    machine.install(if is_newer { NEXT } else { Level::MAX_SUPPORTED });
+    disks::clear_faults(machine);
     world.start(machine).await?;
     Ok(match (is_newer, machine.knows() < NEXT) {
         (true, _) => "newer program",
@@ -180,7 +187,7 @@ pub(super) fn upgrade(world: &World) {
 }
 
 /// Restarts machines that exited because their programs were too old, and retries a pending level raise.
-pub(super) async fn go_on(world: &Arc<World>) -> Result<(), Violation> {
+pub(super) async fn resume_upgrade(world: &Arc<World>) -> Result<(), Violation> {
     let levels = &world.directory.levels;
     let wanted = levels.rows().wanted;
     if levels.cluster() < wanted {
@@ -208,7 +215,7 @@ pub(super) fn unsettled(world: &World) -> Option<Violation> {
     }
     let too_old = world
         .members()
-        .find(|machine| !machine.is_up() || world.takes(machine) < cluster)?;
+        .find(|machine| !machine.is_up() || world.max_accepted_level(machine) < cluster)?;
     let what = format!("{} is too old for level {cluster}", too_old.id);
     Some(Violation::DoesNotStart(what))
 }

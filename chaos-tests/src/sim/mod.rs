@@ -35,12 +35,12 @@ pub use oracle::Violation;
 pub use world::Shape;
 
 /// How long the faults go on, in virtual time.
-pub const FAULTS: Duration = Duration::from_secs(40);
+pub const FAULT_DURATION: Duration = Duration::from_secs(40);
 /// How long a healed cluster may take until every group accepts writes again, in virtual time.
-pub const HEAL: Duration = Duration::from_secs(20);
+pub const HEAL_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long a healed cluster may take until every group has all its replicas, in virtual time. It allows for a replica comparison
 /// that began while one replica could not answer.
-pub const WHOLE: Duration = Duration::from_secs(90);
+pub const REPLICATION_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// Statistics of a run, which show that it did real work.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -72,7 +72,7 @@ pub fn run_clocks(seed: u64) -> Result<Report, Violation> {
         let world = Arc::new(world::World::new(seed, Shape::THREE_NODES));
         world.start_all().await?;
         let load = client::start(&world);
-        let faults = clocks::inject_faults(&world, FAULTS).await?;
+        let faults = clocks::inject_faults(&world, FAULT_DURATION).await?;
         load.stop().await;
         nemesis::heal(&world).await?;
         oracle::check_log_times(&world).await?;
@@ -109,7 +109,7 @@ pub fn run_unfit_shelves(seed: u64, shape: Shape) -> Result<Report, Violation> {
         world.start_all().await?;
         nemesis::heal(&world).await?;
         let load = client::start(&world);
-        let faults = unfit::each_and_all(&world).await?;
+        let faults = unfit::mark_each_then_all_unfit(&world).await?;
         load.stop().await;
         nemesis::heal(&world).await?;
         let mut report = oracle::scan(&world).await?;
@@ -125,10 +125,10 @@ pub fn run_unfit_shelves(seed: u64, shape: Shape) -> Result<Report, Violation> {
 pub fn run(seed: u64, shape: Shape) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(world::World::new(seed, shape));
-        levels::mix(&world);
+        levels::assign_mixed_programs(&world);
         world.start_all().await?;
         let load = client::start_with_lulls(&world);
-        let faults = nemesis::inject_faults(&world, FAULTS).await?;
+        let faults = nemesis::inject_faults(&world, FAULT_DURATION).await?;
         load.stop().await;
         if world.random(2) == 0 {
             levels::upgrade(&world);

@@ -13,7 +13,7 @@ use super::forget;
 use super::levels;
 use super::oracle::Violation;
 use super::world::{Machine, World};
-use super::{HEAL, WHOLE};
+use super::{HEAL_TIMEOUT, REPLICATION_TIMEOUT};
 
 /// Injects faults for `duration`. Returns the count of each kind.
 ///
@@ -22,18 +22,18 @@ use super::{HEAL, WHOLE};
 pub async fn inject_faults(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'static str, usize>, Violation> {
     let end = simulation::elapsed() + duration;
     let mut faults = BTreeMap::new();
-    world.directory.let_intact_move(true);
+    world.directory.allow_intact_moves(true);
     while simulation::elapsed() < end {
         simulation::sleep(Duration::from_millis(200 + world.random(2_500))).await;
-        let may_forget = world.directory.is_whole() && world.machines.len() > 1;
+        let may_forget = world.directory.is_fully_replicated() && world.machines.len() > 1;
         if may_forget && world.random(12) == 0 {
             // Repeat this fault only after all replicas that it destroyed have successors.
-            forget::forget(world).await?;
+            forget::lose_synced_data(world).await?;
             *faults.entry("forgotten tail").or_default() += 1;
         }
-        *faults.entry(strike(world).await?).or_default() += 1;
+        *faults.entry(inject_random_fault(world).await?).or_default() += 1;
     }
-    world.directory.let_intact_move(false);
+    world.directory.allow_intact_moves(false);
     Ok(faults)
 }
 
@@ -45,7 +45,7 @@ pub(super) fn set_on_all(world: &World, change: impl Fn(&mut MemFaults)) {
     }
 }
 
-pub(crate) fn some_crash(world: &World) -> Crash {
+pub(crate) fn random_crash(world: &World) -> Crash {
     match world.random(3) {
         0 => Crash::LoseUnsynced,
         1 => Crash::KeepPrefix {
@@ -55,11 +55,11 @@ pub(crate) fn some_crash(world: &World) -> Crash {
     }
 }
 
-async fn strike(world: &Arc<World>) -> Result<&'static str, Violation> {
+async fn inject_random_fault(world: &Arc<World>) -> Result<&'static str, Violation> {
     let machine = world.pick(&world.machines);
     Ok(match world.random(15) {
         0 | 1 => {
-            world.crash(machine, some_crash(world));
+            world.crash(machine, random_crash(world));
             "crash"
         }
         2 | 3 => {
@@ -68,14 +68,14 @@ async fn strike(world: &Arc<World>) -> Result<&'static str, Violation> {
         }
         4 => {
             for machine in &world.machines {
-                world.crash(machine, some_crash(world));
+                world.crash(machine, random_crash(world));
             }
             simulation::sleep(Duration::from_millis(world.random(3_000))).await;
             restart_all(world).await?;
             "power cut"
         }
         5 => {
-            part(world, machine);
+            partition(world, machine);
             "partition"
         }
         6 => {
@@ -90,7 +90,7 @@ async fn strike(world: &Arc<World>) -> Result<&'static str, Violation> {
             "wrong clock"
         }
         8 if world.directory.drain(world, world.pick(&world.groups).group) => "drain",
-        8..12 => disks::spoil(world, machine),
+        8..12 => disks::inject_fault(world, machine),
         12 => levels::change_program(world, machine).await?,
         13 => levels::try_to_raise(world),
         _ => {
@@ -99,7 +99,7 @@ async fn strike(world: &Arc<World>) -> Result<&'static str, Violation> {
             faults.stalled = !faults.stalled;
             disk.set_faults(faults);
             if world.random(2) == 0 {
-                world.network.mend();
+                world.network.heal();
             }
             "stall"
         }
@@ -107,7 +107,7 @@ async fn strike(world: &Arc<World>) -> Result<&'static str, Violation> {
 }
 
 /// Partitions a machine: completely, in one direction, or from only one other machine.
-pub(crate) fn part(world: &World, machine: &Machine) {
+pub(crate) fn partition(world: &World, machine: &Machine) {
     let others: Vec<_> = world.machines.iter().filter(|other| other.id != machine.id).collect();
     if others.is_empty() {
         return;
@@ -127,9 +127,9 @@ pub(crate) fn part(world: &World, machine: &Machine) {
 
 pub(crate) async fn restart_all(world: &Arc<World>) -> Result<(), Violation> {
     for machine in &world.machines {
-        disks::end_failed(world, machine);
+        disks::stop_if_shelf_failed(world, machine);
         if !machine.is_up() {
-            disks::mend(machine);
+            disks::clear_faults(machine);
             world.start(machine).await?;
         }
     }
@@ -137,7 +137,7 @@ pub(crate) async fn restart_all(world: &Arc<World>) -> Result<(), Violation> {
 }
 
 /// Describes the replicas that are being moved or were given up, and those that have stopped, with the reason.
-pub(super) fn not_settled(world: &World) -> String {
+pub(super) fn describe_unsettled(world: &World) -> String {
     let stopped = world.statuses().into_iter().filter_map(|status| {
         let why = status.stopped?;
         Some(format!(
@@ -145,7 +145,11 @@ pub(super) fn not_settled(world: &World) -> String {
             status.replica, status.group
         ))
     });
-    let moving = world.directory.in_motion().into_iter().map(|row| format!("{row:?}"));
+    let moving = world
+        .directory
+        .moving_replicas()
+        .into_iter()
+        .map(|row| format!("{row:?}"));
     moving.chain(stopped).collect::<Vec<_>>().join("; ")
 }
 
@@ -155,25 +159,25 @@ pub(super) fn not_settled(world: &World) -> String {
 /// # Errors
 /// When a group does not get there in time.
 pub async fn heal(world: &Arc<World>) -> Result<(), Violation> {
-    world.network.mend();
+    world.network.heal();
     set_on_all(world, |faults| *faults = MemFaults::default());
     for machine in &world.machines {
         machine.skew(0);
     }
     restart_all(world).await?;
-    let end = simulation::elapsed() + WHOLE;
+    let end = simulation::elapsed() + REPLICATION_TIMEOUT;
     loop {
         let unsettled = levels::unsettled(world);
-        if unsettled.is_none() && world.directory.is_whole() {
+        if unsettled.is_none() && world.directory.is_fully_replicated() {
             break;
         }
         if simulation::elapsed() > end {
-            return Err(unsettled.unwrap_or_else(|| Violation::NotWhole(not_settled(world))));
+            return Err(unsettled.unwrap_or_else(|| Violation::NotWhole(describe_unsettled(world))));
         }
         simulation::sleep(Duration::from_millis(100)).await;
-        levels::go_on(world).await?;
+        levels::resume_upgrade(world).await?;
     }
-    let end = simulation::elapsed() + HEAL;
+    let end = simulation::elapsed() + HEAL_TIMEOUT;
     for group in world.directory.open_groups() {
         for machine in &world.machines {
             let Some((_, replicator)) = machine.replicator() else {

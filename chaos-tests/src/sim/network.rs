@@ -12,7 +12,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{Level, NodeId};
 use rand::{RngExt, SeedableRng, rngs::StdRng};
-use replication::simulation::{self, Question, SimTypes};
+use replication::simulation::{self, SafetyRequest, SimTypes};
 use replication::{BoxFuture, Class, GroupClient, Handler, Replicator, Transport, TransportError};
 use tokio::sync::oneshot;
 
@@ -20,7 +20,7 @@ use super::journal::NEXT;
 
 /// A node that answers.
 #[derive(Clone)]
-struct Up {
+struct ConnectedNode {
     start: u64,
     /// The highest level that its program knows.
     knows: Level,
@@ -29,17 +29,17 @@ struct Up {
 
 struct State {
     rng: StdRng,
-    up: BTreeMap<NodeId, Up>,
+    up: BTreeMap<NodeId, ConnectedNode>,
     /// The blocked links, each in one direction.
     cut: BTreeSet<(NodeId, NodeId)>,
     lost_percent: u32,
     delay_us_max: u64,
     /// Questions that never arrive at a node.
-    unheard: BTreeSet<(NodeId, Question)>,
+    dropped_questions: BTreeSet<(NodeId, SafetyRequest)>,
     /// Whether the network answers yes for every shelf when asked if it admits a level, without asking the shelf.
     admits_all: bool,
     /// Whether a frame's format depends on what the sending program knows instead of on the group's level.
-    has_wilful_frames: bool,
+    frames_ignore_group_level: bool,
     /// Calls by class.
     calls: BTreeMap<Class, u64>,
 }
@@ -51,7 +51,7 @@ pub struct Network {
 }
 
 /// The delay of a healthy network.
-const CALM_DELAY_US: u64 = 2_000;
+const HEALTHY_DELAY_US: u64 = 2_000;
 
 impl Network {
     /// Creates a healthy network.
@@ -62,10 +62,10 @@ impl Network {
             up: BTreeMap::new(),
             cut: BTreeSet::new(),
             lost_percent: 0,
-            delay_us_max: CALM_DELAY_US,
-            unheard: BTreeSet::new(),
+            delay_us_max: HEALTHY_DELAY_US,
+            dropped_questions: BTreeSet::new(),
             admits_all: false,
-            has_wilful_frames: false,
+            frames_ignore_group_level: false,
             calls: BTreeMap::new(),
         };
         Self {
@@ -85,7 +85,7 @@ impl Network {
             start,
         };
         replicator.connect(Arc::new(port));
-        let up = Up {
+        let up = ConnectedNode {
             start,
             knows,
             replicator,
@@ -105,20 +105,20 @@ impl Network {
 
     /// Whether a node can reach enough others to form a majority of `nodes`.
     #[must_use]
-    pub fn reaches_most(&self, node: NodeId, nodes: usize) -> bool {
+    pub fn reaches_majority(&self, node: NodeId, nodes: usize) -> bool {
         let state = self.lock();
         let is_cut = |other| state.cut.contains(&(node, other)) || state.cut.contains(&(other, node));
         2 * state.up.keys().filter(|other| !is_cut(**other)).count() > nodes
     }
 
     /// Stops delivering this question to a node, even on a healthy network.
-    pub fn silence(&self, node: NodeId, question: Question) {
-        self.lock().unheard.insert((node, question));
+    pub fn silence(&self, node: NodeId, question: SafetyRequest) {
+        self.lock().dropped_questions.insert((node, question));
     }
 
     /// Delivers all questions again.
-    pub fn let_speak(&self) {
-        self.lock().unheard.clear();
+    pub fn clear_silences(&self) {
+        self.lock().dropped_questions.clear();
     }
 
     /// From now on, answers yes when a shelf is asked if it admits a level, without asking the shelf.
@@ -127,8 +127,8 @@ impl Network {
     }
 
     /// From now on, a program that knows [`NEXT`] writes frames in that format, regardless of the group's level.
-    pub fn write_frames_wilfully(&self) {
-        self.lock().has_wilful_frames = true;
+    pub fn ignore_group_level_in_frames(&self) {
+        self.lock().frames_ignore_group_level = true;
     }
 
     /// How many calls of a class there were so far.
@@ -137,9 +137,10 @@ impl Network {
         self.lock().calls.get(&class).copied().unwrap_or(0)
     }
 
-    fn is_heard(&self, node: NodeId, request: &Bytes) -> bool {
-        let unheard = &self.lock().unheard;
-        unheard.is_empty() || simulation::question(request).is_none_or(|question| !unheard.contains(&(node, question)))
+    fn is_deliverable(&self, node: NodeId, request: &Bytes) -> bool {
+        let unheard = &self.lock().dropped_questions;
+        unheard.is_empty()
+            || simulation::safety_request(request).is_none_or(|question| !unheard.contains(&(node, question)))
     }
 
     /// Drops a share of the frames, and delays the rest by up to `delay`.
@@ -150,11 +151,11 @@ impl Network {
     }
 
     /// Heals the network.
-    pub fn mend(&self) {
+    pub fn heal(&self) {
         let mut state = self.lock();
         state.cut.clear();
         state.lost_percent = 0;
-        state.delay_us_max = CALM_DELAY_US;
+        state.delay_us_max = HEALTHY_DELAY_US;
     }
 
     fn delay(&self) -> Duration {
@@ -170,7 +171,7 @@ impl Network {
         state.cut.contains(&(from, to)) || state.rng.random_range(0..100) < percent
     }
 
-    fn node(&self, node: NodeId) -> Option<Up> {
+    fn node(&self, node: NodeId) -> Option<ConnectedNode> {
         self.lock().up.get(&node).cloned()
     }
 
@@ -179,14 +180,14 @@ impl Network {
     }
 
     /// Whether a node sends a request in the [`NEXT`] format.
-    fn has_next_form(&self, from: &Up, request: &Bytes) -> bool {
+    fn has_next_form(&self, from: &ConnectedNode, request: &Bytes) -> bool {
         let group = (from.knows >= NEXT).then(|| simulation::group(request)).flatten();
-        group.is_some_and(|group| from.replicator.level(group) >= NEXT || self.lock().has_wilful_frames)
+        group.is_some_and(|group| from.replicator.level(group) >= NEXT || self.lock().frames_ignore_group_level)
     }
 
     /// Whether the network answers this request itself.
     fn admits(&self, request: &Bytes) -> bool {
-        self.lock().admits_all && simulation::question(request) == Some(Question::Admit)
+        self.lock().admits_all && simulation::safety_request(request) == Some(SafetyRequest::Admit)
     }
 }
 
@@ -208,7 +209,7 @@ impl Port {
             let _ = replied.send(simulation::admitted());
             return Ok(());
         }
-        if network.loses(self.from, to) || !network.is_heard(to, &request) {
+        if network.loses(self.from, to) || !network.is_deliverable(to, &request) {
             return Ok(());
         }
         let has_next_form = network.has_next_form(&sender, &request);
@@ -218,7 +219,7 @@ impl Port {
             return Err(TransportError::Unreachable(to));
         };
         let request = match has_next_form && receiver.knows < NEXT {
-            true => simulation::in_later_form(&request),
+            true => simulation::with_newer_version(&request),
             false => request,
         };
         let (from, start) = (self.from, receiver.start);

@@ -22,14 +22,14 @@ use replication::{GroupClient, simulation};
 use super::client;
 use super::journal::{self, Item, KEYS};
 use super::world::{self, Machine, World};
-use super::{HEAL, Report, WHOLE};
+use super::{HEAL_TIMEOUT, REPLICATION_TIMEOUT, Report};
 
 /// Log time may be ahead by the tolerated clock skew.
 const LOG_TIME_AHEAD_MS: i64 = 5_500;
 /// Log time may be behind by that skew plus the healing time.
 const LOG_TIME_BEHIND_MS: i64 = LOG_TIME_AHEAD_MS + 20_000;
 /// The number of passes over all blobs after which none may still be damaged.
-const MENDING_TURNS: u32 = 3;
+const REPAIR_PASSES: u32 = 3;
 
 /// A violated invariant.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -191,22 +191,22 @@ impl Violation {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Fate {
+enum AppendOutcome {
     Unknown,
     NotDone,
     Acknowledged(u64),
 }
 
-struct Begun {
+struct AppendRecord {
     group: GroupId,
     key: u8,
     with_blob: bool,
-    fate: Fate,
+    fate: AppendOutcome,
 }
 
 #[derive(Default)]
 struct State {
-    begun: Vec<Begun>,
+    begun: Vec<AppendRecord>,
     longest: HashMap<(GroupId, u8), Vec<Item>>,
     reads: usize,
     violation: Option<Violation>,
@@ -224,12 +224,12 @@ impl Oracle {
     }
 
     /// Records a violation. Only the first one is reported.
-    pub(super) fn found(&self, violation: Violation) {
+    pub(super) fn record_violation(&self, violation: Violation) {
         self.lock().violation.get_or_insert(violation);
     }
 
     /// Accepts that a replica with a diverged state was found, because the scenario expects it.
-    pub(super) fn forgive_odd_ones(&self) {
+    pub(super) fn allow_diverged_replicas(&self) {
         self.lock()
             .violation
             .take_if(|violation| matches!(violation, Violation::Odd { .. }));
@@ -238,8 +238,8 @@ impl Oracle {
     /// Returns a new value, whose outcome is not known yet.
     pub fn begin(&self, group: GroupId, key: u8, with_blob: bool) -> u64 {
         let mut state = self.lock();
-        let fate = Fate::Unknown;
-        state.begun.push(Begun {
+        let fate = AppendOutcome::Unknown;
+        state.begun.push(AppendRecord {
             group,
             key,
             with_blob,
@@ -248,24 +248,24 @@ impl Oracle {
         state.begun.len() as u64
     }
 
-    fn set(&self, value: u64, fate: Fate) {
+    fn set(&self, value: u64, fate: AppendOutcome) {
         let at = usize::try_from(value).expect("fits") - 1;
         self.lock().begun[at].fate = fate;
     }
 
     /// Records that a value was acknowledged at `position`, counted from 1.
     pub fn acknowledged(&self, value: u64, position: u64) {
-        self.set(value, Fate::Acknowledged(position));
+        self.set(value, AppendOutcome::Acknowledged(position));
     }
 
     /// Records that a value was not appended and never will be.
     pub fn not_done(&self, value: u64) {
-        self.set(value, Fate::NotDone);
+        self.set(value, AppendOutcome::NotDone);
     }
 
     /// Records that the client got no answer.
     pub fn unknown(&self, value: u64) {
-        self.set(value, Fate::Unknown);
+        self.set(value, AppendOutcome::Unknown);
     }
 
     /// Returns the values that a read which begins now must show.
@@ -273,13 +273,13 @@ impl Oracle {
         let state = self.lock();
         let values = (1..).zip(&state.begun);
         let promised = values.filter(|(_, begun)| {
-            begun.group == group && begun.key == key && matches!(begun.fate, Fate::Acknowledged(_))
+            begun.group == group && begun.key == key && matches!(begun.fate, AppendOutcome::Acknowledged(_))
         });
         promised.map(|(value, _)| value).collect()
     }
 
     /// Checks the result of a read.
-    pub fn saw(&self, group: GroupId, key: u8, promised: &BTreeSet<u64>, items: &[Item]) {
+    pub fn check_read(&self, group: GroupId, key: u8, promised: &BTreeSet<u64>, items: &[Item]) {
         let mut state = self.lock();
         state.reads += 1;
         let shown: BTreeSet<_> = items.iter().map(|item| item.value).collect();
@@ -300,7 +300,7 @@ impl Oracle {
     }
 
     /// Checks a list at the end of a run against what was promised.
-    fn judge(&self, group: GroupId, key: u8, items: &[Item]) -> Result<(), Violation> {
+    fn check_final_list(&self, group: GroupId, key: u8, items: &[Item]) -> Result<(), Violation> {
         let state = self.lock();
         let mut seen = BTreeSet::new();
         for item in items {
@@ -321,7 +321,7 @@ impl Oracle {
             else {
                 return extra("though nobody put it there");
             };
-            if begun.fate == Fate::NotDone {
+            if begun.fate == AppendOutcome::NotDone {
                 return extra("though it was said not to be done");
             }
             if begun.with_blob != (item.blob != 0) {
@@ -332,7 +332,7 @@ impl Oracle {
             }
         }
         for (value, begun) in (1..).zip(&state.begun) {
-            if let Fate::Acknowledged(position) = begun.fate
+            if let AppendOutcome::Acknowledged(position) = begun.fate
                 && begun.group == group
                 && begun.key == key
             {
@@ -352,12 +352,12 @@ impl Oracle {
 
     fn report(&self) -> Report {
         let state = self.lock();
-        let count = |wanted: fn(&Fate) -> bool| state.begun.iter().filter(|begun| wanted(&begun.fate)).count();
+        let count = |wanted: fn(&AppendOutcome) -> bool| state.begun.iter().filter(|begun| wanted(&begun.fate)).count();
         Report {
             successions: 0,
-            acknowledged: count(|fate| matches!(fate, Fate::Acknowledged(_))),
-            not_done: count(|fate| *fate == Fate::NotDone),
-            unknown: count(|fate| *fate == Fate::Unknown),
+            acknowledged: count(|fate| matches!(fate, AppendOutcome::Acknowledged(_))),
+            not_done: count(|fate| *fate == AppendOutcome::NotDone),
+            unknown: count(|fate| *fate == AppendOutcome::Unknown),
             reads: state.reads,
             faults: BTreeMap::new(),
             level: Level::FIRST,
@@ -379,7 +379,7 @@ pub async fn scan(world: &Arc<World>) -> Result<Report, Violation> {
     for group in world.directory.open_groups() {
         for key in 0..KEYS {
             let items = lists_at_all_nodes(world, group, key).await?;
-            world.oracle.judge(group, key, &items)?;
+            world.oracle.check_final_list(group, key, &items)?;
             check_blobs(world, group, &items).await?;
             (group, key, &items).hash(&mut digest);
             lists.push((group, items));
@@ -391,7 +391,7 @@ pub async fn scan(world: &Arc<World>) -> Result<Report, Violation> {
     for (group, items) in &lists {
         check_blobs(world, *group, items).await?;
     }
-    check_mended(world, &lists).await?;
+    check_blobs_repaired(world, &lists).await?;
     let mut report = world.oracle.report();
     report.digest = digest.finish();
     report.level = world.directory.levels.cluster();
@@ -400,9 +400,9 @@ pub async fn scan(world: &Arc<World>) -> Result<Report, Violation> {
 
 /// All replicas of a group have the same state at the same entry.
 pub(super) async fn check_states(world: &World, group: GroupId) -> Result<(), Violation> {
-    world.network.let_speak();
+    world.network.clear_silences();
     // One of them may still be waiting for a snapshot.
-    let end = simulation::elapsed() + WHOLE;
+    let end = simulation::elapsed() + REPLICATION_TIMEOUT;
     let mut what = "its replicas are not compared".to_owned();
     while simulation::elapsed() < end {
         for (_, replicator) in world.machines.iter().filter_map(Machine::replicator) {
@@ -424,8 +424,8 @@ pub(super) async fn check_states(world: &World, group: GroupId) -> Result<(), Vi
 
 /// Checks that good copies replace damaged blobs. It takes a few passes, because damage to a blob that is still in memory is
 /// found later.
-async fn check_mended(world: &Arc<World>, lists: &[(GroupId, Vec<Item>)]) -> Result<(), Violation> {
-    for _ in 0..MENDING_TURNS {
+async fn check_blobs_repaired(world: &Arc<World>, lists: &[(GroupId, Vec<Item>)]) -> Result<(), Violation> {
+    for _ in 0..REPAIR_PASSES {
         let misreads = world.misreads();
         for (group, items) in lists {
             check_blobs(world, *group, items).await?;
@@ -445,10 +445,12 @@ async fn lists_at_all_nodes(world: &Arc<World>, group: GroupId, key: u8) -> Resu
             continue;
         };
         let token = replicator
-            .read_index(group, HEAL)
+            .read_index(group, HEAL_TIMEOUT)
             .await
             .map_err(|error| not_healed(error.to_string()))?;
-        let answer = replicator.query(group, token, Bytes::from(vec![key]), HEAL).await;
+        let answer = replicator
+            .query(group, token, Bytes::from(vec![key]), HEAL_TIMEOUT)
+            .await;
         let answer = answer.map_err(|error| not_healed(error.to_string()))?;
         let items = world.journal(machine).items(&answer.reply);
         if first.get_or_insert_with(|| items.clone()) != &items {
@@ -469,13 +471,13 @@ pub async fn check_log_times(world: &Arc<World>) -> Result<(), Violation> {
         let Some((_, replicator)) = world.machines.iter().find_map(|machine| machine.replicator()) else {
             continue;
         };
-        let token = replicator.read_index(group, HEAL).await;
+        let token = replicator.read_index(group, HEAL_TIMEOUT).await;
         let token = token.map_err(|error| not_healed(error.to_string()))?;
         let request = Bytes::from_static(&[journal::LOG_TIME]);
-        let answer = replicator.query(group, token, request, HEAL).await;
+        let answer = replicator.query(group, token, request, HEAL_TIMEOUT).await;
         let answer = answer.map_err(|error| not_healed(error.to_string()))?.reply;
         let log_time = answer.iter().fold(0_i64, |number, byte| number << 8 | i64::from(*byte));
-        let ahead_ms = log_time - world::right_time_ms();
+        let ahead_ms = log_time - world::correct_time_ms();
         if !(-LOG_TIME_BEHIND_MS..=LOG_TIME_AHEAD_MS).contains(&ahead_ms) {
             return Err(Violation::LogTime { group, ahead_ms });
         }

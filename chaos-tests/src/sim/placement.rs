@@ -10,8 +10,8 @@ use std::time::Duration;
 use cluster_directory::{ChangeSeats, ReplaceReplica, SteerRebalance};
 use mail_model::GroupId;
 use placement::{
-    Assignment, LocalStep, Move, OnShelf, Planner, SeatPlanner, SeatStep, Situation, Stage, Why, group_plan,
-    local_steps, wanted_members, wanted_votes,
+    Assignment, LocalStep, Move, MoveReason, Planner, PlannerInput, SeatPlanner, SeatStep, Stage, StoredReplica,
+    group_plan, local_steps, wanted_members, wanted_votes,
 };
 use replication::simulation::{self, SimTypes};
 use replication::{Health, MemberProgress, ReplicaPlace, Replicator};
@@ -24,7 +24,7 @@ use super::oracle::Violation;
 use super::world::{Machine, Running, World, wall_ms};
 
 /// The poll interval.
-const LOOK: Duration = Duration::from_millis(300);
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
 
 /// The replicas of a group are compared in one of this many polls.
 const COMPARED_ONE_IN: u64 = 30;
@@ -36,13 +36,13 @@ const REPLACE_AFTER: Duration = Duration::from_secs(8);
 fn decide(directory: &Directory, (planner, seat_planner): &mut (Planner, SeatPlanner), health: &Health) {
     let (rows, now) = (directory.rows(), simulation::elapsed());
     let topology = &rows.topology;
-    let situation = Situation {
-        spots: &rows.spots,
+    let situation = PlannerInput {
+        sites: &rows.spots,
         groups: &rows.groups,
         shelves: health.conditions(&rows.spots, |shelf| topology.drain(shelf)),
     };
-    planner.follow(topology.rebalance.unwrap_or_default(), now);
-    seat_planner.note_long_away(planner.long_away(now));
+    planner.set_rebalance(topology.rebalance.unwrap_or_default(), now);
+    seat_planner.set_long_unavailable(planner.long_unavailable_shelves(now));
     let steps = seat_planner.plan(&situation, &topology.seats, topology.cluster.next_group, now, wall_ms());
     let mut decisions = planner.plan(&situation, now, wall_ms());
     for (group, step) in steps {
@@ -50,12 +50,12 @@ fn decide(directory: &Directory, (planner, seat_planner): &mut (Planner, SeatPla
         if step == SeatStep::Discard {
             directory.levels.forget(group);
         }
-        directory.enter(ChangeSeats { group, step });
+        directory.must_apply(ChangeSeats { group, step });
     }
     if !directory.moves_intact.load(Ordering::Relaxed) {
-        decisions.moves.retain(|found| found.why == Why::Lost);
-    } else if let Some(steer) = decisions.steer {
-        directory.enter(SteerRebalance { steer });
+        decisions.moves.retain(|found| found.reason == MoveReason::Lost);
+    } else if let Some(steer) = decisions.rebalance_command {
+        directory.must_apply(SteerRebalance { steer });
     }
     for (row, _) in decisions.abandoned {
         // A step for seats may have dropped it.
@@ -63,7 +63,7 @@ fn decide(directory: &Directory, (planner, seat_planner): &mut (Planner, SeatPla
     }
     for Move { from, to: shelf, .. } in decisions.moves {
         let replica = from.replica;
-        directory.enter(ReplaceReplica { replica, shelf });
+        directory.must_apply(ReplaceReplica { replica, shelf });
     }
 }
 
@@ -72,7 +72,7 @@ fn decide(directory: &Directory, (planner, seat_planner): &mut (Planner, SeatPla
 pub(super) async fn plan(world: Weak<World>) {
     let mut planners = Vec::new();
     loop {
-        simulation::sleep(LOOK).await;
+        simulation::sleep(POLL_INTERVAL).await;
         let Some(world) = world.upgrade() else { return };
         let (nodes, now) = (world.directory.rows().nodes.clone(), simulation::elapsed());
         let new = || (Planner::new(REPLACE_AFTER, now), SeatPlanner::default());
@@ -88,30 +88,30 @@ pub(super) async fn plan(world: Weak<World>) {
                     is_led = true;
                     decide(&world.directory, planner, &health);
                 }
-                _ => planner.0.stand_down(now),
+                _ => planner.0.reset_timers(now),
             }
         }
     }
 }
 
 /// Runs one machine's placement steps until the world is dropped.
-pub(super) async fn tend(world: Weak<World>, number: usize) {
+pub(super) async fn run_placement(world: Weak<World>, number: usize) {
     loop {
-        simulation::sleep(LOOK).await;
+        simulation::sleep(POLL_INTERVAL).await;
         let Some(world) = world.upgrade() else { return };
         let machine = &world.machines[number];
         world.follow_shelves(machine);
         if let Some(running) = machine.running() {
-            tend_machine(&world, machine, &running).await;
+            place_on_machine(&world, machine, &running).await;
         }
     }
 }
 
-async fn tend_machine(world: &Arc<World>, machine: &Machine, running: &Running) {
+async fn place_on_machine(world: &Arc<World>, machine: &Machine, running: &Running) {
     if !levels::announce(world, machine, running) {
         return;
     }
-    let (journal, takes) = (world.journal(machine), world.takes(machine));
+    let (journal, takes) = (world.journal(machine), world.max_accepted_level(machine));
     let (replicator, said) = (&running.replicator, world.directory.rows());
     let (rows, groups, topology) = (&said.replicas, &said.groups, &said.topology);
     // A program that is too old has not yet learned of levels that it does not know.
@@ -128,7 +128,7 @@ async fn tend_machine(world: &Arc<World>, machine: &Machine, running: &Running) 
         replicator.restart_stopped(*id).await;
         // A failed disk waits for the next start.
         let Ok(on_shelf) = shelf.replicas() else { continue };
-        let on_shelf = on_shelf.into_iter().map(|info| OnShelf {
+        let on_shelf = on_shelf.into_iter().map(|info| StoredReplica {
             replica: info.id,
             group: info.group,
             // A doubtful replica is treated as lost until it is given up, and then it must be retired.
@@ -146,16 +146,18 @@ async fn tend_machine(world: &Arc<World>, machine: &Machine, running: &Running) 
             .chain(gone.local_steps(&on_shelf))
         {
             // A failed step is retried later.
-            let _ = take(world, step, replicator, shelf, place, journal).await;
+            let _ = perform_step(world, step, replicator, shelf, place, journal).await;
         }
     }
-    let mending = groups.iter().map(|(group, rows)| mend(world, rows, *group, replicator));
+    let mending = groups
+        .iter()
+        .map(|(group, rows)| repair_group(world, rows, *group, replicator));
     futures::future::join_all(mending).await;
 }
 
-async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &Replicator<SimTypes>) {
-    levels::take_up(world, replicator, group).await;
-    let caught_up = replicator.caught_up(group);
+async fn repair_group(world: &World, rows: &[Assignment], group: GroupId, replicator: &Replicator<SimTypes>) {
+    levels::adopt_level(world, replicator, group).await;
+    let caught_up = replicator.caught_up_members(group);
     for row in rows
         .iter()
         .filter(|row| row.is_on_new_seat() && caught_up.contains(&row.replica))
@@ -183,8 +185,8 @@ async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &R
             && world.compares.load(Ordering::Relaxed)
             && let Ok(Some(comparison)) = replicator.compare(group).await
         {
-            for (odd, _) in comparison.odd_ones().unwrap_or_default() {
-                world.oracle.found(Violation::Odd { group, replica: odd });
+            for (odd, _) in comparison.divergent_replicas().unwrap_or_default() {
+                world.oracle.record_violation(Violation::Odd { group, replica: odd });
                 // The run has failed, whether or not the group can spare this replica.
                 let _ = world.directory.give_up([odd]);
             }
@@ -192,7 +194,7 @@ async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &R
     }
 }
 
-async fn take(
+async fn perform_step(
     world: &World,
     step: LocalStep,
     replicator: &Replicator<SimTypes>,
@@ -203,7 +205,7 @@ async fn take(
     match step {
         LocalStep::Make(replica, group) => drop(shelf.create_replica(replica, group)?),
         LocalStep::Announce(replica) => {
-            let started = replicator.runs(replica)
+            let started = replicator.is_running(replica)
                 || replicator
                     .start_replica(shelf.replica(replica)?, place, Arc::new(journal))
                     .await
@@ -212,10 +214,10 @@ async fn take(
                 world.directory.advance(replica, Stage::Joining);
             }
         }
-        LocalStep::Found(replica) => drop(replicator.found_alone(replica).await),
+        LocalStep::Found(replica) => drop(replicator.bootstrap_alone(replica).await),
         LocalStep::GiveUp(replica) => drop(world.directory.give_up([replica])),
         LocalStep::Retire(replica) => {
-            replicator.end_replica(replica).await;
+            replicator.stop_replica(replica).await;
             shelf.retire_replica(replica)?;
         }
         LocalStep::Remove(replica) => shelf.remove_retired(replica)?,

@@ -7,8 +7,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use replication::piece::{self, PiecePlace};
-use replication::simulation::{self, Question};
+use replication::piece::{self, PiecePosition};
+use replication::simulation::{self, SafetyRequest};
 use shelf::{Column, Crash};
 
 use super::oracle::{self, Violation};
@@ -16,12 +16,12 @@ use super::world::World;
 use super::{Report, Shape, client, forget, nemesis, unfit};
 
 /// How long clients write in each part, in virtual time.
-const LOAD: Duration = Duration::from_secs(3);
+const LOAD_DURATION: Duration = Duration::from_secs(3);
 /// Enough time to compare the replicas and replace diverged ones.
-const COMPARED: Duration = Duration::from_secs(60);
+const COMPARISON_WAIT: Duration = Duration::from_secs(60);
 /// How often a disk loses synced data, alternating with healthy phases. It is repeated because sometimes the lost data is
 /// irrelevant.
-const TIMES_FORGOTTEN: usize = 3;
+const DATA_LOSS_ROUNDS: usize = 3;
 
 /// A safety rule that protects mail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,10 +60,10 @@ pub fn run(seed: u64, rule: Rule, is_in_force: bool) -> Result<Report, Violation
         nemesis::heal(&world).await?;
         match rule {
             Rule::SyncBeforeReply => cut_power(&world, is_in_force).await?,
-            Rule::ForgottenIsNoticed => forget_again_and_again(&world, is_in_force).await?,
-            Rule::HashOnEveryRead => change_bodies(&world, is_in_force).await?,
+            Rule::ForgottenIsNoticed => lose_log_tails_repeatedly(&world, is_in_force).await?,
+            Rule::HashOnEveryRead => corrupt_bodies(&world, is_in_force).await?,
             Rule::NewIdForNewReplica => lose_a_disk(&world, is_in_force).await?,
-            Rule::NoSuspectSource => rebuild_beside_an_odd_one(&world, is_in_force).await?,
+            Rule::NoSuspectSource => rebuild_with_diverged_replica(&world, is_in_force).await?,
         }
         nemesis::heal(&world).await?;
         oracle::scan(&world).await
@@ -72,7 +72,7 @@ pub fn run(seed: u64, rule: Rule, is_in_force: bool) -> Result<Report, Violation
 
 pub(super) async fn write_for_a_while(world: &Arc<World>) {
     let load = client::start(world);
-    simulation::sleep(LOAD).await;
+    simulation::sleep(LOAD_DURATION).await;
     load.stop().await;
 }
 
@@ -87,16 +87,16 @@ async fn cut_power(world: &Arc<World>, is_in_force: bool) -> Result<(), Violatio
 }
 
 /// Each disk in turn comes back without the tail of its log, and no other node is asked about it.
-async fn forget_again_and_again(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
+async fn lose_log_tails_repeatedly(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
     if !is_in_force {
         for machine in &world.machines {
-            world.network.silence(machine.id, Question::Seen);
+            world.network.silence(machine.id, SafetyRequest::Seen);
         }
     }
     let load = client::start(world);
-    for _ in 0..TIMES_FORGOTTEN {
-        forget::forget(world).await?;
-        simulation::sleep(LOAD).await;
+    for _ in 0..DATA_LOSS_ROUNDS {
+        forget::lose_synced_data(world).await?;
+        simulation::sleep(LOAD_DURATION).await;
         nemesis::heal(world).await?;
     }
     load.stop().await;
@@ -104,7 +104,7 @@ async fn forget_again_and_again(world: &Arc<World>, is_in_force: bool) -> Result
 }
 
 /// Corrupts every body on one disk. Without the rule, the hash does not reveal the corruption.
-async fn change_bodies(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
+async fn corrupt_bodies(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
     write_for_a_while(world).await;
     // Until the crash, the node has its latest writes in memory.
     world.crash(&world.machines[0], Crash::KeepAll);
@@ -113,7 +113,7 @@ async fn change_bodies(world: &Arc<World>, is_in_force: bool) -> Result<(), Viol
         disk.alter(Column::Blob, &key, |record| match is_in_force {
             true => *record.last_mut().expect("a record") ^= 1,
             false => {
-                let forged = piece::encode(b"forged", PiecePlace::Whole).expect("one piece");
+                let forged = piece::encode(b"forged", PiecePosition::Whole).expect("one piece");
                 *record = forged.record.to_vec();
             }
         });
@@ -133,7 +133,7 @@ async fn lose_a_disk(world: &Arc<World>, is_in_force: bool) -> Result<(), Violat
     for machine in [knows, misses] {
         world.crash(machine, Crash::KeepAll);
     }
-    world.network.mend();
+    world.network.heal();
     let (shelf, disk) = &loses.disks[0];
     disk.wipe();
     if !is_in_force {
@@ -141,13 +141,13 @@ async fn lose_a_disk(world: &Arc<World>, is_in_force: bool) -> Result<(), Violat
     }
     forget::cut_off(world, knows);
     nemesis::restart_all(world).await?;
-    simulation::sleep(COMPARED).await;
+    simulation::sleep(COMPARISON_WAIT).await;
     Ok(())
 }
 
 /// Silently changes the on-disk state of one replica of each group. Later another disk is lost, and its groups are rebuilt.
 /// Without the rule, the third replica does not answer in the comparison.
-async fn rebuild_beside_an_odd_one(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
+async fn rebuild_with_diverged_replica(world: &Arc<World>, is_in_force: bool) -> Result<(), Violation> {
     let [odd, right, loses] = &world.machines[..] else {
         unreachable!("three machines");
     };
@@ -155,7 +155,7 @@ async fn rebuild_beside_an_odd_one(world: &Arc<World>, is_in_force: bool) -> Res
     if !is_in_force {
         // The diverged replica is not asked by any other node either.
         for machine in [right, odd] {
-            world.network.silence(machine.id, Question::Digest);
+            world.network.silence(machine.id, SafetyRequest::Digest);
         }
     }
     world.crash(odd, Crash::KeepAll);
@@ -165,16 +165,16 @@ async fn rebuild_beside_an_odd_one(world: &Arc<World>, is_in_force: bool) -> Res
         disk.alter(Column::State, key, |list| drop(list.drain(..16)));
     }
     world.start(odd).await?;
-    simulation::sleep(COMPARED).await;
+    simulation::sleep(COMPARISON_WAIT).await;
     // From here on the diverged replica leads, if it still exists.
     for machine in [right, loses] {
         unfit::set_unfit(machine, machine.disks.iter().map(|(shelf, _)| *shelf).collect());
     }
-    simulation::sleep(LOAD).await;
+    simulation::sleep(LOAD_DURATION).await;
     world.crash(loses, Crash::KeepAll);
     loses.disks[0].1.wipe();
     world.start(loses).await?;
-    simulation::sleep(COMPARED).await;
-    world.oracle.forgive_odd_ones();
+    simulation::sleep(COMPARISON_WAIT).await;
+    world.oracle.allow_diverged_replicas();
     Ok(())
 }

@@ -26,9 +26,9 @@ pub const MOMENTS: [&str; 8] = [
 ];
 
 /// Short enough to see a joint membership.
-const LOOK: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// Timeout for reaching one target size, including faults.
-const REACHED_WITHIN: Duration = Duration::from_secs(400);
+const RESIZE_TIMEOUT: Duration = Duration::from_secs(400);
 const SHAPE: Shape = Shape {
     nodes: 5,
     shelves: 1,
@@ -37,14 +37,14 @@ const SHAPE: Shape = Shape {
 };
 
 /// Requests two groups with this many voters.
-fn want(world: &World, voters: usize) {
+fn set_target_voters(world: &World, voters: usize) {
     let goal = SeatGoal {
         replicas: Some(voters),
         directory: None,
         groups: Some(2),
     };
     let accept_risk = true;
-    world.directory.enter(SetSeats { goal, accept_risk });
+    world.directory.must_apply(SetSeats { goal, accept_risk });
 }
 
 /// Runs one seed.
@@ -77,24 +77,24 @@ async fn resize(
     faults: &mut BTreeMap<&'static str, usize>,
 ) -> Result<(), Violation> {
     let mut waiting: BTreeSet<_> = MOMENTS.into_iter().filter(|_| world.random(3) > 0).collect();
-    let (end, mut mended_at) = (simulation::elapsed() + REACHED_WITHIN, None);
-    want(world, to);
+    let (end, mut mended_at) = (simulation::elapsed() + RESIZE_TIMEOUT, None);
+    set_target_voters(world, to);
     while simulation::elapsed() < end {
-        simulation::sleep(LOOK).await;
+        simulation::sleep(POLL_INTERVAL).await;
         if mended_at.take_if(|at| simulation::elapsed() >= *at).is_some() {
-            world.network.mend();
-            want(world, to);
+            world.network.heal();
+            set_target_voters(world, to);
             nemesis::restart_all(world).await?;
         }
         let groups = world.directory.rows().groups.clone();
         // Clients take most of the run time, so they work only while votes change, and occasionally otherwise.
         let is_marked = groups.values().flatten().any(|row| row.vote_change.is_some());
         world
-            .is_left_alone
+            .clients_paused
             .store(!is_marked && world.random(20) > 0, Ordering::Relaxed);
         let statuses = world.statuses();
         statuses.iter().try_for_each(check_voters)?;
-        let mut is_reached = world.directory.open_groups().len() == 2 && world.directory.is_whole();
+        let mut is_reached = world.directory.open_groups().len() == 2 && world.directory.is_fully_replicated();
         for (&group, rows) in &groups {
             let leading = statuses.iter().filter(|status| status.group == group && status.leads);
             let leader = leading.max_by_key(|status| status.term);
@@ -102,7 +102,7 @@ async fn resize(
             is_reached &= (wanted.len(), voter_count(rows, group)) == (to, to)
                 && leader.is_some_and(|leader| voter_counts(leader) == [to; 2] && leader.members.len() == to);
             if let Some(moment) = moment(rows, leader).filter(|moment| waiting.remove(moment)) {
-                let fault = strike(world, rows, leader, from).await;
+                let fault = inject_fault(world, rows, leader, from).await;
                 for what in [moment, fault] {
                     *faults.entry(what).or_default() += 1;
                 }
@@ -152,7 +152,7 @@ fn moment(rows: &[Assignment], leader: Option<&ReplicaStatus>) -> Option<&'stati
     ] = MOMENTS;
     if let Some(change) = rows.iter().find_map(|row| row.vote_change) {
         return Some(match leader.map(voter_counts) {
-            _ if change.is_called_off => called_off,
+            _ if change.is_cancelled => called_off,
             Some([old, new]) if old != new => joint,
             Some([now, _]) if now != voter_count(rows, rows[0].group) => unreported,
             _ => marked,
@@ -167,7 +167,7 @@ fn moment(rows: &[Assignment], leader: Option<&ReplicaStatus>) -> Option<&'stati
     })
 }
 
-async fn strike(
+async fn inject_fault(
     world: &World,
     rows: &[Assignment],
     leader: Option<&ReplicaStatus>,
@@ -181,36 +181,36 @@ async fn strike(
         .unwrap_or_else(|| world.pick(rows));
     let machine = world.machine(victim.place.node);
     match world.random(6) {
-        0 | 1 if lose(world, machine, victim).await => "lost replica",
+        0 | 1 if destroy_replica(world, machine, victim).await => "lost replica",
         2 => {
             forget::cut_off(world, machine);
             "partition"
         }
         3 => {
-            want(world, goal_before);
+            set_target_voters(world, goal_before);
             "goal taken back"
         }
         4 => {
             for machine in &world.machines {
-                world.crash(machine, nemesis::some_crash(world));
+                world.crash(machine, nemesis::random_crash(world));
             }
             "power cut"
         }
         _ => {
-            world.crash(machine, nemesis::some_crash(world));
+            world.crash(machine, nemesis::random_crash(world));
             "crash"
         }
     }
 }
 
 /// Destroys a replica whenever the directory would give it up, so that a run fails if the directory allows too much.
-async fn lose(world: &World, machine: &Machine, victim: &Assignment) -> bool {
+async fn destroy_replica(world: &World, machine: &Machine, victim: &Assignment) -> bool {
     let Some((_, replicator)) = machine.replicator().filter(|_| !victim.retired) else {
         return false;
     };
     let is_given_up = world.directory.give_up([victim.replica]).is_ok();
     if is_given_up {
-        replicator.end_replica(victim.replica).await;
+        replicator.stop_replica(victim.replica).await;
     }
     is_given_up
 }

@@ -20,30 +20,30 @@ use super::oracle::Violation;
 use super::world::World;
 
 /// The state of the checks across polls.
-pub(super) struct Strength {
+pub(super) struct RedundancyChecker {
     voters: usize,
     /// The highest term and committed entry that were seen of each group.
-    reached: BTreeMap<GroupId, (u64, u64)>,
+    highest_seen: BTreeMap<GroupId, (u64, u64)>,
     /// The entry that each replica has to have before it votes; `None` once it was seen to vote.
-    owed: BTreeMap<ReplicaId, Option<u64>>,
+    required_entry: BTreeMap<ReplicaId, Option<u64>>,
     destroyed: BTreeSet<ReplicaId>,
     recovering: BTreeSet<GroupId>,
 }
 
-impl Strength {
+impl RedundancyChecker {
     /// Creates the checker for groups of `voters` voters, each on its own node.
     pub(super) fn new(voters: usize) -> Self {
         Self {
             voters,
-            reached: BTreeMap::new(),
-            owed: BTreeMap::new(),
+            highest_seen: BTreeMap::new(),
+            required_entry: BTreeMap::new(),
             destroyed: BTreeSet::new(),
             recovering: BTreeSet::new(),
         }
     }
 
     /// Records that an accident destroys these replicas.
-    pub(super) fn note_accident<'r>(&mut self, rows: impl Iterator<Item = &'r Assignment>) {
+    pub(super) fn record_accident<'r>(&mut self, rows: impl Iterator<Item = &'r Assignment>) {
         for row in rows {
             self.destroyed.insert(row.replica);
             self.recovering.insert(row.group);
@@ -51,26 +51,28 @@ impl Strength {
     }
 
     /// Whether all groups have recovered from the last accident.
-    pub(super) fn is_full(&self) -> bool {
+    pub(super) fn is_recovered(&self) -> bool {
         self.recovering.is_empty()
     }
 
     /// Returns a group's leader, unless a later term was seen: a stale leader has a stale membership.
     pub(super) fn leader<'s>(&self, statuses: &'s [ReplicaStatus], group: GroupId) -> Option<&'s ReplicaStatus> {
-        let (term, _) = self.reached.get(&group)?;
+        let (term, _) = self.highest_seen.get(&group)?;
         let mut leading = statuses.iter().filter(|status| status.group == group && status.leads);
         leading.find(|status| status.term == *term)
     }
 
     /// Checks the voters of all groups.
-    pub(super) fn look(&mut self, rows: &Rows, statuses: &[ReplicaStatus]) -> Result<(), Violation> {
+    pub(super) fn check_groups(&mut self, rows: &Rows, statuses: &[ReplicaStatus]) -> Result<(), Violation> {
         for status in statuses {
-            let (term, committed) = self.reached.entry(status.group).or_default();
+            let (term, committed) = self.highest_seen.entry(status.group).or_default();
             (*term, *committed) = (status.term.max(*term), status.committed_index.max(*committed));
         }
         for row in &rows.replicas {
-            let (_, committed) = self.reached.get(&row.group).copied().unwrap_or_default();
-            self.owed.entry(row.replica).or_insert(row.succeeds.map(|_| committed));
+            let (_, committed) = self.highest_seen.get(&row.group).copied().unwrap_or_default();
+            self.required_entry
+                .entry(row.replica)
+                .or_insert(row.succeeds.map(|_| committed));
         }
         for (&group, rows) in &rows.groups {
             if let Some(leader) = self.leader(statuses, group) {
@@ -95,7 +97,12 @@ impl Strength {
             .filter(|status| status.term > 0 && votes(status.replica))
         {
             let (replica, has) = (status.replica, status.last_index.max(status.applied_index));
-            if let Some(owed) = self.owed.insert(replica, None).flatten().filter(|owed| has < *owed) {
+            if let Some(owed) = self
+                .required_entry
+                .insert(replica, None)
+                .flatten()
+                .filter(|owed| has < *owed)
+            {
                 return Err(format!("replica {replica} votes with {has} entries of {owed}"));
             }
         }
@@ -125,7 +132,7 @@ impl Strength {
         // Until the directory agrees, a new leader may still have the previous membership.
         let live = rows.iter().filter(|row| !row.retired).map(|row| row.replica);
         let members = leader.members.iter().map(|(replica, ..)| *replica);
-        if survives == self.voters && live.eq(members) && placement::is_whole(rows, leader.group) {
+        if survives == self.voters && live.eq(members) && placement::is_complete_group(rows, leader.group) {
             self.recovering.remove(&leader.group);
         }
         Ok(())

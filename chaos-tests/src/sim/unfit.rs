@@ -12,9 +12,9 @@ use super::oracle::Violation;
 use super::world::{Machine, World};
 
 /// Time within which a fit shelf leads the group, even if the first election fails.
-pub(super) const SEEN_TO: Duration = Duration::from_secs(5);
+pub(super) const HANDOVER_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long leaders are watched when there is no fit voter to hand over to.
-const NOTHING_BETTER: Duration = Duration::from_secs(6);
+const STABILITY_PERIOD: Duration = Duration::from_secs(6);
 
 /// The leader and term of each group.
 type Leaders = BTreeMap<GroupId, (ReplicaId, ShelfId, u64)>;
@@ -23,13 +23,13 @@ type Leaders = BTreeMap<GroupId, (ReplicaId, ShelfId, u64)>;
 ///
 /// # Errors
 /// When an unfit shelf leads although a fit one could, or leadership moves among unfit ones.
-pub async fn each_and_all(world: &Arc<World>) -> Result<BTreeMap<&'static str, usize>, Violation> {
+pub async fn mark_each_then_all_unfit(world: &Arc<World>) -> Result<BTreeMap<&'static str, usize>, Violation> {
     let mut moved = 0;
     for machine in &world.machines {
         for (shelf, _) in &machine.disks {
             let led_before = leaders(world).values().filter(|(_, at, _)| at == shelf).count();
             set_unfit(machine, vec![*shelf]);
-            simulation::sleep(SEEN_TO).await;
+            simulation::sleep(HANDOVER_TIMEOUT).await;
             if let Some((group, _)) = leaders(world).into_iter().find(|(_, (_, at, _))| at == shelf) {
                 return Err(Violation::UnfitLeads { group });
             }
@@ -40,9 +40,9 @@ pub async fn each_and_all(world: &Arc<World>) -> Result<BTreeMap<&'static str, u
     for machine in &world.machines {
         set_unfit(machine, machine.disks.iter().map(|(shelf, _)| *shelf).collect());
     }
-    simulation::sleep(SEEN_TO).await;
+    simulation::sleep(HANDOVER_TIMEOUT).await;
     let before = leaders(world);
-    simulation::sleep(NOTHING_BETTER).await;
+    simulation::sleep(STABILITY_PERIOD).await;
     let after = leaders(world);
     for machine in &world.machines {
         set_unfit(machine, Vec::new());

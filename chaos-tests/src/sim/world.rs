@@ -9,7 +9,7 @@ use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use rand::{RngExt, SeedableRng, rngs::StdRng};
 use replication::simulation::{self, SimTypes};
 use replication::{
-    Clock, GroupPlan, Incarnation, ReplicaPlace, ReplicaStatus, Replicator, ReplicatorConfig, StartError, Starting,
+    Clock, GroupPlan, Incarnation, ReplicaPlace, ReplicaSpec, ReplicaStatus, Replicator, ReplicatorConfig, StartError,
     StateMachine,
 };
 use shelf::{Column, Crash, ErrorClass, MemDisk, ReplicaState, Shelf};
@@ -139,7 +139,7 @@ impl Machine {
         {
             shelf.fail(ErrorClass::Link, "its disk is destroyed");
             let replicator = running.replicator.clone();
-            simulation::spawn(async move { replicator.end_replicas_on(id).await });
+            simulation::spawn(async move { replicator.stop_replicas_on(id).await });
         }
     }
 
@@ -163,25 +163,25 @@ struct SkewedClock(Arc<AtomicI64>);
 
 impl Clock for SkewedClock {
     fn now_ms(&self) -> u64 {
-        u64::try_from(right_time_ms() + self.0.load(Ordering::Relaxed)).unwrap_or(0)
+        u64::try_from(correct_time_ms() + self.0.load(Ordering::Relaxed)).unwrap_or(0)
     }
 }
 
 /// Returns the time of a correct clock.
 #[must_use]
-pub fn right_time_ms() -> i64 {
+pub fn correct_time_ms() -> i64 {
     const START_MS: i64 = 1_780_000_000_000;
     START_MS + i64::try_from(simulation::elapsed().as_millis()).unwrap_or(i64::MAX)
 }
 
 /// Returns the correct time in the form that the directory and the planner use.
 pub(super) fn wall_ms() -> u64 {
-    right_time_ms().unsigned_abs()
+    correct_time_ms().unsigned_abs()
 }
 
 /// Real-time timeout for a shelf to release its disk. A thread does that, so a run that continued meanwhile would not be
 /// deterministic.
-pub(super) const CLOSED_WITHIN: Duration = Duration::from_secs(60);
+pub(super) const CLOSE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The complete state of a run.
 pub struct World {
@@ -196,13 +196,13 @@ pub struct World {
     /// Records what clients were promised.
     pub oracle: Oracle,
     /// Whether clients are paused.
-    pub is_left_alone: AtomicBool,
+    pub clients_paused: AtomicBool,
     /// Whether leaders compare their replicas every few seconds, which wakes idle groups.
     pub compares: AtomicBool,
     /// Whether programs that are too old for the cluster keep running for now.
-    pub(super) old_ones_stay: AtomicBool,
+    pub(super) keep_old_programs: AtomicBool,
     /// A rule that the simulator breaks from outside the product.
-    without: OnceLock<LevelRule>,
+    disabled_rule: OnceLock<LevelRule>,
     /// What the groups run instead of the journal.
     app: Option<Arc<dyn StateMachine>>,
     rng: Mutex<StdRng>,
@@ -230,7 +230,7 @@ impl World {
                 destroyed: Mutex::default(),
                 is_destroyed: AtomicBool::new(false),
                 skew_ms: Arc::default(),
-                knows: Mutex::new(Level::KNOWN),
+                knows: Mutex::new(Level::MAX_SUPPORTED),
                 starts: Mutex::new(0),
                 running: Mutex::new(None),
             })
@@ -265,10 +265,10 @@ impl World {
             network: Network::new(seed ^ 0xA5A5),
             groups,
             oracle: Oracle::default(),
-            is_left_alone: AtomicBool::new(false),
+            clients_paused: AtomicBool::new(false),
             compares: AtomicBool::new(true),
-            old_ones_stay: AtomicBool::new(false),
-            without: OnceLock::new(),
+            keep_old_programs: AtomicBool::new(false),
+            disabled_rule: OnceLock::new(),
             app: None,
             rng: Mutex::new(StdRng::seed_from_u64(seed)),
         }
@@ -276,8 +276,10 @@ impl World {
 
     /// Replaces the journal with another state machine, for [`Self::start_machines`]. The caller must raise the groups to the
     /// highest level.
-    pub(crate) fn running(mut self, app: Arc<dyn StateMachine>) -> Self {
-        self.groups.iter_mut().for_each(|plan| plan.level = Level::KNOWN);
+    pub(crate) fn with_state_machine(mut self, app: Arc<dyn StateMachine>) -> Self {
+        self.groups
+            .iter_mut()
+            .for_each(|plan| plan.level = Level::MAX_SUPPORTED);
         self.app = Some(app);
         self
     }
@@ -312,33 +314,36 @@ impl World {
     }
 
     /// Disables a rule. Call this before anything starts.
-    pub(super) fn take_out(&self, rule: LevelRule) {
+    pub(super) fn disable_rule(&self, rule: LevelRule) {
         match rule {
-            LevelRule::Follows(Part::Frames) => self.network.write_frames_wilfully(),
+            LevelRule::Follows(Part::Frames) => self.network.ignore_group_level_in_frames(),
             LevelRule::MarkedBefore => self.network.admit_all(),
             _ => {}
         }
         // At most one rule is disabled.
-        let _ = self.without.set(rule);
+        let _ = self.disabled_rule.set(rule);
     }
 
-    fn lacks(&self, rule: LevelRule) -> bool {
-        self.without.get() == Some(&rule)
+    fn is_rule_disabled(&self, rule: LevelRule) -> bool {
+        self.disabled_rule.get() == Some(&rule)
     }
 
     /// The state machine of a machine's program.
     pub(super) fn journal(&self, machine: &Machine) -> Journal {
-        let wilful = match self.without.get() {
+        let wilful = match self.disabled_rule.get() {
             Some(LevelRule::Follows(part)) => Some(*part),
             _ => None,
         };
         let knows = machine.knows();
-        Journal { knows, wilful }
+        Journal {
+            knows,
+            ignores_group_level: wilful,
+        }
     }
 
     /// Returns the highest level that a machine's program accepts: the one that it knows.
-    pub(super) fn takes(&self, machine: &Machine) -> Level {
-        match self.lacks(LevelRule::NothingNewer) {
+    pub(super) fn max_accepted_level(&self, machine: &Machine) -> Level {
+        match self.is_rule_disabled(LevelRule::NothingNewer) {
             true => NEXT,
             false => machine.knows(),
         }
@@ -354,7 +359,7 @@ impl World {
                     .map_err(Violation::from_shelf)?;
             }
         }
-        let _closed = shelf.close(CLOSED_WITHIN);
+        let _closed = shelf.close(CLOSE_TIMEOUT);
         Ok(())
     }
 
@@ -366,7 +371,7 @@ impl World {
         self.start_machines().await?;
         simulation::spawn(placement::plan(Arc::downgrade(self)));
         for number in 0..self.machines.len() {
-            simulation::spawn(placement::tend(Arc::downgrade(self), number));
+            simulation::spawn(placement::run_placement(Arc::downgrade(self), number));
         }
         Ok(())
     }
@@ -394,7 +399,7 @@ impl World {
         if machine.is_destroyed.load(Ordering::Relaxed) || !rows.nodes.contains(&machine.id) {
             return Ok(());
         }
-        if machine.is_too_old() && !self.lacks(LevelRule::ShelfSaysLevel) {
+        if machine.is_too_old() && !self.is_rule_disabled(LevelRule::ShelfSaysLevel) {
             machine.install(NEXT);
         }
         let start = {
@@ -412,7 +417,7 @@ impl World {
             groups: self.groups.clone(),
             shelves: BTreeSet::new(),
             clock,
-            knows: self.takes(machine),
+            max_level: self.max_accepted_level(machine),
         });
         replicator.set_nodes(rows.nodes.clone());
         self.network
@@ -420,7 +425,7 @@ impl World {
         let (mut shelves, mut starting) = (BTreeMap::new(), Vec::new());
         for (shelf_id, disk) in machine.disks.iter().filter(|(id, _)| rows.has_shelf(*id)) {
             if lock(&machine.destroyed).contains(shelf_id) {
-                replicator.shelf_is_away(*shelf_id);
+                replicator.mark_shelf_unavailable(*shelf_id);
                 continue;
             }
             let shelf = self.open(*shelf_id, disk, &replicator)?;
@@ -430,7 +435,7 @@ impl World {
                     node: machine.id,
                     shelf: *shelf_id,
                 };
-                starting.push(Starting {
+                starting.push(ReplicaSpec {
                     store: shelf.replica(replica.id).map_err(Violation::from_shelf)?,
                     place,
                     app: self.app.clone().unwrap_or_else(|| Arc::new(self.journal(machine))),
@@ -442,21 +447,21 @@ impl World {
             match started {
                 // The nemesis checks whether that is correct.
                 Ok(())
-                | Err(StartError::Forgot { .. } | StartError::ShelfForgot { .. } | StartError::GivenUp { .. }) => {}
+                | Err(StartError::LostData { .. } | StartError::ShelfLostData { .. } | StartError::GivenUp { .. }) => {}
                 Err(error) => return Err(Violation::DoesNotStart(error.to_string())),
             }
         }
         replicator.watch_peers();
         replicator.start_log_retention(LOG_KEEP_BYTES);
-        replicator.found().await.map_err(Violation::DoesNotStart)?;
+        replicator.bootstrap().await.map_err(Violation::DoesNotStart)?;
         *lock(&machine.running) = Some(Running { replicator, shelves });
         Ok(())
     }
 
     fn open(self: &Arc<Self>, id: ShelfId, disk: &MemDisk, node: &Replicator<SimTypes>) -> Result<Shelf, Violation> {
         let shelf = Shelf::simulated(disk.open()).map_err(Violation::from_shelf)?;
-        simulation::spawn(pump(shelf.clone(), disk.clone(), self.clone()));
-        simulation::spawn(keep(shelf.clone(), id, node.clone()));
+        simulation::spawn(drive_disk(shelf.clone(), disk.clone(), self.clone()));
+        simulation::spawn(monitor_shelf(shelf.clone(), id, node.clone()));
         Ok(shelf)
     }
 
@@ -468,10 +473,10 @@ impl World {
         let rows = self.directory.rows();
         for (id, disk) in &machine.disks {
             if !rows.has_shelf(*id) {
-                replicator.shelf_is_back(*id);
+                replicator.mark_shelf_available(*id);
             } else if !shelves.contains_key(id) && !lock(&machine.destroyed).contains(id) {
                 shelves.insert(*id, self.open(*id, disk, replicator).expect("an empty disk opens"));
-                replicator.shelf_is_back(*id);
+                replicator.mark_shelf_available(*id);
             }
         }
     }
@@ -526,14 +531,14 @@ impl World {
 }
 
 /// Notifies the other nodes when a shelf fails, as a real node that monitors its shelves does.
-async fn keep(shelf: Shelf, id: ShelfId, replicator: Replicator<SimTypes>) {
+async fn monitor_shelf(shelf: Shelf, id: ShelfId, replicator: Replicator<SimTypes>) {
     if shelf.failed().await.class() != ErrorClass::Closed {
-        replicator.shelf_is_away(id);
+        replicator.mark_shelf_unavailable(id);
     }
 }
 
 /// Drives a simulated disk. Syncs take from 0.2 to 8 ms.
-async fn pump(shelf: Shelf, disk: MemDisk, world: Arc<World>) {
+async fn drive_disk(shelf: Shelf, disk: MemDisk, world: Arc<World>) {
     while shelf.failure().is_none() {
         simulation::sleep(Duration::from_micros(200 + world.random(8_000))).await;
         if !disk.faults().stalled {

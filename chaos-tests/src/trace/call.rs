@@ -92,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn calls_are_read_from_their_lines() {
+    fn parses_strace_lines() {
         let line = r#"1795568780.904560 recvfrom(35<TCP:[127.0.0.1:41025->127.0.0.1:47762]>, "a\r\n.\r\n = 3 <x>", 1024, 0, NULL, NULL) = 78 <0.000004>"#;
         let call = Call::parse(line).unwrap();
         assert!(call.is_read() && call.is_at_port(41_025) && !call.is_at_port(47_762));
@@ -110,14 +110,14 @@ mod tests {
     }
 
     #[test]
-    fn a_sync_that_failed_is_none() {
+    fn failed_sync_does_not_count_as_a_sync() {
         let line = "1.000000 fdatasync(3</d/1.log>) = -1 EIO (Input/output error) <0.000001>";
         let call = Call::parse(line).unwrap();
         assert!(call.returned == -1 && !call.is_sync());
     }
 
     #[test]
-    fn what_is_no_call_that_has_ended_is_left_out() {
+    fn lines_without_a_completed_call_are_skipped() {
         for line in [
             "",
             "1.000000 +++ exited with 0 +++",

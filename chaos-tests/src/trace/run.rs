@@ -52,7 +52,7 @@ impl Tracer {
             cluster.start_node_under(*node, &wrapper.iter().map(OsString::as_os_str).collect::<Vec<&OsStr>>());
         }
         nodes.iter().for_each(|node| cluster.wait_until_up(*node));
-        cluster.wait_until_led();
+        cluster.wait_for_leaders();
         tracer
     }
 

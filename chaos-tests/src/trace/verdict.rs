@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn a_write_and_its_sync_between_data_and_reply_count() {
+    fn write_and_sync_between_data_and_reply_is_durable() {
         let found = shelves(&[
             r#"1.000200 write(3</d/n1/shelf1/db/1.log>, "x marker-1 x", 12) = 12 <0.000010>"#,
             "1.000300 fdatasync(3</d/n1/shelf1/db/1.log>) = 0 <0.000100>",
@@ -96,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_make_this_message_durable_in_time_does_not_count() {
+    fn late_or_unrelated_syncs_do_not_count_as_durable() {
         let write = r#"1.000200 write(3</d/n1/shelf1/db/1.log>, "marker-1", 8) = 8 <0.000010>"#;
         for (what, lines) in [
             ("no sync", vec![write]),

@@ -9,7 +9,7 @@ use std::sync::{Mutex, MutexGuard, RwLock, RwLockWriteGuard};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use chaos_tests::process::client::{Imap, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Imap, retry_while_temporary};
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
 use rand::rngs::SmallRng;
@@ -32,7 +32,7 @@ type Change = Range<u64>;
 
 /// The history of one message.
 #[derive(Debug)]
-struct Life {
+struct MessageHistory {
     user: usize,
     appended: Change,
     expunged: Option<Change>,
@@ -41,7 +41,7 @@ struct Life {
 #[derive(Default)]
 struct Ledger {
     /// By the number in their subject.
-    lives: Vec<Life>,
+    histories: Vec<MessageHistory>,
     /// The recovery at the end of this interval undid everything that began in it.
     undone: Range<u64>,
 }
@@ -60,8 +60,8 @@ impl Ledger {
                 .filter(counts)
                 .is_some_and(|it| it.start < moment_ms + TOLERANCE_MS)
         };
-        let those = |is: &dyn Fn(&Life) -> bool| {
-            let lives = self.lives.iter().enumerate();
+        let those = |is: &dyn Fn(&MessageHistory) -> bool| {
+            let lives = self.histories.iter().enumerate();
             lives
                 .filter(|(_, life)| life.user == user && is(life))
                 .map(|(number, _)| number)
@@ -79,7 +79,7 @@ struct Load {
     ports: Vec<u16>,
     ledger: Mutex<Ledger>,
     /// Holding the write lock pauses the clients. They drop their sessions and UIDs when the number changes.
-    era: RwLock<u32>,
+    generation: RwLock<u32>,
     ends: AtomicBool,
 }
 
@@ -89,7 +89,7 @@ impl Load {
     }
 
     fn pause(&self) -> RwLockWriteGuard<'_, u32> {
-        let mut era = self.era.write().expect("no client has panicked");
+        let mut era = self.generation.write().expect("no client has panicked");
         *era += 1;
         era
     }
@@ -99,7 +99,7 @@ impl Load {
         for port in self.ports.iter().cycle().skip(user) {
             loop {
                 thread::sleep(PAUSE);
-                let Ok(era) = self.era.read() else { return };
+                let Ok(era) = self.generation.read() else { return };
                 if self.ends.load(Ordering::Relaxed) {
                     return;
                 }
@@ -118,29 +118,29 @@ impl Load {
     fn change(
         &self,
         user: usize,
-        imap: Result<Imap, Trouble>,
+        imap: Result<Imap, ClientError>,
         own: &mut VecDeque<(usize, u32)>,
-    ) -> Result<Imap, Trouble> {
+    ) -> Result<Imap, ClientError> {
         let (mut imap, appended) = (imap?, now_ms()..u64::MAX);
         let number = {
             let mut ledger = self.ledger();
-            ledger.lives.push(Life {
+            ledger.histories.push(MessageHistory {
                 user,
                 appended,
                 expunged: None,
             });
-            ledger.lives.len() - 1
+            ledger.histories.len() - 1
         };
         let uid = imap.append("INBOX", "", message(number).as_bytes(), false)?.uid;
-        self.ledger().lives[number].appended.end = now_ms();
+        self.ledger().histories[number].appended.end = now_ms();
         if uid.is_multiple_of(2) {
             own.push_back((number, uid));
         }
         if let Some((number, uid)) = (own.len() > 5).then(|| own.pop_front()).flatten() {
             let began = now_ms();
-            self.ledger().lives[number].expunged = Some(began..u64::MAX);
+            self.ledger().histories[number].expunged = Some(began..u64::MAX);
             imap.expunge(uid)?;
-            self.ledger().lives[number].expunged = Some(began..now_ms());
+            self.ledger().histories[number].expunged = Some(began..now_ms());
         }
         Ok(imap)
     }
@@ -149,10 +149,10 @@ impl Load {
     fn work(&self) -> Range<u64> {
         let (began, deadline) = (now_ms(), Instant::now() + PATIENCE);
         let wait_for_answers_after = |after_ms: u64| loop {
-            let is_answered = |life: &Life| life.appended.start > after_ms && life.appended.end < u64::MAX;
+            let is_answered = |life: &MessageHistory| life.appended.start > after_ms && life.appended.end < u64::MAX;
             if (0..USERS.len()).all(|user| {
                 self.ledger()
-                    .lives
+                    .histories
                     .iter()
                     .any(|life| life.user == user && is_answered(life))
             }) {
@@ -168,9 +168,9 @@ impl Load {
 }
 
 /// Stops the clients when dropped, even if the test fails.
-struct Ending<'l>(&'l Load);
+struct StopGuard<'l>(&'l Load);
 
-impl Drop for Ending<'_> {
+impl Drop for StopGuard<'_> {
     fn drop(&mut self) {
         self.0.ends.store(true, Ordering::Relaxed);
     }
@@ -183,21 +183,21 @@ fn message(number: usize) -> String {
     )
 }
 
-fn inbox(port: u16, user: usize) -> Result<Imap, Trouble> {
+fn inbox(port: u16, user: usize) -> Result<Imap, ClientError> {
     let mut imap = Imap::log_in_once(port, USERS[user], "demo")?;
     imap.select("INBOX")?;
     Ok(imap)
 }
 
-fn done(cluster: &Cluster, arguments: &[&str]) -> Vec<u8> {
-    let output = cluster.tool_reading("demo", arguments);
+fn tool_stdout(cluster: &Cluster, arguments: &[&str]) -> Vec<u8> {
+    let output = cluster.tool_with_stdin("demo", arguments);
     assert!(output.status.success(), "{arguments:?}: {output:?}");
     output.stdout
 }
 
 /// Plays the scenario from the module documentation. Returns the seconds of each part, and a moment at which the cluster had no
 /// quorum.
-fn live(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
+fn run_scenario(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
     let mut parts = vec![load.work()];
     for node in [1, 2] {
         let from = now_ms() / 1_000;
@@ -205,13 +205,13 @@ fn live(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
         parts.push(from..load.work().end);
         cluster.start_node(node);
         cluster.wait_until_up(node);
-        cluster.wait_until_whole();
+        cluster.wait_until_fully_replicated();
     }
 
     let (paused, began) = (load.pause(), now_ms());
-    done(cluster, &["account", "remove", USERS[1]]);
-    done(cluster, &["account", "add", USERS[1], "--password-stdin"]);
-    for life in load.ledger().lives.iter_mut().filter(|life| life.user == 1) {
+    tool_stdout(cluster, &["account", "remove", USERS[1]]);
+    tool_stdout(cluster, &["account", "add", USERS[1], "--password-stdin"]);
+    for life in load.ledger().histories.iter_mut().filter(|life| life.user == 1) {
         let from = life.expunged.as_ref().map_or(began, |expunged| expunged.start);
         let until = life.expunged.as_ref().map_or(u64::MAX, |expunged| expunged.end);
         life.expunged = Some(from..until.min(now_ms()));
@@ -222,18 +222,18 @@ fn live(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
     // n3 has everything so far, and misses what follows.
     let paused = load.pause();
     for user in 0..USERS.len() {
-        patiently(Trouble::is_temporary, || inbox(cluster.port(3, 143), user)).expect("n3 serves");
+        retry_while_temporary(ClientError::is_temporary, || inbox(cluster.port(3, 143), user)).expect("n3 serves");
     }
     cluster.stop_node(3);
     let missed_from = now_ms();
     drop(paused);
     parts.push(load.work());
     let paused = load.pause();
-    done(cluster, &["backup", "run"]);
+    tool_stdout(cluster, &["backup", "run"]);
     cluster.kill_all(&[1, 2]);
     let in_gap_ms = now_ms();
     cluster.start_node(3);
-    patiently(
+    retry_while_temporary(
         |_| true,
         || {
             let recovered = cluster.tool(&["group", "recover", "--accept-data-loss"]);
@@ -242,7 +242,7 @@ fn live(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
         },
     )
     .expect("the cluster goes on from n3");
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     load.ledger().undone = missed_from..now_ms();
     drop(paused);
     parts.push(load.work());
@@ -250,15 +250,15 @@ fn live(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
 }
 
 /// Formats a moment for the tool.
-fn written(moment_ms: u64) -> String {
+fn format_moment(moment_ms: u64) -> String {
     let moment = jiff::Timestamp::from_millisecond(moment_ms.cast_signed());
     moment.expect("of this age").to_string()
 }
 
 /// Restores a user's INBOX and returns the numbers of its messages.
 fn restored(cluster: &Cluster, place: &str, user: usize, moment_ms: u64) -> Vec<usize> {
-    let at = written(moment_ms);
-    let told = done(
+    let at = format_moment(moment_ms);
+    let told = tool_stdout(
         cluster,
         &[
             "backup",
@@ -290,7 +290,7 @@ fn restored(cluster: &Cluster, place: &str, user: usize, moment_ms: u64) -> Vec<
 }
 
 #[test]
-fn i10_ten_random_seconds_come_back_as_the_ledger_has_them() {
+fn i10_restore_to_ten_random_seconds_matches_the_ledger() {
     let mut cluster = Cluster::start(Shape {
         nodes: 3,
         shelves: 1,
@@ -300,30 +300,30 @@ fn i10_ten_random_seconds_come_back_as_the_ledger_has_them() {
     let place = cluster.dir().with_file_name("archive");
     fs::create_dir(&place).expect("it can be made");
     let place = place.to_str().expect("UTF-8");
-    done(&cluster, &["backup", "run", "--to", place]);
-    done(&cluster, &["backup", "schedule", "--log-every", "1"]);
+    tool_stdout(&cluster, &["backup", "run", "--to", place]);
+    tool_stdout(&cluster, &["backup", "schedule", "--log-every", "1"]);
     let load = Load {
         ports: cluster.nodes().map(|node| cluster.port(node, 143)).collect(),
         ledger: Mutex::default(),
-        era: RwLock::default(),
+        generation: RwLock::default(),
         ends: AtomicBool::default(),
     };
     let (parts, in_gap_ms) = thread::scope(|scope| {
-        let (load, _ending) = (&load, Ending(&load));
+        let (load, _ending) = (&load, StopGuard(&load));
         for user in 0..USERS.len() {
             scope.spawn(move || load.run(user));
         }
-        live(&mut cluster, load)
+        run_scenario(&mut cluster, load)
     });
-    done(&cluster, &["backup", "run"]);
-    done(&cluster, &["backup", "check", place, "--key"]);
+    tool_stdout(&cluster, &["backup", "run"]);
+    tool_stdout(&cluster, &["backup", "check", place, "--key"]);
 
     // One second of each part, and more of any.
-    let (ledger, mut dice) = (load.ledger(), SmallRng::seed_from_u64(1));
-    let mut seconds = BTreeSet::from_iter(parts.iter().map(|part| dice.random_range(part.clone())));
+    let (ledger, mut rng) = (load.ledger(), SmallRng::seed_from_u64(1));
+    let mut seconds = BTreeSet::from_iter(parts.iter().map(|part| rng.random_range(part.clone())));
     let all: Vec<u64> = parts.into_iter().flatten().collect();
     while seconds.len() < 10 {
-        seconds.insert(all[dice.random_range(0..all.len())]);
+        seconds.insert(all[rng.random_range(0..all.len())]);
     }
     let mut surely = 0;
     for (second, user) in seconds.into_iter().flat_map(|second| [(second, 0), (second, 1)]) {
@@ -332,13 +332,13 @@ fn i10_ten_random_seconds_come_back_as_the_ledger_has_them() {
         let once = BTreeSet::from_iter(found.iter().copied());
         assert_eq!(once.len(), found.len(), "doubles at {second}: {found:?}");
         let wrong = sure.difference(&once).chain(once.difference(&possible));
-        let wrong: Vec<_> = wrong.map(|number| (number, &ledger.lives[*number])).collect();
+        let wrong: Vec<_> = wrong.map(|number| (number, &ledger.histories[*number])).collect();
         assert!(wrong.is_empty(), "at {second}, undone {:?}: {wrong:?}", ledger.undone);
         surely += sure.len();
     }
     assert!(surely > 100, "next to nothing was written");
 
-    let at = written(in_gap_ms);
+    let at = format_moment(in_gap_ms);
     let refused = cluster.tool(&["backup", "restore", place, "--account", USERS[0], "--at", &at]);
     let said = String::from_utf8_lossy(&refused.stderr);
     assert!(

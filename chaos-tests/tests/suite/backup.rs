@@ -3,13 +3,13 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use chaos_tests::process::client::{Dialect, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::Value;
 
 fn deliver(cluster: &Cluster, subject: &str) {
-    let taken = patiently(Trouble::is_temporary, || {
-        let mut session = Smtp::connect(cluster.port(1, 25), Dialect::Smtp)?;
+    let taken = retry_while_temporary(ClientError::is_temporary, || {
+        let mut session = Smtp::connect(cluster.port(1, 25), SmtpProtocol::Smtp)?;
         let (to, message) = (
             ["user1@demo.test".to_owned()],
             format!("Subject: {subject}\r\n\r\na\r\n"),
@@ -20,16 +20,16 @@ fn deliver(cluster: &Cluster, subject: &str) {
 }
 
 /// Waits until `backup status` exits with `code` and its groups satisfy `condition`.
-fn wait_for(cluster: &Cluster, code: i32, is_so: impl Fn(&Value) -> bool) -> Value {
+fn wait_for(cluster: &Cluster, code: i32, condition: impl Fn(&Value) -> bool) -> Value {
     let look = || {
         let output = cluster.tool(&["backup", "status", "--json"]);
         let report: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
-        match output.status.code() == Some(code) && is_so(&report["groups"]) {
+        match output.status.code() == Some(code) && condition(&report["groups"]) {
             true => Ok(report["groups"].clone()),
             false => Err(output),
         }
     };
-    patiently(|_| true, look).expect("the backup gets there")
+    retry_while_temporary(|_| true, look).expect("the backup gets there")
 }
 
 fn refusal(cluster: &Cluster, arguments: &[&str]) -> String {
@@ -39,7 +39,7 @@ fn refusal(cluster: &Cluster, arguments: &[&str]) -> String {
 }
 
 #[test]
-fn a_place_that_is_gone_stops_no_mail_and_the_log_catches_up_without_a_gap() {
+fn unavailable_destination_blocks_no_mail_and_leaves_no_log_gap() {
     let mut cluster = Cluster::start(Shape {
         nodes: 1,
         shelves: 1,
@@ -50,10 +50,10 @@ fn a_place_that_is_gone_stops_no_mail_and_the_log_catches_up_without_a_gap() {
     let place = dir.to_str().expect("UTF-8");
     assert!(refusal(&cluster, &["backup", "run"]).contains("--to PLACE"));
     assert_eq!(
-        cluster.told(&["backup", "schedule", "--log-every", "1"])["log_every_s"],
+        cluster.tool_json(&["backup", "schedule", "--log-every", "1"])["log_every_s"],
         1
     );
-    assert_eq!(cluster.told(&["backup", "run", "--to", place])["groups"], 2);
+    assert_eq!(cluster.tool_json(&["backup", "run", "--to", place])["groups"], 2);
     let other_key = away.to_str().expect("UTF-8");
     assert!(refusal(&cluster, &["backup", "run", "--to", place, "--key", other_key]).contains("has an archive"));
     let before = wait_for(&cluster, 0, |_| true);
@@ -82,17 +82,17 @@ fn a_place_that_is_gone_stops_no_mail_and_the_log_catches_up_without_a_gap() {
         (&after[1]["base"], &after[1]["gap"]),
         (&before[1]["base"], &Value::Null)
     );
-    let checked = cluster.told(&["backup", "check", place, "--key"]);
+    let checked = cluster.tool_json(&["backup", "check", place, "--key"]);
     assert_eq!(checked["gaps"], Value::Array(Vec::new()));
     assert!(checked["latest_ms"].as_u64() >= after[1]["archived_ms"].as_u64());
     cluster.wait_for_events(&[], &["backup-failed", "backup-back"]);
-    let journal = cluster.told(&["events"]).to_string();
+    let journal = cluster.tool_json(&["events"]).to_string();
     assert!(
         journal.contains("backup place") && !journal.contains("secret"),
         "{journal}"
     );
 
-    assert_damage_is_repaired_or_named(&mut cluster, &dir);
+    assert_damage_is_repaired_or_reported(&mut cluster, &dir);
 }
 
 /// The files in a folder of the archive, oldest first.
@@ -110,16 +110,16 @@ fn change(file: &Path, change: impl FnOnce(&mut Vec<u8>)) {
 }
 
 /// Runs `holdfast backup`, and returns its JSON.
-fn ends_with(cluster: &Cluster, code: i32, arguments: &[&str]) -> Value {
+fn run_backup_expecting(cluster: &Cluster, code: i32, arguments: &[&str]) -> Value {
     let output = cluster.tool(&[&["backup", "--json"], arguments].concat());
     assert_eq!(output.status.code(), Some(code), "{arguments:?}: {output:?}");
     serde_json::from_slice(&output.stdout).expect("JSON")
 }
 
-fn assert_damage_is_repaired_or_named(cluster: &mut Cluster, dir: &Path) {
+fn assert_damage_is_repaired_or_reported(cluster: &mut Cluster, dir: &Path) {
     let place = dir.to_str().expect("UTF-8");
     // The group is idle, its latest base is truncated, and the pack with its bodies has a flipped bit.
-    ends_with(cluster, 0, &["run"]);
+    run_backup_expecting(cluster, 0, &["run"]);
     let (base, pack) = (files(dir, "groups/1/bases").pop(), files(dir, "groups/1/packs").pop());
     change(&base.expect("written"), |bytes| bytes.truncate(bytes.len() / 2));
     change(&pack.expect("written"), |bytes| {
@@ -127,9 +127,12 @@ fn assert_damage_is_repaired_or_named(cluster: &mut Cluster, dir: &Path) {
         let head = usize::from(u16::from_be_bytes([bytes[11], bytes[12]]));
         bytes[head + 117] ^= 1;
     });
-    assert_eq!(ends_with(cluster, 3, &["check", place])["faults"][0]["flaw"], "damaged");
-    ends_with(cluster, 0, &["run"]);
-    let replayed = &ends_with(cluster, 3, &["check", place, "--key"])["replayed"];
+    assert_eq!(
+        run_backup_expecting(cluster, 3, &["check", place])["faults"][0]["flaw"],
+        "damaged"
+    );
+    run_backup_expecting(cluster, 0, &["run"]);
+    let replayed = &run_backup_expecting(cluster, 3, &["check", place, "--key"])["replayed"];
     assert!(
         replayed["messages"] == 2 && replayed["findings"][0].is_null(),
         "{replayed}"
@@ -144,13 +147,13 @@ fn assert_damage_is_repaired_or_named(cluster: &mut Cluster, dir: &Path) {
     let key = cluster.destroy_all_nodes(1, 1).join("admin/backup.key");
     fs::remove_file(&log).expect("it goes");
     fs::rename(&aside, &log).expect("it moves back");
-    let checked = ends_with(cluster, 3, &["check", place])["faults"].to_string();
+    let checked = run_backup_expecting(cluster, 3, &["check", place])["faults"].to_string();
     assert!(checked.contains("ends-early"), "{checked}");
     let restore = ["restore", place, "--cluster", "--key", key.to_str().expect("UTF-8")];
-    let groups = &ends_with(cluster, 3, &restore)["groups"];
+    let groups = &run_backup_expecting(cluster, 3, &restore)["groups"];
     assert_eq!([&groups[0]["ends_early"], &groups[1]["ends_early"]], [false, true]);
     assert!(!cluster.node_dir(1).exists());
-    let founded = ends_with(cluster, 3, &[&restore[..], &["--accept-gap"]].concat());
+    let founded = run_backup_expecting(cluster, 3, &[&restore[..], &["--accept-gap"]].concat());
     assert!(
         founded["cluster"].is_string() && founded["groups"][1]["missing_pieces"] == 0,
         "{founded}"

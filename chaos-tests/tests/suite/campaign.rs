@@ -1,13 +1,13 @@
 //! The short campaigns that every run of the suite includes; `make chaos` has longer ones.
 
-use chaos_tests::campaign::{self, Harm, Report};
+use chaos_tests::campaign::{self, FaultKind, Report};
 use chaos_tests::fault_fs::may_mount;
 
 const SEED: u64 = 1;
 
-fn assert_has_done_all(report: &Report) {
+fn assert_all_operations_ran(report: &Report) {
     let counts = &report.counts;
-    report.assert_has_done(&[
+    report.assert_did_work(&[
         counts.smtp,
         counts.lmtp,
         counts.appended,
@@ -23,18 +23,18 @@ fn assert_has_done_all(report: &Report) {
 }
 
 #[test]
-fn nothing_acknowledged_is_lost_or_doubled_when_nodes_are_killed() {
-    assert_has_done_all(&campaign::run_in_suite(SEED, 9, &[Harm::Kill]));
+fn node_kills_lose_and_duplicate_no_acknowledged_mail() {
+    assert_all_operations_ran(&campaign::run_in_suite(SEED, 9, &[FaultKind::Kill]));
 }
 
 #[test]
-fn nothing_acknowledged_is_lost_or_doubled_whatever_strikes() {
+fn mixed_faults_lose_and_duplicate_no_acknowledged_mail() {
     if may_mount() {
-        let report = campaign::run_in_suite(SEED, 10, Harm::ALL);
-        assert_has_done_all(&report);
+        let report = campaign::run_in_suite(SEED, 10, FaultKind::ALL);
+        assert_all_operations_ran(&report);
         assert_eq!(
             report.harms.len(),
-            Harm::ALL.len(),
+            FaultKind::ALL.len(),
             "another seed strikes with all: {report}"
         );
     }

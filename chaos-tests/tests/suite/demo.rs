@@ -8,14 +8,14 @@ use std::process::{Child, Command, ExitStatus, Output};
 use std::thread;
 use std::time::Instant;
 
-use chaos_tests::process::client::{Dialect, Pop3, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Pop3, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
 use nix::sys::signal::Signal;
 
 fn deliver(cluster: &Cluster, node: u16, to: &str, message: &str) {
-    let taken = patiently(Trouble::is_temporary, || {
-        let mut session = Smtp::connect(cluster.port(node, 25), Dialect::Smtp)?;
+    let taken = retry_while_temporary(ClientError::is_temporary, || {
+        let mut session = Smtp::connect(cluster.port(node, 25), SmtpProtocol::Smtp)?;
         let outcomes = session.deliver("sender@example.org", &[to.to_owned()], message.as_bytes());
         outcomes.into_iter().collect::<Result<Vec<_>, _>>().map(|_| session)
     });
@@ -36,7 +36,7 @@ fn only_message(cluster: &Cluster, node: u16) -> (String, String) {
 }
 
 /// The commands that the demo prints for pasting send a message to one node and show it at another. The message is then deleted.
-fn paste(demo: &mut Cluster) {
+fn run_printed_commands(demo: &mut Cluster) {
     let shown = ["printf ", "curl "].map(|start| {
         let command = demo.line(start);
         let pasted = Command::new("sh")
@@ -64,7 +64,7 @@ fn send_the_samples(demo: &Cluster) {
         "boss@bank.test",
         "offer@spam.test",
     ] {
-        let command = demo.said_with(sender);
+        let command = demo.output_line_containing(sender);
         let sent = Command::new("sh")
             .args(["-c", command])
             .output()
@@ -91,16 +91,16 @@ fn send_the_samples(demo: &Cluster) {
 fn remove_restore_and_erase(demo: &Cluster) {
     let name = "leaver@demo.test";
     let done = |ended: Output| assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
-    done(demo.tool_reading("first", &["account", "add", name, "--password-stdin"]));
+    done(demo.tool_with_stdin("first", &["account", "add", name, "--password-stdin"]));
     deliver(demo, 1, name, "Subject: missed\r\n\r\n");
     done(demo.tool(&["account", "remove", name]));
-    done(demo.tool_reading("second", &["account", "restore", name, "--password-stdin"]));
+    done(demo.tool_with_stdin("second", &["account", "restore", name, "--password-stdin"]));
     let mut session = Pop3::log_in(demo.port(2, 110), name, "second").expect("it lets in");
     assert_eq!(session.uidl().expect("a list").len(), 1);
     session.quit().expect("an orderly end");
     done(demo.tool(&["account", "remove", name]));
     done(demo.tool(&["account", "erase", name]));
-    let late = demo.tool_reading("third", &["account", "restore", name, "--password-stdin"]);
+    let late = demo.tool_with_stdin("third", &["account", "restore", name, "--password-stdin"]);
     assert_eq!(late.status.code(), Some(1), "nothing brings it back");
 }
 
@@ -112,7 +112,7 @@ fn trace_through_an_alias(demo: &Cluster) {
     assert!(demo.tool(&["alias", "add", alias, name]).status.success());
     deliver(demo, 1, alias, "Subject: first\r\n\r\n");
     assert!(demo.tool(&["account", "quota", name, "1B"]).status.success());
-    let mut session = Smtp::connect(demo.port(1, 25), Dialect::Smtp).expect("it greets");
+    let mut session = Smtp::connect(demo.port(1, 25), SmtpProtocol::Smtp).expect("it greets");
     assert!(session.deliver("sender@example.org", &[alias.to_owned()], b"\r\n")[0].is_err());
     assert!(demo.tool(&["account", "quota", name, "default"]).status.success());
     let trace = |address| String::from_utf8(demo.tool(&["trace", address]).stdout).unwrap();
@@ -160,22 +160,25 @@ impl Follower {
 }
 
 #[test]
-fn mail_outlives_the_kill_of_a_node_and_the_end_of_the_demo() {
+fn mail_survives_a_node_kill_and_a_demo_restart() {
     let mut demo = Cluster::start(Shape::SMALL);
-    demo.wait_until_whole();
+    demo.wait_until_fully_replicated();
     let (status, _) = demo.status();
     assert_eq!(status["survives_now"], "the loss of any one node with all its shelves");
 
     // The system group stores the material for issuing certificates, and the recovery key unlocks it.
-    let (_, recovery_key) = demo.said("recovery key of this cluster").rsplit_once(' ').unwrap();
+    let (_, recovery_key) = demo
+        .output_line_starting_with("recovery key of this cluster")
+        .rsplit_once(' ')
+        .unwrap();
     let out = demo.dir().join("new-n2");
     let arguments = ["ca", "issue", "--node", "n2", "--out", out.to_str().unwrap()];
-    let issued = demo.tool_reading(recovery_key, &arguments);
+    let issued = demo.tool_with_stdin(recovery_key, &arguments);
     assert!(issued.status.success(), "{}", String::from_utf8_lossy(&issued.stderr));
     assert!(out.join("node.key").is_file());
 
-    paste(&mut demo);
-    daily::go_through(&demo);
+    run_printed_commands(&mut demo);
+    daily::run_daily_tasks(&demo);
     remove_restore_and_erase(&demo);
     trace_through_an_alias(&demo);
 

@@ -8,11 +8,11 @@ use std::path::Path;
 use std::thread;
 
 use chaos_tests::clients::{
-    Answer, Curl, Fetching, Fetchmail, Mbsync, Mutt, OutgoingMessage, Place, Protocol, Python, Read, Sender, Submitter,
-    Swaks, address,
+    Curl, DeliveryOutcome, Endpoint, FetchMode, FetchedMessage, Fetchmail, Mbsync, Mutt, OutgoingMessage, Protocol,
+    Python, Sender, Submitter, Swaks, address,
 };
 use chaos_tests::mail::{self, Ledger, Message, Refusal, as_delivered, as_pop3_sends, smtp_refusal};
-use chaos_tests::process::client::patiently;
+use chaos_tests::process::client::retry_while_temporary;
 use chaos_tests::process::{Cluster, Shape};
 use tempfile::TempDir;
 
@@ -58,7 +58,7 @@ struct Exchange {
     /// The directory of the message files.
     dir: TempDir,
     /// The node of each route, with a directory of its own.
-    doors: [(Place, TempDir); 3],
+    endpoints: [(Endpoint, TempDir); 3],
     messages: Vec<Message>,
     ledger: Ledger,
     /// The number of messages that each program has sent.
@@ -71,18 +71,18 @@ struct Exchange {
 impl Exchange {
     fn new(cluster: &Cluster) -> Self {
         let dir = tempfile::tempdir().expect("a directory");
-        let mut messages = mail::of_our_own(SEED, RANDOM_MESSAGES);
+        let mut messages = mail::generated(SEED, RANDOM_MESSAGES);
         messages.extend(mail::corpus());
         for (id, message) in messages.iter().enumerate() {
             fs::write(dir.path().join(id.to_string()), &message.bytes).expect("a file can be written");
         }
         let door = |route: Route| {
             let dir = tempfile::tempdir().expect("a directory");
-            (Place::new(cluster, route.node(), dir.path()), dir)
+            (Endpoint::new(cluster, route.node(), dir.path()), dir)
         };
         Self {
             dir,
-            doors: [Route::Smtp, Route::Lmtp, Route::Append].map(door),
+            endpoints: [Route::Smtp, Route::Lmtp, Route::Append].map(door),
             messages,
             ledger: Ledger::default(),
             shares: BTreeMap::new(),
@@ -91,7 +91,7 @@ impl Exchange {
         }
     }
 
-    fn errand(&self, id: usize) -> OutgoingMessage {
+    fn outgoing(&self, id: usize) -> OutgoingMessage {
         OutgoingMessage {
             id,
             account: 1 + u32::try_from(id).expect("few messages") % ACCOUNTS,
@@ -99,13 +99,13 @@ impl Exchange {
         }
     }
 
-    fn errands(&self, route: Route) -> impl Iterator<Item = OutgoingMessage> {
+    fn outgoing_on_route(&self, route: Route) -> impl Iterator<Item = OutgoingMessage> {
         let ids = (0..self.messages.len()).filter(move |id| Route::of(*id) == route);
-        ids.map(|id| self.errand(id))
+        ids.map(|id| self.outgoing(id))
     }
 
-    fn door(&self, route: Route) -> &Place {
-        &self.doors[usize::from(route.node()) - 1].0
+    fn endpoint(&self, route: Route) -> &Endpoint {
+        &self.endpoints[usize::from(route.node()) - 1].0
     }
 
     /// Sends everything, on the three routes at once.
@@ -126,7 +126,7 @@ impl Exchange {
         }
     }
 
-    fn deliver(&self, route: Route) -> Vec<(&'static str, Answer)> {
+    fn deliver(&self, route: Route) -> Vec<(&'static str, DeliveryOutcome)> {
         let (protocol, programs): (_, [&dyn Sender; 10]) = match route {
             Route::Smtp => (
                 Protocol::Smtp,
@@ -142,16 +142,16 @@ impl Exchange {
             ),
         };
         let mut shares: BTreeMap<&str, (&dyn Sender, Vec<OutgoingMessage>)> = BTreeMap::new();
-        for errand in self.errands(route) {
+        for errand in self.outgoing_on_route(route) {
             let program = match programs[turn(errand.id) % programs.len()] {
-                program if self.suits(program, &errand) => program,
+                program if self.can_send(program, &errand) => program,
                 _ => &Python,
             };
             let share = shares.entry(program.name()).or_insert((program, Vec::new()));
             share.1.push(errand);
         }
         let sent = shares.into_values().flat_map(|(program, errands)| {
-            let answers = program.deliver(self.door(route), protocol, &errands);
+            let answers = program.deliver(self.endpoint(route), protocol, &errands);
             assert_eq!(
                 answers.len(),
                 errands.len(),
@@ -164,8 +164,8 @@ impl Exchange {
     }
 
     /// Whether a program can send a message at all, in reasonable time.
-    fn suits(&self, program: &dyn Sender, errand: &OutgoingMessage) -> bool {
-        let size = self.messages[errand.id].bytes.len();
+    fn can_send(&self, program: &dyn Sender, outgoing: &OutgoingMessage) -> bool {
+        let size = self.messages[outgoing.id].bytes.len();
         match program.name() {
             "swaks" => size < SWAKS_BYTES_MAX,
             // curl does not upload empty files.
@@ -174,11 +174,11 @@ impl Exchange {
         }
     }
 
-    fn append(&self) -> Vec<(&'static str, Answer)> {
-        let door = self.door(Route::Append);
-        let errands = self.errands(Route::Append);
+    fn append(&self) -> Vec<(&'static str, DeliveryOutcome)> {
+        let door = self.endpoint(Route::Append);
+        let errands = self.outgoing_on_route(Route::Append);
         let (by_curl, by_python): (Vec<_>, Vec<_>) =
-            errands.partition(|errand| turn(errand.id).is_multiple_of(4) && self.suits(&Curl, errand));
+            errands.partition(|errand| turn(errand.id).is_multiple_of(4) && self.can_send(&Curl, errand));
         let answers = Curl::append(door, &by_curl).into_iter().map(|answer| ("curl", answer));
         answers
             .chain(
@@ -192,13 +192,13 @@ impl Exchange {
     /// Sends the messages that SMTP and LMTP rejected by APPEND.
     fn append_refused(&mut self) {
         let refused = std::mem::take(&mut self.refused);
-        for answer in Python::append(self.door(Route::Append), &refused) {
+        for answer in Python::append(self.endpoint(Route::Append), &refused) {
             self.check_append("imaplib", &answer);
         }
     }
 
-    fn check_delivery(&mut self, program: &'static str, answer: &Answer) {
-        let errand = self.errand(answer.id);
+    fn check_delivery(&mut self, program: &'static str, answer: &DeliveryOutcome) {
+        let errand = self.outgoing(answer.id);
         let message = &self.messages[answer.id];
         let how = format!("{:?} ({program}, {:?})", message.name, Route::of(answer.id));
         match smtp_refusal(&message.bytes) {
@@ -208,15 +208,15 @@ impl Exchange {
                     .delivered(errand.sender(), address(errand.account), how, bytes);
                 *self.shares.entry(program).or_default() += 1;
             }
-            Some(refusal) if !answer.is_accepted && says(&answer.reply, refusal) => self.refused.push(errand),
+            Some(refusal) if !answer.is_accepted && reply_matches(&answer.reply, refusal) => self.refused.push(errand),
             wanted => self
                 .faults
                 .push(format!("{how}: wanted {wanted:?}, got {:?}", answer.reply)),
         }
     }
 
-    fn check_append(&mut self, program: &'static str, answer: &Answer) {
-        let errand = self.errand(answer.id);
+    fn check_append(&mut self, program: &'static str, answer: &DeliveryOutcome) {
+        let errand = self.outgoing(answer.id);
         let message = &self.messages[answer.id];
         let how = format!("{:?} ({program}, APPEND)", message.name);
         let refusal = match message.bytes.as_slice() {
@@ -238,14 +238,14 @@ impl Exchange {
     }
 
     /// Compares what was read with the ledger.
-    fn compare(&mut self, by: &str, read: &[Read], form: fn(&[u8]) -> Vec<u8>) {
+    fn compare(&mut self, by: &str, read: &[FetchedMessage], form: fn(&[u8]) -> Vec<u8>) {
         for user in (1..=ACCOUNTS).map(address) {
             let found: Vec<_> = read.iter().filter(|message| message.user == user).collect();
             for message in found
                 .iter()
                 .filter(|message| message.size != message.bytes.len() as u64)
             {
-                let Read { id, size, bytes, .. } = message;
+                let FetchedMessage { id, size, bytes, .. } = message;
                 let fault = format!("{by}: {user} {id}: told to have {size} octets, has {}", bytes.len());
                 self.faults.push(fault);
             }
@@ -256,20 +256,20 @@ impl Exchange {
         }
     }
 
-    fn ensure_sound(&self) {
+    fn assert_no_faults(&self) {
         let shown = self.faults.len().min(FAULTS_SHOWN);
         let (count, faults) = (self.faults.len(), self.faults[..shown].join("\n  "));
         assert!(self.faults.is_empty(), "{count} faults:\n  {faults}");
     }
 }
 
-fn says(reply: &str, refusal: Refusal) -> bool {
+fn reply_matches(reply: &str, refusal: Refusal) -> bool {
     let (code, enhanced, text) = refusal.reply();
     reply.starts_with(&format!("{code} {enhanced} ")) && reply.contains(text)
 }
 
 /// Returns each user's UIDs, in the order in which the server reported the messages.
-fn uids(read: &[Read]) -> BTreeMap<&str, Vec<u32>> {
+fn uids(read: &[FetchedMessage]) -> BTreeMap<&str, Vec<u32>> {
     let mut uids: BTreeMap<&str, Vec<u32>> = BTreeMap::new();
     for message in read {
         uids.entry(&message.user)
@@ -280,7 +280,7 @@ fn uids(read: &[Read]) -> BTreeMap<&str, Vec<u32>> {
 }
 
 #[test]
-fn every_message_is_found_once_and_as_it_was_sent() {
+fn every_message_arrives_once_and_unchanged() {
     let cluster = Cluster::start(Shape {
         groups: 6,
         accounts: ACCOUNTS,
@@ -290,15 +290,15 @@ fn every_message_is_found_once_and_as_it_was_sent() {
     let mut exchange = Exchange::new(&cluster);
     exchange.send();
     exchange.append_refused();
-    exchange.ensure_sound();
+    exchange.assert_no_faults();
     for program in ["smtplib", "imaplib", "curl", "swaks"] {
         assert!(exchange.shares[program] >= 10, "{:?}", exchange.shares);
     }
 
     let accounts: Vec<u32> = (1..=ACCOUNTS).collect();
-    let imap: Vec<Vec<Read>> = cluster
+    let imap: Vec<Vec<FetchedMessage>> = cluster
         .nodes()
-        .map(|node| Python::read_imap(&Place::new(&cluster, node, dir.path()), &accounts))
+        .map(|node| Python::read_imap(&Endpoint::new(&cluster, node, dir.path()), &accounts))
         .collect();
     for (at, read) in imap.iter().enumerate() {
         exchange.compare(&format!("IMAP at n{}", at + 1), read, <[u8]>::to_vec);
@@ -308,13 +308,13 @@ fn every_message_is_found_once_and_as_it_was_sent() {
         assert!(*read == imap[0], "n{} tells other messages or UIDs than n1", at + 1);
     }
     for node in cluster.nodes() {
-        let read = Python::read_pop3(&Place::new(&cluster, node, dir.path()), &accounts);
+        let read = Python::read_pop3(&Endpoint::new(&cluster, node, dir.path()), &accounts);
         exchange.compare(&format!("POP3 at n{node}"), &read, as_pop3_sends);
         let unique: BTreeSet<_> = read.iter().map(|message| (&message.user, &message.id)).collect();
         assert_eq!(unique.len(), read.len(), "unique ids at n{node}");
     }
     read_with_curl(&cluster, &imap[0], dir.path());
-    exchange.ensure_sound();
+    exchange.assert_no_faults();
     eprintln!("messages that each program put in: {:?}", exchange.shares);
 
     let check = cluster.tool(&["check"]);
@@ -322,17 +322,17 @@ fn every_message_is_found_once_and_as_it_was_sent() {
 }
 
 /// Reads a sample of one account with a third client.
-fn read_with_curl(cluster: &Cluster, read: &[Read], dir: &Path) {
+fn read_with_curl(cluster: &Cluster, read: &[FetchedMessage], dir: &Path) {
     const ACCOUNT: u32 = 7;
     let messages: Vec<_> = read.iter().filter(|message| message.user == address(ACCOUNT)).collect();
     for (at, message) in messages.iter().enumerate().step_by(5) {
-        let found = Curl::read_imap(&Place::new(cluster, 2, dir), ACCOUNT, &message.id);
+        let found = Curl::read_imap(&Endpoint::new(cluster, 2, dir), ACCOUNT, &message.id);
         assert!(
             found == message.bytes,
             "UID {}: curl reads other octets over IMAP than imaplib",
             message.id
         );
-        let found = Curl::read_pop3(&Place::new(cluster, 3, dir), ACCOUNT, at + 1);
+        let found = Curl::read_pop3(&Endpoint::new(cluster, 3, dir), ACCOUNT, at + 1);
         assert!(
             found == as_pop3_sends(&message.bytes),
             "curl reads other octets over POP3 of UID {}",
@@ -342,7 +342,7 @@ fn read_with_curl(cluster: &Cluster, read: &[Read], dir: &Path) {
 }
 
 #[test]
-fn messages_appended_together_are_there_together_or_not_at_all() {
+fn multiappend_is_atomic() {
     let cluster = Cluster::start(Shape {
         groups: 2,
         accounts: 1,
@@ -366,7 +366,7 @@ fn messages_appended_together_are_there_together_or_not_at_all() {
     let (empty, nul) = (file("empty", b""), file("nul", b"Subject: x\r\n\r\n\0"));
     let with = |last: &Path| [&good[..3], &[last.to_owned()]].concat();
     let answers = Python::append_together(
-        &Place::new(&cluster, 2, dir.path()),
+        &Endpoint::new(&cluster, 2, dir.path()),
         1,
         &[with(&empty), with(&nul), good.clone(), vec![good[0].clone()]],
     );
@@ -388,7 +388,7 @@ fn messages_appended_together_are_there_together_or_not_at_all() {
     let mut wanted = messages;
     wanted.push(wanted[0].clone());
     for node in cluster.nodes() {
-        let read = Python::read_imap(&Place::new(&cluster, node, dir.path()), &[1]);
+        let read = Python::read_imap(&Endpoint::new(&cluster, node, dir.path()), &[1]);
         let found: Vec<&Vec<u8>> = read.iter().map(|message| &message.bytes).collect();
         assert!(found.iter().copied().eq(&wanted), "n{node}: {} messages", found.len());
         let flags: Vec<Vec<&str>> = read
@@ -420,8 +420,8 @@ fn every_client_sends_and_reads_with_its_default_settings() {
         let greeting = greeting.expect("a greeting").expect("it is text");
         greeting.contains("AUTH=SCRAM").then_some(()).ok_or(greeting)
     };
-    patiently(|_| true, offers_scram).expect("every account has keys for SCRAM");
-    let at = &Place::new(&cluster, 1, dir.path());
+    retry_while_temporary(|_| true, offers_scram).expect("every account has keys for SCRAM");
+    let at = &Endpoint::new(&cluster, 1, dir.path());
 
     let [mutt, neomutt] = Mutt::ALL;
     let mut subjects = Vec::new();
@@ -444,7 +444,7 @@ fn every_client_sends_and_reads_with_its_default_settings() {
         );
     };
     let by_imaplib = Python::read_imap(at, &[2]);
-    let bytes = |read: &[Read]| read.iter().map(|message| message.bytes.clone()).collect();
+    let bytes = |read: &[FetchedMessage]| read.iter().map(|message| message.bytes.clone()).collect();
     check("imaplib", bytes(&by_imaplib));
     check("poplib", bytes(&Python::read_pop3(at, &[2])));
     check(
@@ -462,7 +462,7 @@ fn every_client_sends_and_reads_with_its_default_settings() {
     );
     let (mbsync, fetchmail) = (
         Mbsync::new(dir.path(), 2),
-        Fetchmail::new(dir.path(), 2, Fetching::Keeping),
+        Fetchmail::new(dir.path(), 2, FetchMode::Keeping),
     );
     for output in [mbsync.run(at), fetchmail.run(at)] {
         assert!(output.status.success(), "{output:?}");

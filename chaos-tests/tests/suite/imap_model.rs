@@ -1,8 +1,8 @@
 //! The short, seeded runs against the IMAP model. `make imap-model` runs the long version.
 
-use chaos_tests::imap_model::{Groups, Lie, Report, Simulator, real};
+use chaos_tests::imap_model::{Groups, InjectedBug, Report, Simulator, real};
 
-fn holds(seeds: std::ops::Range<u64>, groups: Groups) -> Report {
+fn run_seeds(seeds: std::ops::Range<u64>, groups: Groups) -> Report {
     let (simulator, mut total) = (Simulator::default(), Report::default());
     for seed in seeds {
         match simulator.run(seed, groups, None) {
@@ -13,16 +13,16 @@ fn holds(seeds: std::ops::Range<u64>, groups: Groups) -> Report {
     total
 }
 
-fn assert_has_done(report: &Report, all: &str) {
+fn assert_did_work(report: &Report, all: &str) {
     for what in all.split(", ") {
         assert!(report.counts.contains_key(what), "no {what} in {report}");
     }
 }
 
 #[test]
-fn sessions_over_lagging_replicas_keep_to_the_model() {
-    let report = holds(1..61, Groups::Lagging);
-    assert_has_done(
+fn sessions_over_lagging_replicas_match_the_model() {
+    let report = run_seeds(1..61, Groups::Lagging);
+    assert_did_work(
         &report,
         "SELECT, EXAMINE, CLOSE, UNSELECT, APPEND, FETCH, STORE, SEARCH, COPY, MOVE, EXPUNGE, NOOP, IDLE, STATUS, LIST, CREATE, \
          DELETE, RENAME, IMAP4rev2, CONDSTORE, QRESYNC, MODIFIED, SELECT with a cache, BYE, NO for a fault, NO for a reason, crash, \
@@ -31,28 +31,28 @@ fn sessions_over_lagging_replicas_keep_to_the_model() {
 }
 
 #[test]
-fn sessions_over_real_replication_keep_to_the_model() {
-    let report = holds(1..13, Groups::Replicated);
-    assert_has_done(&report, "crash, power cut, partition, bad network, must not lead");
+fn sessions_over_real_replication_match_the_model() {
+    let report = run_seeds(1..13, Groups::Replicated);
+    assert_did_work(&report, "crash, power cut, partition, bad network, must not lead");
 }
 
 #[test]
-fn the_model_names_each_rule_that_is_broken() {
+fn model_reports_the_rule_for_each_injected_bug() {
     let simulator = Simulator::default();
-    let is_missed = |(lie, rule): &&(Lie, _)| {
+    let is_missed = |(lie, rule): &&(InjectedBug, _)| {
         let mut violations = (1..200).filter_map(|seed| simulator.run(seed, Groups::Lagging, Some(*lie)).err());
         !violations.any(|violation| violation.rule == *rule)
     };
-    let missed: Vec<_> = Lie::ALL.iter().filter(is_missed).collect();
+    let missed: Vec<_> = InjectedBug::ALL.iter().filter(is_missed).collect();
     assert!(missed.is_empty(), "{missed:?}");
 }
 
 #[test]
-fn real_nodes_keep_to_the_model_when_one_is_killed() {
+fn real_nodes_match_the_model_when_one_is_killed() {
     let mut total = Report::default();
     real::run(1..5, |seed, outcome| match outcome {
         Ok(report) => total += report,
         Err(violation) => panic!("seed {seed}: {violation}"),
     });
-    assert_has_done(&total, "kill, APPEND, STORE, overlapping commands");
+    assert_did_work(&total, "kill, APPEND, STORE, overlapping commands");
 }

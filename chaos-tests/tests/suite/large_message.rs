@@ -11,7 +11,7 @@ mod watch;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread;
 
-use chaos_tests::process::client::{Dialect, Imap, Pop3, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Imap, Pop3, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::{Cluster, Shape};
 use message::{LARGE_BYTES, SMALL_BYTES, message};
 use watch::Watch;
@@ -84,8 +84,8 @@ fn append(imap: &mut Imap, text: &str) {
 }
 
 /// Delivers one message over SMTP or LMTP.
-fn deliver(port: u16, dialect: Dialect, to: &str, text: &str) {
-    let taken = patiently(Trouble::is_temporary, || {
+fn deliver(port: u16, dialect: SmtpProtocol, to: &str, text: &str) {
+    let taken = retry_while_temporary(ClientError::is_temporary, || {
         let mut session = Smtp::connect(port, dialect)?;
         let taken = session.deliver("sender@example.org", &[to.to_owned()], text.as_bytes());
         taken.into_iter().collect::<Result<Vec<_>, _>>().map(|_| session)
@@ -104,7 +104,7 @@ fn warm_up(cluster: &Cluster, watch: &Watch, sessions: &mut [Sessions]) {
             thread::scope(|scope| {
                 for client in 0..CLIENTS {
                     let (account, next) = (&of_account.account, &next);
-                    let (port, dialect) = [(25, Dialect::Smtp), (24, Dialect::Lmtp)][client % 2];
+                    let (port, dialect) = [(25, SmtpProtocol::Smtp), (24, SmtpProtocol::Lmtp)][client % 2];
                     let port = cluster.port(node, port);
                     scope.spawn(move || {
                         (0..SMALL_MESSAGES).for_each(|_| deliver(port, dialect, account, &next()));
@@ -123,20 +123,20 @@ fn warm_up(cluster: &Cluster, watch: &Watch, sessions: &mut [Sessions]) {
 }
 
 #[test]
-fn a_message_of_50_mb_goes_in_and_out_at_any_node_in_little_memory() {
+fn message_of_50_mb_is_streamed_at_every_node_in_bounded_memory() {
     let cluster = Cluster::start(SHAPE);
     let mut sessions: Vec<_> = (1..=3).map(|account| Sessions::open(&cluster, account)).collect();
     let watch = Watch::start(&cluster);
     warm_up(&cluster, &watch, &mut sessions);
-    let leaders = watch.leaders_at_rest(&cluster);
+    let leaders = watch.stable_leaders(&cluster);
     watch.begin();
 
     for (step, node) in cluster.nodes().enumerate() {
         let text = message(1_000_000 + step as u64, LARGE_BYTES);
         let of_account = &mut sessions[step];
         match step {
-            0 => deliver(cluster.port(node, 25), Dialect::Smtp, &of_account.account, &text),
-            1 => deliver(cluster.port(node, 24), Dialect::Lmtp, &of_account.account, &text),
+            0 => deliver(cluster.port(node, 25), SmtpProtocol::Smtp, &of_account.account, &text),
+            1 => deliver(cluster.port(node, 24), SmtpProtocol::Lmtp, &of_account.account, &text),
             _ => append(&mut of_account.imap[step], &text),
         }
         of_account.read_newest_everywhere(&cluster, &text);

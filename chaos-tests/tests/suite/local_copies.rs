@@ -7,9 +7,11 @@ use std::process::{Child, Output};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use chaos_tests::clients::{Fetching, Fetchmail, Mbsync, OutgoingMessage, Place, Protocol, Python, Sender, address};
+use chaos_tests::clients::{
+    Endpoint, FetchMode, Fetchmail, Mbsync, OutgoingMessage, Protocol, Python, Sender, address,
+};
 use chaos_tests::mail::{self, Ledger, as_delivered, lf, smtp_refusal};
-use chaos_tests::process::client::patiently;
+use chaos_tests::process::client::retry_while_temporary;
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
 use nix::sys::signal::{Signal, kill};
@@ -37,7 +39,7 @@ enum Fault {
 
 impl Fault {
     /// Whether it comes in the middle of a run.
-    fn is_amid(self) -> bool {
+    fn is_mid_run(self) -> bool {
         !matches!(self, Self::Nothing | Self::OtherIsDown)
     }
 
@@ -59,13 +61,13 @@ const ROUNDS: [Fault; 8] = [
 ];
 
 /// A cluster, and the choice of nodes to kill.
-struct Scene {
+struct Fixture {
     cluster: Cluster,
     rng: StdRng,
     dir: tempfile::TempDir,
 }
 
-impl Scene {
+impl Fixture {
     fn new() -> Self {
         Self {
             cluster: Cluster::start(Shape::SMALL),
@@ -74,8 +76,8 @@ impl Scene {
         }
     }
 
-    fn place(&self, node: u16) -> Place {
-        Place::new(&self.cluster, node, self.dir.path())
+    fn place(&self, node: u16) -> Endpoint {
+        Endpoint::new(&self.cluster, node, self.dir.path())
     }
 
     fn any_node(&mut self) -> u16 {
@@ -98,7 +100,7 @@ impl Scene {
     }
 
     /// Kills nodes during a run at `node`. Returns the nodes that are now down.
-    fn amid(&mut self, fault: Fault, node: u16) -> Vec<u16> {
+    fn kill_mid_run(&mut self, fault: Fault, node: u16) -> Vec<u16> {
         let down = match fault {
             Fault::Nothing | Fault::OtherIsDown => Vec::new(),
             Fault::OtherIsKilled => vec![self.other(node)],
@@ -116,19 +118,19 @@ impl Scene {
         for node in nodes {
             self.cluster.wait_until_up(*node);
         }
-        self.cluster.wait_until_whole();
+        self.cluster.wait_until_fully_replicated();
     }
 
-    fn ensure_sound(&self) {
+    fn assert_healthy(&self) {
         let check = self.cluster.tool(&["check"]);
         assert!(check.status.success(), "{}", String::from_utf8_lossy(&check.stdout));
     }
 }
 
 /// Polls until `condition` holds or the program exits.
-fn wait_while_running(what: &str, child: &mut Child, mut is_so: impl FnMut() -> bool) {
+fn wait_while_running(what: &str, child: &mut Child, mut condition: impl FnMut() -> bool) {
     let deadline = Instant::now() + PATIENCE;
-    while !is_so() && child.try_wait().expect("it is a child").is_none() {
+    while !condition() && child.try_wait().expect("it is a child").is_none() {
         assert!(Instant::now() < deadline, "waited for {} s: {what}", PATIENCE.as_secs());
         thread::sleep(LOOK_EVERY / 10);
     }
@@ -139,7 +141,7 @@ fn signal(child: &Child, signal: Signal) {
     kill(Pid::from_raw(child.id().try_into().expect("a pid")), signal).expect("it is there");
 }
 
-fn said(output: &Output) -> String {
+fn output_text(output: &Output) -> String {
     let (out, err) = (
         String::from_utf8_lossy(&output.stdout),
         String::from_utf8_lossy(&output.stderr),
@@ -159,18 +161,18 @@ mod maildir {
 
     /// One account, its copy, and what both should hold.
     struct Copy {
-        scene: Scene,
+        scene: Fixture,
         mbsync: Mbsync,
         /// Messages that have not been used yet.
         fresh: Vec<Vec<u8>>,
         /// Message numbers by contents.
         numbers: BTreeMap<Vec<u8>, usize>,
         /// What should be there, by number.
-        expected: BTreeMap<usize, Kept>,
+        expected: BTreeMap<usize, ExpectedMessage>,
     }
 
     #[derive(Clone, Debug, PartialEq, Eq)]
-    struct Kept {
+    struct ExpectedMessage {
         mailbox: String,
         flags: BTreeSet<String>,
     }
@@ -182,7 +184,7 @@ mod maildir {
             let is_mended = !as_delivered(bytes).starts_with(bytes) || bytes.ends_with(b"\r");
             smtp_refusal(bytes).is_none() && has_header_end && !is_mended && bytes.len() <= MESSAGE_BYTES_MAX
         };
-        let mut messages: Vec<_> = mail::of_our_own(SEED, 150)
+        let mut messages: Vec<_> = mail::generated(SEED, 150)
             .into_iter()
             .map(|message| message.bytes)
             .collect();
@@ -200,7 +202,7 @@ mod maildir {
 
     impl Copy {
         fn new() -> Self {
-            let scene = Scene::new();
+            let scene = Fixture::new();
             let mbsync = Mbsync::new(scene.dir.path(), ACCOUNT);
             let fresh = messages();
             let numbers = fresh
@@ -229,9 +231,9 @@ mod maildir {
         }
 
         /// Returns a new message that is expected to remain.
-        fn new_message(&mut self, flags: BTreeSet<String>) -> (usize, Vec<u8>, Kept) {
+        fn new_message(&mut self, flags: BTreeSet<String>) -> (usize, Vec<u8>, ExpectedMessage) {
             let bytes = self.fresh.pop().expect("messages enough");
-            let kept = Kept {
+            let kept = ExpectedMessage {
                 mailbox: self.some_mailbox(),
                 flags,
             };
@@ -317,12 +319,12 @@ mod maildir {
             let mut run = self.mbsync.start(&self.scene.place(node));
             let mut down: Vec<u16> = down.into_iter().collect();
             let mut is_hit = true;
-            if fault.is_amid() {
+            if fault.is_mid_run() {
                 let mbsync = &self.mbsync;
                 wait_while_running("mbsync gets a message", &mut run, || mbsync.count() > before);
                 signal(&run, Signal::SIGSTOP);
                 is_hit = run.try_wait().expect("it is a child").is_none();
-                down = self.scene.amid(fault, node);
+                down = self.scene.kill_mid_run(fault, node);
                 signal(&run, Signal::SIGCONT);
             }
             let run = run.wait_with_output().expect("it is a child");
@@ -339,21 +341,23 @@ mod maildir {
                     node
                 };
                 let place = self.scene.place(next);
-                let again = patiently(
+                let again = retry_while_temporary(
                     |_: &Output| true,
                     || {
                         let next = self.mbsync.run(&place);
                         if next.status.success() { Ok(()) } else { Err(next) }
                     },
                 );
-                again.unwrap_or_else(|next| panic!("{fault:?}: {}, the next run: {}", said(&run), said(&next)));
+                again.unwrap_or_else(|next| {
+                    panic!("{fault:?}: {}, the next run: {}", output_text(&run), output_text(&next))
+                });
             }
-            self.ensure_in_step(&format!("{fault:?}, mbsync at n{node}, down {down:?}"));
+            self.assert_in_sync(&format!("{fault:?}, mbsync at n{node}, down {down:?}"));
             self.scene.start(&down);
             is_hit
         }
 
-        fn ensure_in_step(&mut self, when: &str) {
+        fn assert_in_sync(&mut self, when: &str) {
             let expected: BTreeSet<String> = self
                 .expected
                 .iter()
@@ -411,10 +415,10 @@ mod maildir {
     }
 
     #[test]
-    fn mbsync_and_an_account_stay_in_step_over_kills() {
+    fn mbsync_stays_in_sync_across_node_kills() {
         let mut copy = Copy::new();
         let first = copy.mbsync.run(&copy.scene.place(1));
-        assert!(first.status.success(), "{}", said(&first));
+        assert!(first.status.success(), "{}", output_text(&first));
         for fault in ROUNDS {
             let is_hit = (0..TRIES).any(|_| {
                 copy.edit();
@@ -423,10 +427,10 @@ mod maildir {
             assert!(is_hit, "{fault:?}: {TRIES} runs were over before it");
         }
         let last = copy.mbsync.run(&copy.scene.place(2));
-        assert!(last.status.success(), "{}", said(&last));
-        copy.ensure_in_step("at the end");
+        assert!(last.status.success(), "{}", output_text(&last));
+        copy.assert_in_sync("at the end");
         assert!(copy.expected.len() > 60, "{}", copy.expected.len());
-        copy.scene.ensure_sound();
+        copy.scene.assert_healthy();
     }
 }
 
@@ -434,14 +438,14 @@ mod maildrop {
     use super::*;
 
     /// Each with the account of its number.
-    const FETCHING: [(u32, Fetching); 2] = [(1, Fetching::Keeping), (2, Fetching::Deleting)];
+    const FETCHING: [(u32, FetchMode); 2] = [(1, FetchMode::Keeping), (2, FetchMode::Deleting)];
     const MESSAGES_PER_ROUND: usize = 6;
     /// The exit status of fetchmail when there was no mail.
     const NONE: i32 = 1;
 
     /// Returns an ordinary message. The test does not cover how fetchmail handles unusual ones: it rejects fields without a
     /// colon, and breaks long lines.
-    fn letter(scene: &mut Scene, number: usize) -> Vec<u8> {
+    fn ordinary_message(scene: &mut Fixture, number: usize) -> Vec<u8> {
         let mut letter = format!(
             "From: Ann <ann@example.org>\r\nTo: Bob <bob@demo.test>\r\nSubject: letter {number}\r\n\
              Date: Mon, 2 Nov 2026 09:30:00 +0100\r\nMessage-ID: <{number}@letter.example>\r\n\r\n"
@@ -468,9 +472,9 @@ mod maildrop {
     }
 
     /// Delivers the next messages to both accounts.
-    fn deliver(scene: &mut Scene, ledger: &mut Ledger, first: usize) {
+    fn deliver(scene: &mut Fixture, ledger: &mut Ledger, first: usize) {
         let messages: Vec<_> = (first..first + MESSAGES_PER_ROUND)
-            .map(|number| letter(scene, number))
+            .map(|number| ordinary_message(scene, number))
             .collect();
         let node = scene.any_node();
         let place = scene.place(node);
@@ -495,26 +499,26 @@ mod maildrop {
     }
 
     /// Runs fetchmail against one node with a fault in the middle, then again to repair what that left.
-    fn fetch(scene: &mut Scene, fetching: &[Fetchmail], fault: Fault) {
+    fn fetch(scene: &mut Fixture, fetching: &[Fetchmail], fault: Fault) {
         let (node, down) = scene.before(fault);
         let mut down: Vec<u16> = down.into_iter().collect();
-        if fault.is_amid() {
+        if fault.is_mid_run() {
             let start = |fetchmail: &Fetchmail| {
                 let count = fetchmail.count() + MESSAGES_PER_ROUND / 2;
-                fetchmail.hold_after(count);
+                fetchmail.pause_after(count);
                 let mut run = fetchmail.start(&scene.place(node));
                 wait_while_running("fetchmail is in the middle", &mut run, || fetchmail.count() >= count);
                 run
             };
             let runs: Vec<Child> = fetching.iter().map(start).collect();
-            down = scene.amid(fault, node);
-            fetching.iter().for_each(Fetchmail::go_on);
+            down = scene.kill_mid_run(fault, node);
+            fetching.iter().for_each(Fetchmail::resume);
             for run in runs {
                 let run = run.wait_with_output().expect("it is a child");
                 assert!(
                     !(run.status.success() && fault.kills_own()),
                     "{fault:?}: {}",
-                    said(&run)
+                    output_text(&run)
                 );
             }
             if down.len() > 1 {
@@ -530,14 +534,14 @@ mod maildrop {
 
     /// Runs fetchmail until no mail is left. A dead node may still hold the maildrop's lock, and a busy one may return temporary
     /// failures.
-    fn settle(fetchmail: &Fetchmail, place: &Place, fault: Fault) {
+    fn settle(fetchmail: &Fetchmail, place: &Endpoint, fault: Fault) {
         let deadline = Instant::now() + PATIENCE;
         loop {
             let run = fetchmail.run(place);
             if run.status.code() == Some(NONE) {
                 return;
             }
-            assert!(Instant::now() < deadline, "{fault:?}: {}", said(&run));
+            assert!(Instant::now() < deadline, "{fault:?}: {}", output_text(&run));
             thread::sleep(Duration::from_millis(500));
         }
     }
@@ -548,8 +552,8 @@ mod maildrop {
     }
 
     #[test]
-    fn fetchmail_gets_each_message_once_over_kills() {
-        let mut scene = Scene::new();
+    fn fetchmail_gets_each_message_once_across_node_kills() {
+        let mut scene = Fixture::new();
         let mut ledger = Ledger::default();
         let fetching = FETCHING.map(|(account, fetching)| {
             let dir = scene.dir.path().join(format!("fetched{account}"));
@@ -570,6 +574,6 @@ mod maildrop {
         let left = Python::read_pop3(&scene.place(3), &[1, 2]);
         let of = |account: u32| left.iter().filter(|message| message.user == address(account)).count();
         assert_eq!((of(1), of(2)), (ROUNDS.len() * MESSAGES_PER_ROUND, 0));
-        scene.ensure_sound();
+        scene.assert_healthy();
     }
 }

@@ -15,14 +15,14 @@ use bytes::Bytes;
 use chaos_tests::fault_fs::{Calls, Fault, FileKind, Files, LinkError, Listing, Loss, Mount, may_mount};
 use mail_model::{ClusterId, GroupId, LogIndex, NodeId, ReplicaId, ShelfId};
 use shelf::{
-    LogEntry, Next, Opened, ReplicaStore, ScrubStep, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity, Trial,
-    piece,
+    LogEntry, NextAction, OpenOutcome, RecoveryEvent, ReplicaStore, ScrubStep, SharedPool, Shelf, ShelfConfig,
+    ShelfError, ShelfIdentity, piece,
 };
 
 const TASK: &str = "LYING_LINKS_TASK";
 const DIR: &str = "LYING_LINKS_DIR";
 /// The first line that a child process prints. Anything before it comes from the test harness.
-const BEGINS: &str = "begins";
+const START_MARKER: &str = "begins";
 const SEEDS: u64 = 3;
 /// Entries that are acknowledged before the power is cut.
 const ACKNOWLEDGED: u64 = 40;
@@ -31,17 +31,17 @@ const ROTTEN_BITS: u64 = 8;
 /// The prefix of the verdict on a shelf that is in use although it has damaged bodies.
 const IN_USE: &str = "in use: ";
 /// The final verdict on a shelf whose link was faulty, or on which no fault was found.
-const IT_WAS_THE_LINK: &str = "transient link: Use";
+const TRANSIENT_LINK_VERDICT: &str = "transient link: Use";
 const REPLICA: ReplicaId = ReplicaId(1);
 const GROUP: GroupId = GroupId(1);
 /// Duration of a transient fault that ends before any timeout.
-const PASSING: Duration = Duration::from_millis(300);
-const PATIENCE: Duration = Duration::from_secs(120);
+const TRANSIENT_FAULT_DURATION: Duration = Duration::from_millis(300);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Runs a test with each seed. `LYING_LINKS_SEEDS` requests more seeds than the suite has time for.
 fn for_each_seed(test: fn(u64)) {
     if let Ok(task) = std::env::var(TASK) {
-        println!("\n{BEGINS}");
+        println!("\n{START_MARKER}");
         use_shelf(
             &task,
             &PathBuf::from(std::env::var_os(DIR).expect("given with the task")),
@@ -68,7 +68,7 @@ fn config(root: &Path) -> ShelfConfig {
         state_dir: root.join("state"),
         siblings: Vec::new(),
         epoch: 1,
-        knows: mail_model::Level::KNOWN,
+        max_level: mail_model::Level::MAX_SUPPORTED,
     }
 }
 
@@ -84,13 +84,13 @@ fn use_shelf(task: &str, root: &Path) {
             shelf::init(&config.name, &config.dir, &identity, &pool).expect("made");
         }
         "write" => {
-            let Ok(Opened::Sound(shelf, _)) = shelf::open(&config, &pool) else {
+            let Ok(OpenOutcome::Trusted(shelf, _)) = shelf::open(&config, &pool) else {
                 panic!("not sound")
             };
             write_for_ever(&shelf);
         }
         "open" => println!("{}", open(&config, &pool)),
-        "judge" => judge(&config, &pool),
+        "judge" => examine_and_open(&config, &pool),
         _ => unreachable!("no such task"),
     }
 }
@@ -115,7 +115,7 @@ fn write_for_ever(shelf: &Shelf) {
         }
         let (sender, receiver) = mpsc::channel();
         let text = index.to_string().repeat(500);
-        let blob = piece::encode(text.as_bytes(), piece::PiecePlace::Whole).expect("small");
+        let blob = piece::encode(text.as_bytes(), piece::PiecePosition::Whole).expect("small");
         let entry = LogEntry::new(LogIndex(index), Bytes::from(text), Some(blob.record));
         store.append(vec![entry], Box::new(move |result| drop(sender.send(result))));
         match receiver.recv().expect("called") {
@@ -139,16 +139,16 @@ fn count(store: &ReplicaStore) -> Result<u64, String> {
 /// Opens the shelf and describes the result in one line.
 fn open(config: &ShelfConfig, pool: &SharedPool) -> String {
     match shelf::open(config, pool) {
-        Ok(Opened::Sound(shelf, _)) => {
+        Ok(OpenOutcome::Trusted(shelf, _)) => {
             let found = shelf.replica(REPLICA).map_err(|error| error.to_string());
             let found = found.and_then(|store| count(&store));
             let said = found.map_or_else(|error| format!("failed: {error}"), |count| format!("has {count}"));
-            assert!(shelf.close(PATIENCE));
+            assert!(shelf.close(WAIT_TIMEOUT));
             said
         }
-        Ok(Opened::Doubtful(doubtful)) => {
+        Ok(OpenOutcome::Doubtful(doubtful)) => {
             let said = format!("doubtful: {}", doubtful.verdict());
-            assert!(doubtful.close(PATIENCE));
+            assert!(doubtful.close(WAIT_TIMEOUT));
             said
         }
         Err(error) => format!("refused: {error}"),
@@ -157,35 +157,35 @@ fn open(config: &ShelfConfig, pool: &SharedPool) -> String {
 
 /// Examines and opens the shelf as the verdicts direct, until they are final. An opened shelf is read completely, as nodes do
 /// once a week.
-fn judge(config: &ShelfConfig, pool: &SharedPool) {
+fn examine_and_open(config: &ShelfConfig, pool: &SharedPool) {
     let (mut incidents, mut trials) = (Vec::new(), Vec::new());
     loop {
         let judgement = shelf::judge(&incidents, &trials);
         println!("{}: {:?}", judgement.verdict, judgement.next);
         let trial = match judgement.next {
-            Next::Use | Next::GiveUp => return,
-            Next::Look => Trial::Looked(shelf::examine(config)),
-            Next::Open => match shelf::open(config, pool) {
-                Ok(Opened::Sound(shelf, verdict)) => {
+            NextAction::Use | NextAction::GiveUp => return,
+            NextAction::Examine => RecoveryEvent::Examined(shelf::examine(config)),
+            NextAction::Open => match shelf::open(config, pool) {
+                Ok(OpenOutcome::Trusted(shelf, verdict)) => {
                     let read = read_all(&shelf);
                     incidents = shelf.incidents();
                     // Otherwise its threads would still be running when the process exits.
-                    assert!(shelf.close(PATIENCE));
+                    assert!(shelf.close(WAIT_TIMEOUT));
                     match read {
-                        Ok(0) => Trial::Opened(verdict),
+                        Ok(0) => RecoveryEvent::Opened(verdict),
                         Ok(_damaged) => {
                             println!("{IN_USE}{}", shelf::judge(&incidents, &[]).verdict);
-                            Trial::Opened(verdict)
+                            RecoveryEvent::Opened(verdict)
                         }
-                        Err(error) => Trial::Failed(error),
+                        Err(error) => RecoveryEvent::Failed(error),
                     }
                 }
-                Ok(Opened::Doubtful(doubtful)) => {
+                Ok(OpenOutcome::Doubtful(doubtful)) => {
                     let verdict = doubtful.verdict();
-                    assert!(doubtful.close(PATIENCE));
-                    Trial::Opened(verdict)
+                    assert!(doubtful.close(WAIT_TIMEOUT));
+                    RecoveryEvent::Opened(verdict)
                 }
-                Err(error) => Trial::NotOpened(error),
+                Err(error) => RecoveryEvent::OpenFailed(error),
             },
         };
         trials.push(trial);
@@ -196,7 +196,7 @@ fn judge(config: &ShelfConfig, pool: &SharedPool) {
 fn read_all(shelf: &Shelf) -> Result<u64, ShelfError> {
     let mut scrub = shelf.scrub(u64::MAX)?;
     loop {
-        if let ScrubStep::Whole(report) = scrub.step()? {
+        if let ScrubStep::Finished(report) = scrub.step()? {
             return Ok(report.damaged);
         }
     }
@@ -266,21 +266,21 @@ impl Rig {
 
     /// Writes entries while `should_continue` returns true for the number acknowledged so far, then cuts the power. Returns the
     /// number of the last acknowledged entry.
-    fn write_while(&self, loss: Loss, mut goes_on: impl FnMut(u64) -> bool) -> u64 {
+    fn write_while(&self, loss: Loss, mut should_continue: impl FnMut(u64) -> bool) -> u64 {
         let mut writer = self.start("write");
         let mut said = BufReader::new(writer.stdout.take().expect("a pipe")).lines();
         assert!(
-            said.any(|line| line.is_ok_and(|line| line == BEGINS)),
+            said.any(|line| line.is_ok_and(|line| line == START_MARKER)),
             "it does not begin"
         );
         let (mut written, mut acknowledged) = (0, 0);
-        while goes_on(written) {
+        while should_continue(written) {
             let line = said.next().expect("it writes").expect("text");
             acknowledged = line.parse().expect("a number");
             written += 1;
         }
         writer.kill().expect("it runs");
-        self.mount.let_go();
+        self.mount.fail_blocked_calls();
         writer.wait().expect("it ends");
         for line in said {
             // Include everything that the process printed before it was killed.
@@ -303,7 +303,7 @@ impl Rig {
 
     /// Returns the verdict on a shelf whose files of a kind are damaged: either before the examination, or while its link is
     /// faulty, as if they were written then.
-    fn judge_damaged(&self, kind: FileKind, bits: u64, seed: u64, is_in_flight: bool) -> String {
+    fn verdict_after_damage(&self, kind: FileKind, bits: u64, seed: u64, is_in_flight: bool) -> String {
         let (files, one_in) = (Files::All, 1);
         if is_in_flight {
             self.mount.inject(Fault::FlippedReads { files, one_in });
@@ -325,8 +325,8 @@ impl Rig {
 }
 
 /// Whether an opening found all acknowledged entries.
-fn has_all(said: &str, acknowledged: u64) -> bool {
-    let found = said.strip_prefix("has ").and_then(|count| count.parse::<u64>().ok());
+fn has_all(output: &str, acknowledged: u64) -> bool {
+    let found = output.strip_prefix("has ").and_then(|count| count.parse::<u64>().ok());
     found.is_some_and(|found| found >= acknowledged)
 }
 
@@ -403,7 +403,7 @@ fn verdicts_name_the_fault() {
             assert!(said.any(|line| line == wanted), "seed {seed}, {fault:?}");
             rig.mount.heal();
             let last = said.last().unwrap_or_default();
-            let is_told = last == IT_WAS_THE_LINK || (verdict != "link down" && last.ends_with(": Use"));
+            let is_told = last == TRANSIENT_LINK_VERDICT || (verdict != "link down" && last.ends_with(": Use"));
             assert!(is_told, "seed {seed}, after {fault:?}: {last}");
             assert!(judge.wait().expect("it ends").success());
         }
@@ -412,7 +412,7 @@ fn verdicts_name_the_fault() {
 
 /// Slowness is not a fault of a shelf, and intermittent faults never cause a shelf to be given up.
 #[test]
-fn what_passes_costs_no_shelf() {
+fn transient_faults_never_cause_a_shelf_to_be_given_up() {
     for_each_seed(|seed| {
         let rig = Rig::new(seed);
         rig.write_and_cut_power(seed);
@@ -420,7 +420,7 @@ fn what_passes_costs_no_shelf() {
         for fault in [
             Fault::Hang {
                 calls,
-                lasting: Some(PASSING),
+                lasting: Some(TRANSIENT_FAULT_DURATION),
             },
             Fault::Slow {
                 calls,
@@ -435,12 +435,12 @@ fn what_passes_costs_no_shelf() {
         ] {
             rig.mount.inject(fault);
             let judge = rig.start("judge");
-            thread::sleep(PASSING);
+            thread::sleep(TRANSIENT_FAULT_DURATION);
             rig.mount.heal();
             let output = judge.wait_with_output().expect("it ends");
             let said = String::from_utf8_lossy(&output.stdout);
             let last = said.lines().last().unwrap_or_default();
-            assert_eq!(last, IT_WAS_THE_LINK, "seed {seed}, after {fault:?}: {said}");
+            assert_eq!(last, TRANSIENT_LINK_VERDICT, "seed {seed}, after {fault:?}: {said}");
         }
     });
 }
@@ -448,7 +448,7 @@ fn what_passes_costs_no_shelf() {
 /// Persistent damage costs a shelf its contents: it comes from the medium, or was written while the link was faulty. All kinds of
 /// files are tested concurrently, since most of the time is spent waiting for marks.
 #[test]
-fn damage_is_told_from_a_bad_link() {
+fn damage_is_distinguished_from_a_faulty_link() {
     for_each_seed(|seed| {
         thread::scope(|scope| {
             for kind in [
@@ -475,10 +475,10 @@ fn damage_to(kind: FileKind, seed: u64) {
             // An opening flushes the log's contents to separate files.
             assert!(has_all(&rig.run("open"), acknowledged));
         }
-        let said = rig.judge_damaged(kind, bits, seed, is_in_flight);
+        let said = rig.verdict_after_damage(kind, bits, seed, is_in_flight);
         let is_right = match kind {
-            FileKind::Blob => said.ends_with(&format!("{IN_USE}media damage\n{IT_WAS_THE_LINK}")),
-            FileKind::Identity => said.ends_with(IT_WAS_THE_LINK) && has_all(&rig.run("open"), acknowledged),
+            FileKind::Blob => said.ends_with(&format!("{IN_USE}media damage\n{TRANSIENT_LINK_VERDICT}")),
+            FileKind::Identity => said.ends_with(TRANSIENT_LINK_VERDICT) && has_all(&rig.run("open"), acknowledged),
             _ => said.ends_with(&format!("{verdict}: GiveUp")),
         };
         assert!(is_right, "seed {seed}, {kind:?}, {verdict}: {said}");
@@ -487,7 +487,7 @@ fn damage_to(kind: FileKind, seed: u64) {
 
 /// A disk that falsely reported syncs has lost acknowledged data, and reading it cannot reveal that.
 #[test]
-fn a_lie_about_syncs_comes_to_light() {
+fn falsely_reported_syncs_are_detected() {
     for_each_seed(|seed| {
         let rig = Rig::new(seed);
         rig.write_and_cut_power(seed);

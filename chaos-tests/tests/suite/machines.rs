@@ -10,7 +10,7 @@ use std::process::{Command, Output};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 
-use chaos_tests::process::client::{Dialect, Imap, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::limits::LOOK_EVERY;
 use chaos_tests::process::{Cluster, Programs, Shape, directory};
 use cluster_config::{INVENTORY_FILE, Inventory};
@@ -18,7 +18,7 @@ use cluster_config::{INVENTORY_FILE, Inventory};
 const USER: &str = "user1@demo.test";
 
 #[test]
-fn nodes_and_shelves_are_added_drained_removed_replaced_and_refused_under_clients() {
+fn node_and_shelf_changes_work_under_client_load() {
     let shape = Shape {
         nodes: 3,
         shelves: 1,
@@ -52,7 +52,7 @@ fn nodes_and_shelves_are_added_drained_removed_replaced_and_refused_under_client
     for session in [&mut reader, &mut newest] {
         assert_eq!(session.select("INBOX").expect("it is shown").exists, taken);
     }
-    the_refusal_outlasts_restarts(&mut cluster);
+    assert_refusal_survives_restarts(&mut cluster);
 }
 
 fn add_a_node_while_another_is_away(cluster: &mut Cluster) {
@@ -119,11 +119,11 @@ fn exchange_a_shelf(cluster: &Cluster) {
 /// The lost disk is the only shelf of the node that serves the clients.
 fn replace_a_lost_disk(cluster: &Cluster) {
     let replicas = || {
-        let shown = cluster.told(&["shelf", "show", "n1/b"]);
+        let shown = cluster.tool_json(&["shelf", "show", "n1/b"]);
         let replicas = shown["replicas"].as_array().expect("a list").iter();
         Vec::from_iter(replicas.map(|replica| replica["replica"].clone()))
     };
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
     let (dir, old) = (cluster.node_dir(1).join("b"), replicas());
     expect(cluster, "shelf replace n1/b", 1, "is in use");
     fs::rename(&dir, cluster.dir().join("lost-disk")).expect("it is on the same disk");
@@ -134,7 +134,7 @@ fn replace_a_lost_disk(cluster: &Cluster) {
         let new = replicas();
         !new.is_empty() && new.iter().all(|replica| !old.contains(replica))
     });
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
 }
 
 fn drain_and_remove_a_node(cluster: &Cluster) {
@@ -158,14 +158,14 @@ fn replace_a_lost_node(cluster: &mut Cluster) {
     expect(cluster, "node replace n3 --here", 1, "files of an earlier node");
     fs::rename(cluster.node_dir(3), cluster.dir().join("lost")).expect("it is on the same disk");
     join(cluster, "replace", 3);
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
 }
 
 fn refuse_a_running_node(cluster: &Cluster) {
     let file = cluster.node_dir(4).join(INVENTORY_FILE);
     let before = fs::read(&file).expect("it has one");
     eventually(cluster, "node refuse n4", 1, "at once, add --accept-risk");
-    expect(cluster, "node refuse n4 --accept-risk", 0, "are given up");
+    expect(cluster, "node refuse n4 --accept-risk", 0, "are abandoned");
     until("n4 stops", || !cluster.is_running(4));
     until("status does not count on the mail of n4", || {
         cluster.status().0["survival"]["mail"]["nodes_any"] == 0
@@ -176,7 +176,7 @@ fn refuse_a_running_node(cluster: &Cluster) {
 }
 
 /// No directory is readable here, so only the inventories record the refusal.
-fn the_refusal_outlasts_restarts(cluster: &mut Cluster) {
+fn assert_refusal_survives_restarts(cluster: &mut Cluster) {
     cluster.kill_all(&[1, 3]);
     cluster.start_node(4);
     cluster.wait_until_up(4);
@@ -185,13 +185,13 @@ fn the_refusal_outlasts_restarts(cluster: &mut Cluster) {
     let (without_n4, _) = text.rsplit_once("[[node]]").expect("it is the last one");
     let [n3, n4] = [3, 4].map(|node| format!("base_port = {}", cluster.port(node, 0)));
     fs::write(cluster.file(), without_n4.replace(&n3, &n4)).expect("it can be written");
-    expect(cluster, "shelf show n3/shelf1", 1, "a node that was removed");
+    expect(cluster, "shelf show n3/shelf1", 1, "a removed node");
     fs::write(cluster.file(), &text).expect("it can be written");
 
     fs::remove_dir_all(cluster.node_dir(3).join("shelf1")).expect("it was there");
     cluster.start_node(3);
     until("n4 is told", || !cluster.is_running(4));
-    judge(
+    check_output(
         &node_program(cluster, 4, &[]),
         78,
         "says node n3, and no other node answers it. Its data is not deleted. If no administrator has removed, replaced",
@@ -202,13 +202,13 @@ fn the_refusal_outlasts_restarts(cluster: &mut Cluster) {
 /// Follows the steps that the tool prints.
 fn join(cluster: &mut Cluster, verb: &str, node: u16) {
     let (_, key) = cluster
-        .said("recovery key of this cluster")
+        .output_line_starting_with("recovery key of this cluster")
         .rsplit_once(' ')
         .expect("a key");
     let arguments = ["node", verb, &format!("n{node}"), "--here"];
-    judge(&cluster.tool_reading(key, &arguments), 0, "as that user").unwrap();
-    judge(&cluster.tool(&arguments), 0, "was entered before").unwrap();
-    judge(&node_program(cluster, node, &["--init-shelves"]), 0, "shelf made").unwrap();
+    check_output(&cluster.tool_with_stdin(key, &arguments), 0, "as that user").unwrap();
+    check_output(&cluster.tool(&arguments), 0, "was already registered").unwrap();
+    check_output(&node_program(cluster, node, &["--init-shelves"]), 0, "shelf made").unwrap();
     cluster.start_node(node);
     cluster.wait_until_up(node);
 }
@@ -222,35 +222,35 @@ fn node_program(cluster: &Cluster, node: u16, more: &[&str]) -> Output {
     command.args(more).output().expect("it runs")
 }
 
-fn judge(output: &Output, status: i32, words: &str) -> Result<(), String> {
+fn check_output(output: &Output, status: i32, expected_text: &str) -> Result<(), String> {
     let said = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
-    let is_so = output.status.code() == Some(status) && said.contains(words);
+    let is_so = output.status.code() == Some(status) && said.contains(expected_text);
     is_so.then_some(()).ok_or_else(|| format!("{}: {said}", output.status))
 }
 
 #[track_caller]
-fn expect(cluster: &Cluster, line: &str, status: i32, words: &str) {
-    judge(&cluster.tool(&Vec::from_iter(line.split(' '))), status, words).expect(line);
+fn expect(cluster: &Cluster, line: &str, status: i32, expected_text: &str) {
+    check_output(&cluster.tool(&Vec::from_iter(line.split(' '))), status, expected_text).expect(line);
 }
 
 #[track_caller]
-fn eventually(cluster: &Cluster, line: &str, status: i32, words: &str) {
-    patiently(
+fn eventually(cluster: &Cluster, line: &str, status: i32, expected_text: &str) {
+    retry_while_temporary(
         |_| true,
-        || judge(&cluster.tool(&Vec::from_iter(line.split(' '))), status, words),
+        || check_output(&cluster.tool(&Vec::from_iter(line.split(' '))), status, expected_text),
     )
     .expect(line);
 }
 
 #[track_caller]
-fn until(what: &str, is_so: impl Fn() -> bool) {
-    patiently(|()| true, || is_so().then_some(()).ok_or(())).expect(what);
+fn until(what: &str, condition: impl Fn() -> bool) {
+    retry_while_temporary(|()| true, || condition().then_some(()).ok_or(())).expect(what);
 }
 
 fn deliver(port: u16, number: u32) {
     let message = format!("Message-ID: <{number}@client.example>\r\n\r\nx\r\n");
-    let taken = patiently(Trouble::is_temporary, || {
-        let mut lmtp = Smtp::connect(port, Dialect::Lmtp)?;
+    let taken = retry_while_temporary(ClientError::is_temporary, || {
+        let mut lmtp = Smtp::connect(port, SmtpProtocol::Lmtp)?;
         let taken = lmtp.deliver("a@client.example", &[USER.to_owned()], message.as_bytes());
         taken.into_iter().collect::<Result<Vec<_>, _>>()
     });

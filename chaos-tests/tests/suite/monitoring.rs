@@ -6,14 +6,14 @@ use std::process::Command;
 use std::thread;
 use std::time::Instant;
 
-use chaos_tests::process::client::{Dialect, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
 use chaos_tests::sending::relaying_to;
 use serde_json::Value;
 
 /// The prefixes of our metrics.
-const OURS: [&str; 2] = ["holdfast_", "shelf_"];
+const METRIC_PREFIXES: [&str; 2] = ["holdfast_", "shelf_"];
 
 fn file(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(name)
@@ -38,7 +38,7 @@ fn metrics_in(query: &str) -> BTreeSet<String> {
     }
     let words = outside.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
     words
-        .filter(|word| OURS.iter().any(|start| word.starts_with(start)))
+        .filter(|word| METRIC_PREFIXES.iter().any(|start| word.starts_with(start)))
         .map(str::to_owned)
         .collect()
 }
@@ -84,7 +84,7 @@ fn alerts(rules: &str) -> Vec<&str> {
 }
 
 /// Returns the metrics that the nodes currently export.
-fn shown(cluster: &Cluster) -> BTreeSet<String> {
+fn exported_metrics(cluster: &Cluster) -> BTreeSet<String> {
     let page = |node: u16| {
         let url = format!("http://127.0.0.1:{}/metrics", cluster.port(node, 91));
         let output = Command::new("curl").args(["-sSf", "--max-time", "60", &url]).output();
@@ -104,7 +104,7 @@ fn shown(cluster: &Cluster) -> BTreeSet<String> {
 }
 
 #[test]
-fn every_metric_that_the_dashboard_or_an_alert_asks_for_is_one_that_nodes_show() {
+fn nodes_export_every_metric_used_by_dashboard_and_alerts() {
     let mut queries = rule_queries(&read("node/packaging/holdfast.rules.yml"));
     let dashboard: Value =
         serde_json::from_str(&read("node/packaging/holdfast-dashboard.json")).expect("the dashboard is JSON");
@@ -114,8 +114,8 @@ fn every_metric_that_the_dashboard_or_an_alert_asks_for_is_one_that_nodes_show()
 
     // Only a cluster that may send exports the outbound metrics. No mail goes to this port.
     let cluster = relaying_to(Shape::SMALL, 9);
-    let taken = patiently(Trouble::is_temporary, || {
-        let mut session = Smtp::connect(cluster.port(1, 25), Dialect::Smtp)?;
+    let taken = retry_while_temporary(ClientError::is_temporary, || {
+        let mut session = Smtp::connect(cluster.port(1, 25), SmtpProtocol::Smtp)?;
         let to = ["user1@demo.test".to_owned()];
         session
             .deliver("sender@example.org", &to, b"Subject: a\r\n\r\na\r\n")
@@ -124,7 +124,7 @@ fn every_metric_that_the_dashboard_or_an_alert_asks_for_is_one_that_nodes_show()
     taken.expect("it is taken");
     let deadline = Instant::now() + PATIENCE;
     loop {
-        let there = shown(&cluster);
+        let there = exported_metrics(&cluster);
         let missing: Vec<&String> = wanted.difference(&there).collect();
         if missing.is_empty() {
             return;
@@ -135,7 +135,7 @@ fn every_metric_that_the_dashboard_or_an_alert_asks_for_is_one_that_nodes_show()
 }
 
 #[test]
-fn the_guide_has_a_word_on_every_alert() {
+fn guide_documents_every_alert() {
     let rules = read("node/packaging/holdfast.rules.yml");
     let guide = read("docs/admin/monitoring.md");
     assert!(!alerts(&rules).is_empty());
@@ -147,7 +147,7 @@ fn the_guide_has_a_word_on_every_alert() {
 }
 
 #[test]
-fn names_are_found_in_queries_and_nothing_else() {
+fn only_metric_names_are_extracted_from_queries() {
     let found =
         metrics_in(r#"sum by (shelf) (rate(shelf_sync_seconds_sum{a="holdfast_x"}[5m])) / max(holdfast_groups)"#);
     assert_eq!(

@@ -2,12 +2,12 @@
 //!
 //! One unbound acts as the site's name server, with the records that `holdfast dns show` prints. Another one is the resolver.
 
-use chaos_tests::machines::{THREE, are_left_out, play};
+use chaos_tests::machines::{THREE, run_steps, should_skip};
 
 #[test]
-fn i15_i17_every_name_and_the_floating_addresses_leave_a_silent_machine() {
-    if !are_left_out() {
+fn i15_i17_dns_names_and_floating_addresses_fail_over_from_a_dead_node() {
+    if !should_skip() {
         let steps = "set_up\nall_is_well\na_machine_goes_silent\nthe_holder_stops";
-        print!("{}", play("names.sh", &THREE, steps));
+        print!("{}", run_steps("names.sh", &THREE, steps));
     }
 }

@@ -6,7 +6,7 @@ use chaos_tests::fault_fs::may_mount;
 use chaos_tests::openings::{self, Sample};
 
 #[test]
-fn i06_one_fault_in_an_opening_loses_nothing() {
+fn i06_single_fault_while_opening_a_shelf_loses_nothing() {
     if !may_mount() {
         return;
     }

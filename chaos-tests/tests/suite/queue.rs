@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use chaos_tests::process::client::{Dialect, Pop3, Smtp};
+use chaos_tests::process::client::{Pop3, Smtp, SmtpProtocol};
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE, QUEUED_WITHIN};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::Value;
@@ -53,7 +53,7 @@ fn count(cluster: &Cluster, node: u16, account: usize) -> usize {
 }
 
 #[test]
-fn m13_who_is_out_of_reach_gets_the_message_later_and_once() {
+fn m13_unreachable_recipients_get_the_message_later_exactly_once() {
     let mut cluster = Cluster::start(SHAPE);
     let placement = placement(&cluster.status().0);
     let down = two_to_kill(&placement);
@@ -65,7 +65,7 @@ fn m13_who_is_out_of_reach_gets_the_message_later_and_once() {
         .collect();
     let large = format!("Subject: large\r\n\r\n{}", "a line of text\r\n".repeat(40_000));
     let messages = ["Subject: small\r\n\r\nx\r\n", large.as_str()];
-    let mut session = Smtp::connect(cluster.port(front, 25), Dialect::Smtp).expect("the node listens");
+    let mut session = Smtp::connect(cluster.port(front, 25), SmtpProtocol::Smtp).expect("the node listens");
     for message in messages {
         // While groups elect new leaders the reply is 451, and the client retries.
         let deadline = Instant::now() + QUEUED_WITHIN;
@@ -108,7 +108,7 @@ fn m13_who_is_out_of_reach_gets_the_message_later_and_once() {
     for node in &all {
         cluster.wait_until_up(*node);
     }
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     let deadline = Instant::now() + QUEUED_WITHIN;
     for account in 1..=everybody.len() {
         while count(&cluster, front, account) < messages.len() {

@@ -15,27 +15,27 @@
 
 use std::path::Path;
 
-use chaos_tests::machines::{Block, OUTSIDE, Shape, World, blocks, may_have_machines};
+use chaos_tests::machines::{Block, MachineSpec, OUTSIDE, World, blocks, check_host_support};
 use chaos_tests::process;
 use serde_json::Value;
 
 use crate::pebble::Pebble;
 
 /// Set this environment variable to skip the test on a machine that cannot create namespaces.
-const EXCEPTION: &str = "HOLDFAST_WITHOUT_NAMESPACES";
+const SKIP_ENV: &str = "HOLDFAST_WITHOUT_NAMESPACES";
 /// The machines that the page describes.
-const MACHINES: [Shape; 3] = [
-    Shape {
+const MACHINES: [MachineSpec; 3] = [
+    MachineSpec {
         name: "n1",
         address: "192.0.2.11",
         disks: 2,
     },
-    Shape {
+    MachineSpec {
         name: "n2",
         address: "192.0.2.12",
         disks: 2,
     },
-    Shape {
+    MachineSpec {
         name: "n3",
         address: "192.0.2.13",
         disks: 2,
@@ -45,7 +45,7 @@ const ACCOUNT: &str = "ann@example.org";
 /// The password and its confirmation, as typed.
 const PASSWORD: &str = "all along the watchtower\nall along the watchtower\n";
 /// Commands that may be skipped: they need a package server, a time server or the internet.
-const MAY_BE_LEFT_OUT: [&str; 5] = ["apt-get", "chronyc", "curl", ".", "git"];
+const SKIPPABLE_COMMANDS: [&str; 5] = ["apt-get", "chronyc", "curl", ".", "git"];
 /// The pages that are run on the machines, in this order.
 const PAGES: [&str; 3] = [
     "docs/admin/quickstart.md",
@@ -66,7 +66,7 @@ const PUBLIC_CA: &str = "directory = \"https://acme-v02.api.letsencrypt.org/dire
 /// The path on the machines of the trust anchor for the URL of `pebble`.
 const PEBBLE_ROOT: &str = "/etc/pebble.pem";
 /// Checks that outside hosts can reach only the ports for server-to-server SMTP, submission and IMAP over TLS.
-const LOOK_AT_PORTS: &str = r#"
+const CHECK_PORTS: &str = r#"
 for port in 25 465 993; do
     timeout 60 bash -c "true </dev/tcp/192.0.2.11/$port"
 done
@@ -78,7 +78,7 @@ for port in 90 91 143; do
 done
 "#;
 /// Shows the privileges that the unit leaves the node, and the node's status notifications.
-const LOOK_AT_NODE: &str = r#"
+const INSPECT_NODE: &str = r#"
 pid=$(cat /var/lib/holdfast/pid)
 user=$(id -u holdfast)
 grep -q "^Uid:\s*$user\s$user\s$user\s$user$" /proc/$pid/status
@@ -91,14 +91,14 @@ cat /run/units/holdfast-node@$(hostname -s).service.said
 "#;
 
 #[test]
-fn the_quickstart_leads_from_bare_disks_to_mail_that_outlives_a_machine() {
-    if let Err(reason) = may_have_machines() {
+fn quickstart_builds_a_cluster_that_survives_the_loss_of_a_machine() {
+    if let Err(reason) = check_host_support() {
         assert!(
-            std::env::var_os(EXCEPTION).is_some(),
+            std::env::var_os(SKIP_ENV).is_some(),
             "there can be no machines here: {reason}\nNamespaces, mounts and loop devices take root. On a machine that \
-             forbids them, set {EXCEPTION}=1 to leave this test out."
+             forbids them, set {SKIP_ENV}=1 to leave this test out."
         );
-        eprintln!("left out, as {EXCEPTION} says: {reason}");
+        eprintln!("left out, as {SKIP_ENV} says: {reason}");
         return;
     }
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
@@ -108,12 +108,12 @@ fn the_quickstart_leads_from_bare_disks_to_mail_that_outlives_a_machine() {
         assert!(!blocks.is_empty(), "{name} has no command that runs anywhere");
         (name, blocks)
     });
-    let evening = Evening::begin(&source);
+    let evening = Installation::begin(&source);
     let mut seen = String::new();
     for (name, blocks) in &pages {
         for block in blocks {
             eprintln!("{name}, line {}", block.line);
-            seen.push_str(&evening.walk(block));
+            seen.push_str(&evening.run_block(block));
         }
     }
     for wanted in [
@@ -124,22 +124,22 @@ fn the_quickstart_leads_from_bare_disks_to_mail_that_outlives_a_machine() {
     ] {
         assert!(seen.contains(wanted), "nothing showed {wanted:?}:\n{seen}");
     }
-    evening.look_at_confinement();
+    evening.check_confinement();
     evening.lose_a_machine();
 }
 
 /// The machines, with a public CA that all outside clients trust.
-struct Evening {
+struct Installation {
     world: World,
     pebble: Pebble,
 }
 
-impl Evening {
+impl Installation {
     fn begin(source: &Path) -> Self {
         let world = World::start(&MACHINES, source, &process::directory());
-        world.must("n1", CLONE, "", &[]);
+        world.run_checked("n1", CLONE, "", &[]);
         let pebble = Pebble::new("192.0.2.1");
-        world.must(
+        world.run_checked(
             OUTSIDE,
             &format!("(trap '' HUP; {}) &\n{}", pebble.run(), pebble.fetch_issuer()),
             "",
@@ -147,8 +147,8 @@ impl Evening {
         );
         let root = std::fs::read_to_string(pebble.root()).expect("it was written");
         for machine in &MACHINES {
-            world.must(machine.name, FILTERING, "", &[]);
-            world.must(
+            world.run_checked(machine.name, FILTERING, "", &[]);
+            world.run_checked(
                 machine.name,
                 &format!("install -m 644 /dev/stdin {PEBBLE_ROOT} <<END\n{root}END"),
                 "",
@@ -159,9 +159,9 @@ impl Evening {
     }
 
     /// Runs a block and returns its output.
-    fn walk(&self, block: &Block) -> String {
-        if let Some(reason) = &block.left_out {
-            let beyond = block.beyond(&MAY_BE_LEFT_OUT);
+    fn run_block(&self, block: &Block) -> String {
+        if let Some(reason) = &block.skip_reason {
+            let beyond = block.disallowed_commands(&SKIPPABLE_COMMANDS);
             assert!(
                 beyond.is_empty(),
                 "line {}: {reason} is no reason for {beyond:?}",
@@ -169,7 +169,7 @@ impl Evening {
             );
             return String::new();
         }
-        assert!(!block.places.is_empty(), "line {}: it runs nowhere", block.line);
+        assert!(!block.hosts.is_empty(), "line {}: it runs nowhere", block.line);
         let private = format!("directory = '{}'\nroot = '{PEBBLE_ROOT}'", self.pebble.directory());
         let text = block.text.replace(PUBLIC_CA, &private);
         assert!(
@@ -177,11 +177,11 @@ impl Evening {
             "line {}: another CA",
             block.line
         );
-        let shown = block.places.iter().map(|place| self.must(place, &text));
+        let shown = block.hosts.iter().map(|place| self.run_checked(place, &text));
         shown.collect()
     }
 
-    fn must(&self, place: &str, commands: &str) -> String {
+    fn run_checked(&self, place: &str, commands: &str) -> String {
         let trusted = self.pebble.issuer().display().to_string();
         let at_home = [("BUILT", "/built")];
         let abroad = [
@@ -189,13 +189,13 @@ impl Evening {
             ("CURL_CA_BUNDLE", trusted.as_str()),
         ];
         let variables: &[(&str, &str)] = if place == OUTSIDE { &abroad } else { &at_home };
-        self.world.must(place, commands, PASSWORD, variables)
+        self.world.run_checked(place, commands, PASSWORD, variables)
     }
 
-    fn look_at_confinement(&self) {
-        self.must(OUTSIDE, LOOK_AT_PORTS);
+    fn check_confinement(&self) {
+        self.run_checked(OUTSIDE, CHECK_PORTS);
         for machine in &MACHINES {
-            let said = self.must(machine.name, LOOK_AT_NODE);
+            let said = self.run_checked(machine.name, INSPECT_NODE);
             assert!(said.contains("READY=1\n") && said.contains("WATCHDOG=1\n"), "{said}");
             // Each was restarted by the upgrade.
             assert!(said.contains("STOPPING=1\n"), "{said}");
@@ -207,12 +207,12 @@ impl Evening {
         self.phone("192.0.2.11", "send before");
         let before = self.read("192.0.2.11");
         assert_eq!(subjects(&before), ["first light", "before"]);
-        self.must("n1", "kill -9 $(cat /var/lib/holdfast/pid)");
+        self.run_checked("n1", "kill -9 $(cat /var/lib/holdfast/pid)");
         assert_eq!(self.read("192.0.2.12"), before);
         self.phone("192.0.2.13", "send after");
         let swaks =
             format!("swaks --server n3.example.org --tls --from you@example.net --to {ACCOUNT} --h-Subject: again");
-        self.must(OUTSIDE, &swaks);
+        self.run_checked(OUTSIDE, &swaks);
         let after = self.read("192.0.2.12");
         assert_eq!(after[..before.len()], before);
         assert_eq!(subjects(&after[before.len()..]), ["after", "again"]);
@@ -226,12 +226,12 @@ impl Evening {
             .collect()
     }
 
-    fn phone(&self, address: &str, errand: &str) -> String {
+    fn phone(&self, address: &str, action: &str) -> String {
         let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("clients/phone.py");
         let script = script.display();
-        self.must(
+        self.run_checked(
             OUTSIDE,
-            &format!("python3 -B '{script}' {address} mail.example.org {ACCOUNT} {errand}"),
+            &format!("python3 -B '{script}' {address} mail.example.org {ACCOUNT} {action}"),
         )
     }
 }

@@ -12,14 +12,14 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Output};
 use std::thread;
 
-use chaos_tests::clients::{Place, Python};
+use chaos_tests::clients::{Endpoint, Python};
 use chaos_tests::process::Cluster;
-use chaos_tests::process::client::{Appended, Dialect, Imap, Pop3, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{Appended, ClientError, Imap, Pop3, Smtp, SmtpProtocol, retry_while_temporary};
 use cluster_config::Inventory;
 use mail_model::Level;
 use serde_json::Value;
 
-use self::recorded::{Recorded, says};
+use self::recorded::{Recorded, contains_recorded};
 
 const PASSWORD: &str = "demo";
 
@@ -34,7 +34,7 @@ fn archives(dir: &Path) -> Vec<PathBuf> {
     archives
 }
 
-fn done(ended: &Output) {
+fn assert_success(ended: &Output) {
     assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
 }
 
@@ -48,7 +48,7 @@ fn renew_certificates(cluster: &Cluster, recovery_key: &str) {
             arguments,
         ]
         .concat();
-        done(&cluster.tool_reading(recovery_key, &arguments));
+        assert_success(&cluster.tool_with_stdin(recovery_key, &arguments));
         for file in fs::read_dir(new.path()).expect("it was made") {
             let file = file.expect("an entry of a directory");
             for place in places {
@@ -65,15 +65,15 @@ fn renew_certificates(cluster: &Cluster, recovery_key: &str) {
 }
 
 /// Checks that the operator's tool still prints every recorded row, except those of commands that begin with `changed`.
-fn assert_told(cluster: &Cluster, recorded: &Recorded, changed: &[&str]) {
+fn assert_tool_output(cluster: &Cluster, recorded: &Recorded, changed: &[&str]) {
     let mut commands: BTreeSet<_> = recorded.rows.iter().map(|(command, _)| command).collect();
     commands.retain(|command| !changed.contains(&command[0].as_str()));
     for command in commands {
-        let told = cluster.told(&command.iter().map(String::as_str).collect::<Vec<_>>());
+        let told = cluster.tool_json(&command.iter().map(String::as_str).collect::<Vec<_>>());
         let told = told.as_array().map_or_else(|| vec![told.clone()], Vec::clone);
         for row in recorded.rows_of(&command.join(" ")) {
             assert!(
-                told.iter().any(|now| says(now, row)),
+                told.iter().any(|now| contains_recorded(now, row)),
                 "{command:?}: no {row} in {told:#?}"
             );
         }
@@ -81,9 +81,9 @@ fn assert_told(cluster: &Cluster, recorded: &Recorded, changed: &[&str]) {
 }
 
 /// Checks that every user finds all mail at every node.
-fn assert_remembered(cluster: &Cluster, people: &BTreeSet<&str>, facts: &BTreeSet<String>) {
-    let compare = |place: &Place| {
-        let found = Python::remember(place, people);
+fn assert_mail_intact(cluster: &Cluster, people: &BTreeSet<&str>, facts: &BTreeSet<String>) {
+    let compare = |place: &Endpoint| {
+        let found = Python::cacheable_facts(place, people);
         let missing: Vec<_> = facts.difference(&found).collect();
         let new: Vec<_> = found.difference(facts).collect();
         assert!(
@@ -93,14 +93,14 @@ fn assert_remembered(cluster: &Cluster, people: &BTreeSet<&str>, facts: &BTreeSe
     };
     thread::scope(|threads| {
         for node in cluster.nodes() {
-            let place = Place::new(cluster, node, cluster.dir());
+            let place = Endpoint::new(cluster, node, cluster.dir());
             threads.spawn(move || compare(&place));
         }
     });
 }
 
 /// Checks that disabled and removed accounts cannot log in, then reinstates them and checks that they can.
-fn let_everybody_in(cluster: &Cluster, recorded: &Recorded) {
+fn reinstate_accounts(cluster: &Cluster, recorded: &Recorded) {
     let address = |row: &Value| row["addresses"][0].as_str().expect("an address").to_owned();
     let locked = recorded
         .rows_of("account list")
@@ -109,18 +109,21 @@ fn let_everybody_in(cluster: &Cluster, recorded: &Recorded) {
     let removed: Vec<_> = recorded.rows_of("account list --removed").map(address).collect();
     for person in locked.iter().chain(&removed) {
         let refused = Imap::log_in(cluster.port(1, 143), person, PASSWORD).err();
-        assert!(matches!(refused, Some(Trouble::Refused(_))), "{person}: {refused:?}");
+        assert!(
+            matches!(refused, Some(ClientError::Refused(_))),
+            "{person}: {refused:?}"
+        );
     }
     for person in &locked {
-        done(&cluster.tool(&["account", "enable", person]));
+        assert_success(&cluster.tool(&["account", "enable", person]));
     }
     for person in &removed {
-        done(&cluster.tool_reading(PASSWORD, &["account", "restore", person, "--password-stdin"]));
+        assert_success(&cluster.tool_with_stdin(PASSWORD, &["account", "restore", person, "--password-stdin"]));
     }
 }
 
 /// Checks that a delivery that was waiting for space is still queued. After five days it expires, and the postmaster is notified.
-fn assert_not_forgotten(cluster: &Cluster, recorded: &Recorded) {
+fn assert_still_queued(cluster: &Cluster, recorded: &Recorded) {
     let postmaster = recorded
         .rows_of("policy show")
         .find_map(|row| row["postmaster"].as_str());
@@ -137,11 +140,11 @@ fn assert_not_forgotten(cluster: &Cluster, recorded: &Recorded) {
         })
     };
     for row in recorded.rows_of("queue") {
-        let found = patiently(
+        let found = retry_while_temporary(
             |_: &Vec<Value>| true,
             || {
                 let waiting = cluster.queued();
-                let is_there = waiting.iter().any(|now| says(now, row));
+                let is_there = waiting.iter().any(|now| contains_recorded(now, row));
                 match is_there || is_told_of(row["message_id"].as_str().expect("an id")) {
                     true => Ok(()),
                     false => Err(waiting),
@@ -154,7 +157,7 @@ fn assert_not_forgotten(cluster: &Cluster, recorded: &Recorded) {
 
 /// A new message in each mailbox gets the announced UID. A full account accepts only drafts and sent mail.
 fn append_everywhere(cluster: &Cluster, recorded: &Recorded) {
-    for person in recorded.people() {
+    for person in recorded.accounts() {
         let mut session = Imap::log_in(cluster.port(2, 143), person, PASSWORD).expect("it lets in");
         let is_full = recorded.rows_of("queue").any(|row| row["recipient"] == person);
         for fact in &recorded.facts {
@@ -193,7 +196,7 @@ fn deliver_everywhere(cluster: &Cluster, recorded: &Recorded) {
         false => address,
     });
     let domains = recorded.rows_of("domain list").map(|row| text(row, "domain"));
-    let mut session = Smtp::connect(cluster.port(3, 25), Dialect::Smtp).expect("the node listens");
+    let mut session = Smtp::connect(cluster.port(3, 25), SmtpProtocol::Smtp).expect("the node listens");
     for address in aliases.chain(domains.map(|domain| format!("postmaster@{domain}"))) {
         let message = format!("Subject: to {address}\r\n\r\n");
         let outcomes = session.deliver("sender@example.org", std::slice::from_ref(&address), message.as_bytes());
@@ -208,39 +211,39 @@ fn raise(cluster: &Cluster) {
         let known = Inventory::load(&cluster.node_dir(1)).expect("it is whole");
         known.map_or(0, |known| known.keys.len())
     };
-    let level = cluster.told(&["upgrade", "status"])["level"].as_u64();
+    let level = cluster.tool_json(&["upgrade", "status"])["level"].as_u64();
     assert_eq!(keys() == 0, level < Some(Level::NODE_KEYS.0.into()));
-    assert_eq!(cluster.finish_upgrade(), u64::from(Level::KNOWN.0));
+    assert_eq!(cluster.finish_upgrade(), u64::from(Level::MAX_SUPPORTED.0));
     let is_entered = || (keys() == cluster.nodes().count()).then_some(()).ok_or(());
-    patiently(|()| true, is_entered).expect("each node enters its key");
+    retry_while_temporary(|()| true, is_entered).expect("each node enters its key");
 }
 
 /// Opens an archive, compares, raises the cluster and compares, uses everything, restarts, and compares again.
-fn assert_goes_on(archive: &Path) {
+fn assert_archive_usable(archive: &Path) {
     let name = archive.to_string_lossy();
     let recorded = Recorded::read(Path::new(&name.replace(".tar.zst", ".txt")));
-    let people = recorded.people();
+    let people = recorded.accounts();
     let mut cluster = Cluster::unpack(archive);
     renew_certificates(&cluster, &recorded.recovery_key);
     cluster.start_demo();
 
     // Queued mail expires eventually.
-    assert_told(&cluster, &recorded, &["queue"]);
-    assert_not_forgotten(&cluster, &recorded);
-    let_everybody_in(&cluster, &recorded);
-    assert_remembered(&cluster, &people, &recorded.facts);
+    assert_tool_output(&cluster, &recorded, &["queue"]);
+    assert_still_queued(&cluster, &recorded);
+    reinstate_accounts(&cluster, &recorded);
+    assert_mail_intact(&cluster, &people, &recorded.facts);
 
     // `days.py` left a shelf drained, and the level can be raised only while the cluster is healthy.
-    done(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
+    assert_success(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
     raise(&cluster);
     // Accounts were enabled and restored.
-    assert_told(&cluster, &recorded, &["queue", "account"]);
-    assert_remembered(&cluster, &people, &recorded.facts);
+    assert_tool_output(&cluster, &recorded, &["queue", "account"]);
+    assert_mail_intact(&cluster, &people, &recorded.facts);
 
     append_everywhere(&cluster, &recorded);
     deliver_everywhere(&cluster, &recorded);
-    done(&cluster.tool(&["check"]));
-    let facts = Python::remember(&Place::new(&cluster, 1, cluster.dir()), &people);
+    assert_success(&cluster.tool(&["check"]));
+    let facts = Python::cacheable_facts(&Endpoint::new(&cluster, 1, cluster.dir()), &people);
     let lost: Vec<_> = recorded
         .facts
         .difference(&facts)
@@ -250,13 +253,13 @@ fn assert_goes_on(archive: &Path) {
 
     assert!(cluster.stop().iter().all(ExitStatus::success));
     cluster.start_demo();
-    assert_remembered(&cluster, &people, &facts);
+    assert_mail_intact(&cluster, &people, &facts);
 }
 
 #[test]
-fn what_each_release_has_stored_is_whole_and_goes_on() {
+fn data_of_each_release_is_intact_and_usable() {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("released");
-    archives(&dir).iter().for_each(|archive| assert_goes_on(archive));
+    archives(&dir).iter().for_each(|archive| assert_archive_usable(archive));
     let larger = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/released");
     if larger.is_dir() {
         assert_described_archives_are_intact(&larger);
@@ -277,7 +280,7 @@ fn assert_described_archives_are_intact(dir: &Path) {
                 let ports = [143, 110].map(|port| cluster.port(node, port).to_string());
                 let told = Command::new(dir.join("describe")).args(ports).arg(&accounts).output();
                 let told = told.expect("the program runs");
-                done(&told);
+                assert_success(&told);
                 let told = String::from_utf8(told.stdout).expect("JSON");
                 let differs = told
                     .lines()

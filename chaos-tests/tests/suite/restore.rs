@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use chaos_tests::process::client::{Imap, Pop3, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Imap, Pop3, retry_while_temporary};
 use chaos_tests::process::{Cluster, Shape};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
@@ -31,7 +31,7 @@ fn assert_has_both(imap: &mut Imap, folder: &Value) {
 }
 
 #[test]
-fn a_forgotten_folder_comes_back_beside_and_in_place_and_only_once() {
+fn purged_folder_is_restored_beside_or_in_place_without_duplicates() {
     let cluster = Cluster::start(SHAPE);
     let place = cluster.dir().with_file_name("archive");
     fs::create_dir(&place).unwrap();
@@ -65,7 +65,7 @@ fn a_forgotten_folder_comes_back_beside_and_in_place_and_only_once() {
             .filter(|told| told["messages"] == 2)
             .ok_or("not yet")
     };
-    patiently(|_| true, is_archived).unwrap();
+    retry_while_temporary(|_| true, is_archived).unwrap();
     imap.untagged("DELETE Board").unwrap();
     done(&["mailbox", "forget", USER, "--all"]);
 
@@ -97,7 +97,7 @@ fn a_forgotten_folder_comes_back_beside_and_in_place_and_only_once() {
         events.contains("backup restore") && !events.contains("backup-key"),
         "{events}"
     );
-    let replayed = &cluster.told(&["backup", "check", place, "--key"])["replayed"];
+    let replayed = &cluster.tool_json(&["backup", "check", place, "--key"])["replayed"];
     assert!(
         replayed["findings"] == json!([]) && replayed["accounts"] != 0,
         "{replayed}"
@@ -105,7 +105,7 @@ fn a_forgotten_folder_comes_back_beside_and_in_place_and_only_once() {
 }
 
 #[test]
-fn a_moment_past_the_end_of_the_archive_is_refused_only_if_something_happened_before_it() {
+fn restore_past_archive_end_is_refused_only_if_changes_are_missing() {
     let cluster = Cluster::start(SHAPE);
     let place = cluster.dir().with_file_name("archive");
     let place = place.to_str().unwrap();
@@ -121,7 +121,10 @@ fn a_moment_past_the_end_of_the_archive_is_refused_only_if_something_happened_be
         );
     };
     let mut imap = Imap::log_in(cluster.port(1, 143), USER, "demo").unwrap();
-    assert_eq!(cluster.told(&["backup", "run", "--to", place])["is_complete"], true);
+    assert_eq!(
+        cluster.tool_json(&["backup", "run", "--to", place])["is_complete"],
+        true
+    );
     assert!(
         cluster
             .tool(&["backup", "schedule", "--log-every", "3600"])
@@ -132,11 +135,11 @@ fn a_moment_past_the_end_of_the_archive_is_refused_only_if_something_happened_be
     imap.untagged("CREATE Early").unwrap();
     for group in 0..=1 {
         let first_segment = || fs::read_dir(format!("{place}/groups/{group}/log")).ok()?.next();
-        patiently(|_| true, || first_segment().ok_or("no segment"))
+        retry_while_temporary(|_| true, || first_segment().ok_or("no segment"))
             .unwrap()
             .unwrap();
     }
-    assert_eq!(cluster.told(&["backup", "run"])["is_complete"], true);
+    assert_eq!(cluster.tool_json(&["backup", "run"])["is_complete"], true);
     let idle = jiff::Timestamp::now().to_string();
     assert_says(
         &["--account", USER, "--folder", "Late", "--at", &idle],
@@ -144,7 +147,7 @@ fn a_moment_past_the_end_of_the_archive_is_refused_only_if_something_happened_be
     );
 
     imap.untagged("CREATE Late").unwrap();
-    let added = cluster.tool_reading("a password", &["account", "add", "new@demo.test", "--password-stdin"]);
+    let added = cluster.tool_with_stdin("a password", &["account", "add", "new@demo.test", "--password-stdin"]);
     assert!(added.status.success(), "{added:?}");
     let now = jiff::Timestamp::now().to_string();
     for more in [
@@ -168,15 +171,15 @@ fn a_moment_past_the_end_of_the_archive_is_refused_only_if_something_happened_be
 }
 
 #[test]
-fn a_lost_pack_costs_a_new_cluster_only_its_messages_and_a_check_names_them() {
+fn lost_pack_loses_only_its_messages_and_check_lists_them() {
     let mut cluster = Cluster::start(SHAPE);
     let mut imap = Imap::log_in(cluster.port(1, 143), USER, "demo").unwrap();
     // The first pack has the rows, the last one the list of bodies, and the one between them only bodies.
-    let mut dice = SmallRng::seed_from_u64(1);
+    let mut rng = SmallRng::seed_from_u64(1);
     for _ in 0..9 {
         let mut message = b"Subject: large\r\n\r\n".to_vec();
         for _ in 0..4 << 10 {
-            message.extend(std::iter::repeat_with(|| dice.random_range(14..=u8::MAX)).take(1_022));
+            message.extend(std::iter::repeat_with(|| rng.random_range(14..=u8::MAX)).take(1_022));
             message.extend(b"\r\n");
         }
         imap.append("INBOX", "", &message, true).unwrap();
@@ -184,7 +187,10 @@ fn a_lost_pack_costs_a_new_cluster_only_its_messages_and_a_check_names_them() {
     imap.append("INBOX", "", EARLY, true).unwrap();
     let dir = cluster.dir().with_file_name("archive");
     let place = dir.to_str().unwrap();
-    assert_eq!(cluster.told(&["backup", "run", "--to", place])["is_complete"], true);
+    assert_eq!(
+        cluster.tool_json(&["backup", "run", "--to", place])["is_complete"],
+        true
+    );
     let key = cluster.destroy_all_nodes(1, 1).join("admin/backup.key");
     let restore = ["backup", "restore", place, "--cluster", "--key", key.to_str().unwrap()];
 
@@ -207,7 +213,7 @@ fn a_lost_pack_costs_a_new_cluster_only_its_messages_and_a_check_names_them() {
     cluster.start_demo();
     assert_backup_lacks_bodies(&cluster);
 
-    let checked = cluster.told(&["check", USER, "--mail"]);
+    let checked = cluster.tool_json(&["check", USER, "--mail"]);
     let findings = checked["accounts"][0]["findings"].as_array().unwrap();
     assert!((4..=5).contains(&findings.len()), "{checked}");
     assert!(findings[0].as_str().unwrap().ends_with(": large"), "{checked}");
@@ -218,7 +224,7 @@ fn a_lost_pack_costs_a_new_cluster_only_its_messages_and_a_check_names_them() {
         let by_imap = imap.fetch(&uid.to_string(), "BODY.PEEK[]").map(drop);
         match (by_imap, pop3.retrieve(*uid).map(drop)) {
             (Ok(()), Ok(())) => false,
-            (Err(Trouble::Refused(imap)), Err(Trouble::Refused(pop3))) => {
+            (Err(ClientError::Refused(imap)), Err(ClientError::Refused(pop3))) => {
                 imap.contains("[CORRUPTION]") && pop3.contains("[SYS/PERM]")
             }
             other => panic!("UID {uid}: {other:?}"),

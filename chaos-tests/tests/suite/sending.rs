@@ -1,9 +1,12 @@
 //! Outbound mail arrives although the sending node is killed. `chaos sending` has the faults that take minutes.
 
-use chaos_tests::sending::{self, Harm};
+use chaos_tests::sending::{self, SenderFault};
 
 #[test]
-fn a_kill_around_the_250_of_the_far_side_loses_nothing_and_doubles_only_what_was_in_flight() {
-    let report = sending::run(&[Harm::KillBefore, Harm::KillAfter]).unwrap();
-    assert!(report.doubled > 0, "the first kill met no message in flight: {report}");
+fn kill_around_remote_250_loses_nothing_and_repeats_only_in_flight_mail() {
+    let report = sending::run(&[SenderFault::KillBefore, SenderFault::KillAfter]).unwrap();
+    assert!(
+        report.duplicated > 0,
+        "the first kill met no message in flight: {report}"
+    );
 }

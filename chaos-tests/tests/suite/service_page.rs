@@ -5,7 +5,7 @@
 use std::fs;
 use std::process::Command;
 
-use chaos_tests::process::{Cluster, OwnNetwork, Shape};
+use chaos_tests::process::{Cluster, PrivateNetwork, Shape};
 
 const HOSTILE: &str = "<script>alert(1)</script> & \"more\"";
 
@@ -61,7 +61,7 @@ fn assert_has(text: &str, parts: &[&str]) {
     }
 }
 
-fn programs_find_their_settings_and_learn_nothing_about_accounts(cluster: &Cluster) {
+fn autoconfig_serves_settings_without_revealing_accounts(cluster: &Cluster) {
     tool(cluster, &["domain", "add", "second.test"], 0);
     let imaps = cluster.port(1, 993);
     let autoconfig = |address: &str| {
@@ -112,7 +112,7 @@ fn programs_find_their_settings_and_learn_nothing_about_accounts(cluster: &Clust
     );
 }
 
-fn the_page_shows_a_blocked_port_and_an_announcement_as_text(cluster: &Cluster, network: &OwnNetwork) {
+fn the_page_shows_a_blocked_port_and_an_announcement_as_text(cluster: &Cluster, network: &PrivateNetwork) {
     assert_has(&tool(cluster, &["selftest"], 0), &["on site only", "leads to TLS"]);
     tool(cluster, &["announce", "\u{1b}[2J"], 1);
     tool(cluster, &["announce", HOSTILE], 0);
@@ -139,7 +139,7 @@ fn the_page_shows_a_blocked_port_and_an_announcement_as_text(cluster: &Cluster, 
     assert_has(&tool(cluster, &["selftest"], 3), &["closed at n2", &finding]);
     cluster.nodes().for_each(|node| network.refuse(cluster.port(node, 25)));
     assert_has(&tool(cluster, &["selftest", "--json"], 4), &[r#""verdict": "down""#]);
-    network.mend();
+    network.heal();
     tool(cluster, &["announce", "--withdraw", "1"], 0);
     tool(cluster, &["announce", "--withdraw", "1"], 1);
     assert!(!curl(cluster, &[&url(cluster, 1, "/")]).contains("alert(1)"));
@@ -191,18 +191,18 @@ fn the_own_ca_is_a_fault_where_certificates_are_ordered(cluster: &Cluster) {
     fs::write(cluster.file(), written).expect("it can be changed");
 }
 
-fn a_port_that_is_switched_off_is_proved_closed(cluster: &Cluster, network: &OwnNetwork) {
+fn a_port_that_is_switched_off_is_proved_closed(cluster: &Cluster, network: &PrivateNetwork) {
     let written = fs::read_to_string(cluster.file()).expect("the demo wrote it");
     let off = written.replace("state_dir", "listeners.pop3.enabled = false\nstate_dir");
     fs::write(cluster.file(), off).expect("it can be changed");
     assert_has(&tool(cluster, &["selftest"], 3), &["open by mistake"]);
     cluster.nodes().for_each(|node| network.refuse(cluster.port(node, 110)));
     assert_has(&tool(cluster, &["selftest"], 0), &["closed on purpose"]);
-    network.mend();
+    network.heal();
     fs::write(cluster.file(), written).expect("it can be changed");
 }
 
-fn a_node_may_ask_another_for_its_report_and_for_nothing_else(cluster: &Cluster) {
+fn nodes_may_request_only_reports_from_each_other(cluster: &Cluster) {
     let status = |call: &str| {
         let url = format!("https://127.0.0.1:{}/v1/{call}", cluster.port(2, 90));
         let as_n1 = ["--cert", "n1/node.pem", "--key", "n1/node.key", "-o", "/dev/null"];
@@ -228,7 +228,7 @@ fn users_and_a_signed_in_administrator_see_a_node_that_is_away(cluster: &mut Clu
         &["n3/shelf2", "any one node", "No mail waits", "founder"],
     );
     cluster.stop_node(3);
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     let admin = curl(cluster, &[&url(cluster, 2, "/admin")]);
     assert_has(&admin, &["n1/shelf1", "n3/shelf1 (down)", "no loss of a node"]);
     cluster.wait_for_events(&[], &["node-stops"]);
@@ -259,19 +259,19 @@ fn an_owner_makes_an_app_password_that_the_administrator_revokes(cluster: &Clust
 }
 
 #[test]
-fn i33_the_page_and_the_tool_show_what_a_client_would_find() {
+fn i33_service_page_and_selftest_report_client_visible_state() {
     if std::env::var_os("HOLDFAST_WITHOUT_NAMESPACES").is_some() {
         return;
     }
     // Each test has its own thread, and the network ends with it.
-    let network = OwnNetwork::enter();
+    let network = PrivateNetwork::enter();
     let mut cluster = Cluster::start(Shape::SMALL);
-    programs_find_their_settings_and_learn_nothing_about_accounts(&cluster);
+    autoconfig_serves_settings_without_revealing_accounts(&cluster);
     other_servers_get_the_mta_sts_policy_and_the_selftest_compares_it(&mut cluster);
     an_owner_makes_an_app_password_that_the_administrator_revokes(&cluster);
     the_page_shows_a_blocked_port_and_an_announcement_as_text(&cluster, &network);
     the_own_ca_is_a_fault_where_certificates_are_ordered(&cluster);
     a_port_that_is_switched_off_is_proved_closed(&cluster, &network);
-    a_node_may_ask_another_for_its_report_and_for_nothing_else(&cluster);
+    nodes_may_request_only_reports_from_each_other(&cluster);
     users_and_a_signed_in_administrator_see_a_node_that_is_away(&mut cluster);
 }

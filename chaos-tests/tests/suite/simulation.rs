@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use chaos_tests::sim::growth::{self, Change, Consent};
+use chaos_tests::sim::growth::{self, AcceptedRisk, Change};
 use chaos_tests::sim::journal::NEXT;
 use chaos_tests::sim::level_rules::{self, LevelRule};
 use chaos_tests::sim::rules::{self, Rule};
@@ -16,7 +16,7 @@ use replication::limits::ELECTION_TIMEOUT_MS_MIN;
 use replication::{Class, GroupClient, ReplicaPlace, simulation};
 use shelf::Crash;
 
-fn holds(seeds: std::ops::Range<u64>, shape: Shape) -> Vec<Report> {
+fn run_seeds(seeds: std::ops::Range<u64>, shape: Shape) -> Vec<Report> {
     let run = |seed| match sim::run(seed, shape) {
         Ok(report) => {
             assert!(report.acknowledged > 20, "seed {seed} did next to nothing: {report:?}");
@@ -28,8 +28,8 @@ fn holds(seeds: std::ops::Range<u64>, shape: Shape) -> Vec<Report> {
 }
 
 #[test]
-fn three_nodes_lose_and_double_nothing() {
-    let reports = holds(1..13, Shape::THREE_NODES);
+fn three_nodes_lose_and_duplicate_nothing() {
+    let reports = run_seeds(1..13, Shape::THREE_NODES);
     for happened in ["newer program", "older program", "level raised"] {
         let mut faults = reports.iter().flat_map(|report| report.faults.keys());
         assert!(faults.any(|fault| *fault == happened), "no {happened}");
@@ -42,13 +42,13 @@ fn three_nodes_lose_and_double_nothing() {
 }
 
 #[test]
-fn one_machine_with_three_shelves_loses_and_doubles_nothing() {
-    holds(100..108, Shape::ONE_NODE);
+fn one_node_with_three_shelves_loses_and_duplicates_nothing() {
+    run_seeds(100..108, Shape::ONE_NODE);
 }
 
 #[test]
-fn groups_of_three_among_five_nodes_lose_and_double_nothing() {
-    let reports = holds(200..206, Shape::FIVE_NODES);
+fn five_nodes_with_three_voters_lose_and_duplicate_nothing() {
+    let reports = run_seeds(200..206, Shape::FIVE_NODES);
     assert!(reports.iter().any(|report| report.faults.contains_key("drain")));
     let moved: usize = reports.iter().map(|report| report.successions).sum();
     assert!(moved >= reports.len(), "the planner moved only {moved} replicas");
@@ -68,7 +68,7 @@ fn groups_are_added_and_resized_with_a_fault_at_each_step() {
 }
 
 #[test]
-fn nodes_and_shelves_are_added_drained_removed_and_replaced_with_a_fault_at_each_step() {
+fn node_and_shelf_changes_survive_a_fault_at_each_step() {
     let mut struck = BTreeMap::new();
     for seed in 900..902 {
         let report = growth::run(seed).unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
@@ -84,10 +84,10 @@ fn nodes_and_shelves_are_added_drained_removed_and_replaced_with_a_fault_at_each
 }
 
 #[test]
-fn a_change_that_takes_a_risk_is_seen_to_weaken_a_group() {
+fn checker_detects_that_a_risky_change_weakens_a_group() {
     for (change, consent, seen) in [
-        (Change::ExchangeNode, Consent::RiskyDrain, "share a node"),
-        (Change::RemoveNode, Consent::RiskyRemoval, "is given up"),
+        (Change::ExchangeNode, AcceptedRisk::RiskyDrain, "share a node"),
+        (Change::RemoveNode, AcceptedRisk::RiskyRemoval, "is given up"),
     ] {
         let outcome = growth::run_changes(902, &[change], consent);
         let is_seen = matches!(&outcome, Err(Violation::Weakened { what, .. }) if what.contains(seen));
@@ -106,7 +106,7 @@ fn wrong_clocks_do_not_lead_and_do_not_move_log_time() {
 }
 
 #[test]
-fn p4_a_disk_that_hangs_holds_up_no_group() {
+fn p4_hung_disk_blocks_no_group() {
     for (seed, shape) in (400..403).flat_map(|seed| [(seed, Shape::ONE_NODE), (seed, Shape::THREE_NODES)]) {
         match sim::run_hanging_disks(seed, shape) {
             Ok(report) => assert!(report.faults["hang"] >= 3 && report.acknowledged > 100, "{report:?}"),
@@ -116,7 +116,7 @@ fn p4_a_disk_that_hangs_holds_up_no_group() {
 }
 
 #[test]
-fn a_shelf_that_had_better_not_lead_hands_over_once_and_to_a_better_one() {
+fn unfit_shelf_transfers_leadership_once_to_a_fit_one() {
     for (seed, shape) in (500..503).flat_map(|seed| [(seed, Shape::ONE_NODE), (seed, Shape::THREE_NODES)]) {
         match sim::run_unfit_shelves(seed, shape) {
             Ok(report) => {
@@ -131,7 +131,7 @@ fn a_shelf_that_had_better_not_lead_hands_over_once_and_to_a_better_one() {
 }
 
 /// Starts three nodes and lets them run healthy for a while.
-async fn at_rest(seed: u64, groups: u32) -> Arc<World> {
+async fn settled_world(seed: u64, groups: u32) -> Arc<World> {
     let shape = Shape {
         groups,
         ..Shape::THREE_NODES
@@ -155,9 +155,9 @@ fn leaders(world: &World) -> BTreeMap<GroupId, ReplicaId> {
 }
 
 #[test]
-fn groups_that_nobody_asks_anything_keep_their_leaders_and_share_frames() {
+fn idle_groups_keep_their_leaders_and_share_frames() {
     simulation::run(700, async {
-        let world = at_rest(700, 60).await;
+        let world = settled_world(700, 60).await;
         let (led, calls) = (leaders(&world), world.network.calls(Class::Vote));
         simulation::sleep(Duration::from_secs(10)).await;
         assert_eq!((led.len(), &led), (60, &leaders(&world)));
@@ -175,9 +175,9 @@ fn leading_first(world: &World) -> (&Machine, Vec<&Machine>) {
 }
 
 #[test]
-fn a_group_that_rests_takes_a_write_at_once() {
+fn idle_group_accepts_a_write_immediately() {
     simulation::run(704, async {
-        let world = at_rest(704, 1).await;
+        let world = settled_world(704, 1).await;
         let (_, replicator) = world.machines[0].replicator().expect("it runs");
         for value in 0..5 {
             simulation::sleep(Duration::from_millis(10_100)).await;
@@ -191,7 +191,7 @@ fn a_group_that_rests_takes_a_write_at_once() {
 #[test]
 fn a_follower_that_misses_the_roll_call_does_not_unseat_the_leader() {
     simulation::run(705, async {
-        let world = at_rest(705, 1).await;
+        let world = settled_world(705, 1).await;
         let (led, (_, others)) = (leaders(&world), leading_first(&world));
         // The downtime is too short for the node to count as dead. The replica starts without a leader, and would get the votes
         // of the idle replicas.
@@ -205,9 +205,9 @@ fn a_follower_that_misses_the_roll_call_does_not_unseat_the_leader() {
 }
 
 #[test]
-fn reads_of_all_groups_share_their_exchanges() {
+fn reads_of_all_groups_share_round_trips() {
     simulation::run(706, async {
-        let world = at_rest(706, 30).await;
+        let world = settled_world(706, 30).await;
         let (_, replicator) = world.machines[0].replicator().expect("it runs");
         let (calls, within) = (world.network.calls(Class::Vote), Duration::from_secs(1));
         let reads = world
@@ -221,10 +221,10 @@ fn reads_of_all_groups_share_their_exchanges() {
 }
 
 #[test]
-fn d6_a_leader_that_was_replaced_unawares_confirms_no_read() {
+fn d6_deposed_leader_confirms_no_read() {
     for seed in 707..712 {
         simulation::run(seed, async move {
-            let world = at_rest(seed, 1).await;
+            let world = settled_world(seed, 1).await;
             let (group, (old, others)) = (world.groups[0].group, leading_first(&world));
             let [at_old, at_other] = [old, others[0]].map(|machine| machine.replicator().expect("it runs").1);
             // The others elect a new leader at once. The old one does not learn of that, and still considers them alive.
@@ -239,20 +239,20 @@ fn d6_a_leader_that_was_replaced_unawares_confirms_no_read() {
             let within = Duration::from_secs(5);
             let written = at_other.read_index(group, within).await.expect("two are left");
             assert!(at_old.leads(group));
-            world.network.mend();
+            world.network.heal();
             assert!(at_old.read_index(group, within).await.expect("all are back") >= written);
         });
     }
 }
 
 #[test]
-fn a_leader_that_ends_without_a_word_is_missed() {
+fn silent_leader_exit_is_detected() {
     simulation::run(701, async {
-        let world = at_rest(701, 2).await;
+        let world = settled_world(701, 2).await;
         let led = leaders(&world);
         for (_, replicator) in world.machines.iter().filter_map(|machine| machine.replicator()) {
             for leader in led.values() {
-                replicator.end_replica(*leader).await;
+                replicator.stop_replica(*leader).await;
             }
         }
         simulation::sleep(Duration::from_secs(10)).await;
@@ -263,9 +263,9 @@ fn a_leader_that_ends_without_a_word_is_missed() {
 
 /// Covers every stage of an election: with some votes, with all of them, and with the first entry in flight.
 #[test]
-fn a_node_that_dies_while_a_leader_is_elected_leaves_nobody_to_wait_for_a_timer() {
+fn node_crash_during_election_causes_no_wait_for_a_timeout() {
     simulation::run(703, async {
-        let world = at_rest(703, 1).await;
+        let world = settled_world(703, 1).await;
         let plan = &world.groups[0];
         for (ms, victim) in (0..40).flat_map(|ms| [(ms, 0_usize), (ms, 1)]) {
             let leader = leaders(&world)[&plan.group];
@@ -293,10 +293,10 @@ fn a_node_that_dies_while_a_leader_is_elected_leaves_nobody_to_wait_for_a_timer(
 }
 
 #[test]
-fn followers_hear_with_the_next_entry_what_is_committed() {
+fn commit_index_is_piggybacked_on_the_next_entry() {
     const WRITES: u64 = 300;
     simulation::run(702, async {
-        let world = at_rest(702, 1).await;
+        let world = settled_world(702, 1).await;
         let (_, replicator) = world.machines[0].replicator().expect("it runs");
         let calls = world.network.calls(Class::Vote);
         for value in 0..WRITES {
@@ -310,7 +310,7 @@ fn followers_hear_with_the_next_entry_what_is_committed() {
 }
 
 #[test]
-fn a_seed_makes_a_run() {
+fn same_seed_gives_the_same_run() {
     let once = sim::run(7, Shape::THREE_NODES).expect("holds");
     let again = sim::run(7, Shape::THREE_NODES).expect("holds");
     assert_eq!(once, again);
@@ -332,14 +332,14 @@ fn assert_rule_is_needed<R: std::fmt::Debug>(rule: R, run: impl Fn(u64, bool) ->
 }
 
 #[test]
-fn each_safety_rule_is_missed_when_it_is_taken_out() {
+fn disabling_any_safety_rule_causes_a_violation() {
     for rule in Rule::ALL {
         assert_rule_is_needed(rule, |seed, is_in_force| rules::run(seed, *rule, is_in_force));
     }
 }
 
 #[test]
-fn each_rule_of_levels_is_missed_when_it_is_taken_out() {
+fn disabling_any_level_rule_causes_a_violation() {
     for rule in LevelRule::ALL {
         assert_rule_is_needed(rule, |seed, is_in_force| level_rules::run(seed, *rule, is_in_force));
     }

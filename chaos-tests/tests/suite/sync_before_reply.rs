@@ -3,12 +3,12 @@
 
 use std::path::PathBuf;
 
-use chaos_tests::process::client::{Dialect, Smtp};
+use chaos_tests::process::client::{Smtp, SmtpProtocol};
 use chaos_tests::process::{Cluster, Shape};
 use chaos_tests::trace::{Call, Tracer, acknowledgements, may_trace, shelves_with};
 
 /// Set this environment variable to skip the test on a machine that does not allow ptrace.
-const EXCEPTION: &str = "HOLDFAST_WITHOUT_PTRACE";
+const SKIP_ENV: &str = "HOLDFAST_WITHOUT_PTRACE";
 /// A majority of three replicas.
 const SHELVES_AT_LEAST: usize = 2;
 /// Messages of each protocol; the last one takes several pieces of 256 KiB.
@@ -16,21 +16,21 @@ const MESSAGES: usize = 6;
 const LARGE_BYTES: usize = 600_000;
 
 #[test]
-fn a_message_is_synced_on_two_shelves_between_its_end_and_the_reply() {
+fn message_is_synced_on_two_shelves_before_the_reply() {
     if let Err(reason) = may_trace() {
         assert!(
-            std::env::var_os(EXCEPTION).is_some(),
-            "strace does not work here: {reason}\nOn a machine that forbids ptrace, set {EXCEPTION}=1 to leave this test out."
+            std::env::var_os(SKIP_ENV).is_some(),
+            "strace does not work here: {reason}\nOn a machine that forbids ptrace, set {SKIP_ENV}=1 to leave this test out."
         );
-        eprintln!("left out, as {EXCEPTION} says: {reason}");
+        eprintln!("left out, as {SKIP_ENV} says: {reason}");
         return;
     }
     let mut cluster = Cluster::start(Shape::SMALL);
     let tracer = Tracer::restart(&mut cluster);
     // A temporary failure would cause more replies than there are messages.
-    cluster.wait_until_whole();
-    let smtp = send(&cluster, Dialect::Smtp, 1, 25);
-    let lmtp = send(&cluster, Dialect::Lmtp, 2, 24);
+    cluster.wait_until_fully_replicated();
+    let smtp = send(&cluster, SmtpProtocol::Smtp, 1, 25);
+    let lmtp = send(&cluster, SmtpProtocol::Lmtp, 2, 24);
     assert!(cluster.stop().iter().all(|status| status.success()));
 
     let calls = tracer.calls();
@@ -40,7 +40,7 @@ fn a_message_is_synced_on_two_shelves_between_its_end_and_the_reply() {
 }
 
 /// Delivers messages sequentially. Returns the unique marker of each.
-fn send(cluster: &Cluster, dialect: Dialect, node: u16, standard_port: u16) -> Vec<String> {
+fn send(cluster: &Cluster, dialect: SmtpProtocol, node: u16, standard_port: u16) -> Vec<String> {
     let mut session = Smtp::connect(cluster.port(node, standard_port), dialect).expect("the node listens");
     let markers: Vec<String> = (1..=MESSAGES)
         .map(|number| format!("marker-{dialect:?}-{number}-end"))

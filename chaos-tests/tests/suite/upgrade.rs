@@ -4,8 +4,8 @@
 use chaos_tests::upgrade;
 
 #[test]
-fn nothing_acknowledged_is_lost_on_the_way_to_the_next_release_and_back() {
-    let older = upgrade::play_older();
+fn rolling_upgrade_and_rollback_lose_no_acknowledged_mail() {
+    let older = upgrade::simulate_older();
     let report = upgrade::run(older.path()).unwrap_or_else(|violation| panic!("{violation}"));
     println!("{report}");
     assert_eq!(report.older_knows.map(|level| level + 1), Some(report.level));

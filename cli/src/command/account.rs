@@ -2,7 +2,7 @@
 
 mod address;
 mod app_password;
-mod outward;
+mod outbound;
 mod password;
 pub(super) mod removed;
 mod send_as;
@@ -12,12 +12,12 @@ use std::process::ExitCode;
 
 use clap::Subcommand;
 use cluster_config::admin::{
-    AccountMade, AccountRow, AddAccount, Call, FindAccount, ListAccounts, ListWithoutScram, RemoveAccount,
+    AccountCreated, AccountRow, AddAccount, Call, FindAccount, ListAccounts, ListWithoutScram, RemoveAccount,
     SetAccountEnabled, SetPassword, SetQuota,
 };
 use serde::Serialize;
 
-use self::password::PasswordFrom;
+use self::password::PasswordSource;
 use super::size::{self, QuotaSize, Size};
 use super::{Changed, Global, domain, note};
 use crate::admin_client::AdminClient;
@@ -39,7 +39,7 @@ pub(super) enum Account {
         #[arg(long, value_name = "SIZE")]
         quota: Option<Size>,
         #[command(flatten)]
-        password: PasswordFrom,
+        password: PasswordSource,
     },
     /// List all accounts
     #[command(
@@ -91,7 +91,7 @@ pub(super) enum Account {
         /// A former address of the account, or its number from account list --removed
         account: String,
         #[command(flatten)]
-        password: PasswordFrom,
+        password: PasswordSource,
     },
     /// Permanently erase the mail of a removed account now
     #[command(after_help = "Example:\n  holdfast account erase ann@example.org\n\n\
@@ -109,15 +109,15 @@ pub(super) enum Account {
     SendAs(send_as::SendAs),
     #[command(subcommand)]
     AppPassword(app_password::AppPassword),
-    Forward(outward::Forward),
-    Allowance(outward::Allow),
+    Forward(outbound::Forward),
+    Allowance(outbound::AllowanceArgs),
     /// Set the password of an account, end its sessions and revoke its app passwords
     #[command(after_help = "Example:\n  holdfast account passwd ann@example.org")]
     Passwd {
         /// An address of the account
         address: String,
         #[command(flatten)]
-        password: PasswordFrom,
+        password: PasswordSource,
     },
     /// Set the quota of an account
     #[command(after_help = "Example:\n  holdfast account quota ann@example.org 5G")]
@@ -152,37 +152,37 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
             let call = RemoveAccount {
                 address: address.clone(),
             };
-            ask(global, &client, &call)?;
+            call_for_account(global, &client, &call)?;
             let text = format!("is removed; holdfast account restore brings it back for {removed_mail_days} days");
-            changed(global, address, "removed", &text)
+            report_change(global, address, "removed", &text)
         }
         Account::Restore { account, password } => removed::restore(global, &client, account, password),
         Account::Erase { account, yes } => removed::erase(global, &client, account, *yes),
         Account::Address(change) => address::run(global, &client, change),
         Account::SendAs(command) => send_as::run(global, &client, command),
         Account::AppPassword(command) => app_password::run(global, &client, command),
-        Account::Forward(command) => outward::forward(global, &client, command),
-        Account::Allowance(command) => outward::allow(global, &client, command),
+        Account::Forward(command) => outbound::forward(global, &client, command),
+        Account::Allowance(command) => outbound::set_allowance(global, &client, command),
         Account::Passwd { address, password } => {
             let call = SetPassword {
                 address: address.clone(),
                 password: password.read(client.config(), address)?,
             };
-            ask(global, &client, &call)?;
-            changed(global, address, "password set", "has a new password")
+            call_for_account(global, &client, &call)?;
+            report_change(global, address, "password set", "has a new password")
         }
         Account::Quota { address, size } => {
-            size::explain(size.0);
+            size::warn_if_no_unit(size.0);
             let call = SetQuota {
                 address: address.clone(),
                 quota_bytes: size.0.map(Size::bytes),
             };
-            ask(global, &client, &call)?;
-            changed(
+            call_for_account(global, &client, &call)?;
+            report_change(
                 global,
                 address,
                 "quota set",
-                &format!("has quota {}", shown_quota(call.quota_bytes)),
+                &format!("has quota {}", format_quota(call.quota_bytes)),
             )
         }
     };
@@ -192,25 +192,25 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
 /// Looks up the account that has this address.
 pub(super) fn find(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<AccountRow> {
     let address = address.to_owned();
-    ask(global, client, &FindAccount { address })
+    call_for_account(global, client, &FindAccount { address })
 }
 
 /// Makes a call about an account that is expected to exist.
-pub(super) fn ask<C: Call>(global: &Global, client: &AdminClient, call: &C) -> anyhow::Result<C::Reply> {
-    let answer = global.block_on(client.anywhere(call))?;
-    answer.map_err(|error| error.advised("holdfast account list shows all accounts").into())
+pub(super) fn call_for_account<C: Call>(global: &Global, client: &AdminClient, call: &C) -> anyhow::Result<C::Reply> {
+    let answer = global.block_on(client.call_any(call))?;
+    answer.map_err(|error| error.with_advice("holdfast account list shows all accounts").into())
 }
 
-fn changed(global: &Global, address: &str, done: &str, text: &str) -> anyhow::Result<()> {
-    global.done(&format!("{address} {text}"), &Changed { what: address, done })
+fn report_change(global: &Global, address: &str, done: &str, text: &str) -> anyhow::Result<()> {
+    global.report_done(&format!("{address} {text}"), &Changed { what: address, done })
 }
 
 #[derive(Serialize)]
-struct Made<'a> {
+struct CreatedAccount<'a> {
     #[serde(flatten)]
     changed: Changed<'a>,
     #[serde(flatten)]
-    made: AccountMade,
+    made: AccountCreated,
 }
 
 fn add(
@@ -218,21 +218,21 @@ fn add(
     client: &AdminClient,
     address: &str,
     quota: Option<Size>,
-    password: &PasswordFrom,
+    password: &PasswordSource,
 ) -> anyhow::Result<()> {
     // Check the domain before prompting for the password.
-    global.block_on(domain::expect(client, address))??;
-    size::explain(quota);
+    global.block_on(domain::check_new_address(client, address))??;
+    size::warn_if_no_unit(quota);
     let call = AddAccount {
         address: address.to_owned(),
         password: password.read(client.config(), address)?,
         quota_bytes: quota.map(Size::bytes),
     };
-    let made = global.block_on(client.anywhere(&call))??;
+    let made = global.block_on(client.call_any(&call))??;
     let text = format!("{address} is account {} in group {}", made.account, made.group);
     let (what, done) = (address, "added");
     let changed = Changed { what, done };
-    global.done(&text, &Made { changed, made })
+    global.report_done(&text, &CreatedAccount { changed, made })
 }
 
 fn set_enabled(global: &Global, client: &AdminClient, address: &str, enabled: bool) -> anyhow::Result<()> {
@@ -240,9 +240,9 @@ fn set_enabled(global: &Global, client: &AdminClient, address: &str, enabled: bo
         address: address.to_owned(),
         enabled,
     };
-    ask(global, client, &call)?;
+    call_for_account(global, client, &call)?;
     let state = if enabled { "enabled" } else { "disabled" };
-    changed(global, address, state, &format!("is {state}"))
+    report_change(global, address, state, &format!("is {state}"))
 }
 
 /// Fetches all pages of accounts, sorted by domain and address.
@@ -250,19 +250,19 @@ pub(crate) async fn all(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>>
     let mut all = Vec::new();
     let mut after = None;
     loop {
-        let page = client.anywhere(&ListAccounts { after }).await?;
+        let page = client.call_any(&ListAccounts { after }).await?;
         all.extend(page.rows);
         match all.last() {
             Some(last) if page.more => after = Some(last.account),
             _ => break,
         }
     }
-    all.sort_by(|one, other| name_of(one).cmp(&name_of(other)));
+    all.sort_by(|one, other| sort_key(one).cmp(&sort_key(other)));
     Ok(all)
 }
 
 /// Returns the domain and local part of the account's first address.
-fn name_of(account: &AccountRow) -> Option<(&str, &str)> {
+fn sort_key(account: &AccountRow) -> Option<(&str, &str)> {
     let (local, domain) = account.addresses.first()?.rsplit_once('@')?;
     Some((domain, local))
 }
@@ -279,14 +279,14 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
 fn list_without_scram(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
     let (mut all, mut after) = (Vec::new(), None);
     loop {
-        let page = global.block_on(client.anywhere(&ListWithoutScram { after }))??;
+        let page = global.block_on(client.call_any(&ListWithoutScram { after }))??;
         all.extend(page.rows);
         after = page.next;
         if after.is_none() {
             break;
         }
     }
-    all.sort_by(|one, other| name_of(one).cmp(&name_of(other)));
+    all.sort_by(|one, other| sort_key(one).cmp(&sort_key(other)));
     show(global, &all, "every account has keys for SCRAM")
 }
 
@@ -307,7 +307,7 @@ fn show(global: &Global, all: &[AccountRow], none: &str) -> anyhow::Result<()> {
         kind: None,
         header: &["ADDRESS", "STATE", "QUOTA", "ACCOUNT", "GROUP", "MORE ADDRESSES"],
         rows: &all.iter().map(row).collect::<Vec<_>>(),
-        none,
+        empty_text: none,
     })?;
     Ok(())
 }
@@ -321,14 +321,14 @@ fn row(account: &AccountRow) -> Vec<Cell> {
     vec![
         addresses.next().cloned().unwrap_or_default().into(),
         tone.cell(&account.state),
-        shown_quota(account.quota_bytes).into(),
+        format_quota(account.quota_bytes).into(),
         account.account.to_string().into(),
         account.group.to_string().into(),
         addresses.cloned().collect::<Vec<_>>().join(" ").into(),
     ]
 }
 
-fn shown_quota(quota: Option<u64>) -> String {
+fn format_quota(quota: Option<u64>) -> String {
     match quota {
         None => "default".to_owned(),
         Some(0) => "none".to_owned(),

@@ -53,7 +53,7 @@ pub(super) fn run(global: &Global, alias: &Alias) -> anyhow::Result<()> {
                     targets.join(" ")
                 ),
             };
-            global.done(
+            global.report_done(
                 &text,
                 &Changed {
                     what: alias,
@@ -73,7 +73,7 @@ pub(super) fn run(global: &Global, alias: &Alias) -> anyhow::Result<()> {
                 (some, false) => (format!("{} any more", some.join(" ")), "targets removed"),
             };
             let text = format!("{alias} does not stand for {what}");
-            global.done(&text, &Changed { what: alias, done })
+            global.report_done(&text, &Changed { what: alias, done })
         }
     }
 }
@@ -82,14 +82,15 @@ async fn add(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow::R
     match (alias.strip_prefix('@'), targets) {
         (Some(domain), [target]) => {
             let (domain, target) = (domain.to_owned(), Some(target.clone()));
-            client.anywhere(&SetCatchAll { domain, target }).await?;
+            client.call_any(&SetCatchAll { domain, target }).await?;
         }
         (Some(_), _) => bail!("a catch-all has one target; for several, create an alias and use it as the target"),
         (None, targets) => {
             let (address, targets) = (alias.to_owned(), targets.to_vec());
-            let answer = client.anywhere(&AddAlias { address, targets }).await;
-            answer
-                .map_err(|error| error.advised("holdfast account list and alias list show the existing addresses"))?;
+            let answer = client.call_any(&AddAlias { address, targets }).await;
+            answer.map_err(|error| {
+                error.with_advice("holdfast account list and alias list show the existing addresses")
+            })?;
         }
     }
     Ok(())
@@ -103,12 +104,12 @@ async fn remove(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow
                 bail!("a catch-all has one target, and is removed as a whole");
             }
             let (domain, target) = (domain.to_owned(), None);
-            client.anywhere(&SetCatchAll { domain, target }).await?;
+            client.call_any(&SetCatchAll { domain, target }).await?;
         }
         None => {
             let (address, targets) = (alias.to_owned(), targets.to_vec());
-            let answer = client.anywhere(&RemoveAlias { address, targets }).await;
-            answer.map_err(|error| error.advised("holdfast alias list shows all aliases"))?;
+            let answer = client.call_any(&RemoveAlias { address, targets }).await;
+            answer.map_err(|error| error.with_advice("holdfast alias list shows all aliases"))?;
         }
     }
     if targets.is_empty() {
@@ -133,7 +134,7 @@ pub(super) async fn all(client: &AdminClient) -> anyhow::Result<Vec<AliasRow>> {
     let mut all: Vec<AliasRow> = Vec::new();
     let mut after = None;
     loop {
-        let page = client.anywhere(&ListAliases { after }).await?;
+        let page = client.call_any(&ListAliases { after }).await?;
         all.extend(page.rows);
         match all.last() {
             Some(last) if page.more => after = Some(last.address.clone()),
@@ -161,7 +162,7 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["ALIAS", "STANDS FOR"],
         rows: &all.iter().map(row).collect::<Vec<_>>(),
-        none: "there is no alias yet: holdfast alias add ALIAS ADDRESS creates one",
+        empty_text: "there is no alias yet: holdfast alias add ALIAS ADDRESS creates one",
     })?;
     Ok(())
 }

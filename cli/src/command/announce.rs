@@ -31,10 +31,10 @@ pub(super) struct Announce {
 pub(super) fn run(global: &Global, announce: &Announce) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
     let (number, done) = match (announce.text.clone(), announce.withdraw) {
-        (Some(text), _) => (global.block_on(client.anywhere(&AddAnnouncement { text }))??, "added"),
+        (Some(text), _) => (global.block_on(client.call_any(&AddAnnouncement { text }))??, "added"),
         (None, Some(number)) => {
-            let withdrawn = global.block_on(client.anywhere(&WithdrawAnnouncement { number }))?;
-            withdrawn.map_err(|error| error.advised("holdfast announce --list shows all"))?;
+            let withdrawn = global.block_on(client.call_any(&WithdrawAnnouncement { number }))?;
+            withdrawn.map_err(|error| error.with_advice("holdfast announce --list shows all"))?;
             (number, "withdrawn")
         }
         (None, None) => return list(global, &client),
@@ -44,11 +44,11 @@ pub(super) fn run(global: &Global, announce: &Announce) -> anyhow::Result<()> {
     }
     let what = format!("announcement {number}");
     let value = json!({ "what": what, "done": done, "number": number });
-    global.done(&format!("{what} {done}"), &value)
+    global.report_done(&format!("{what} {done}"), &value)
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(client.anywhere(&ListAnnouncements {}))??;
+    let all = global.block_on(client.call_any(&ListAnnouncements {}))??;
     if global.json {
         return output::json(&all);
     }
@@ -63,6 +63,6 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["NUMBER", "TIME (UTC)", "TEXT"],
         rows: &Vec::from_iter(all.into_iter().map(row)),
-        none: "there is no announcement",
+        empty_text: "there is no announcement",
     })?)
 }

@@ -8,13 +8,14 @@ use std::time::SystemTime;
 use anyhow::{Context, anyhow, bail};
 use clap::{Args, Subcommand};
 use cluster_config::admin::GetAuthority;
-use cluster_config::{ClusterConfig, FoundingPlan, Inventory, Name, text, tls};
+use cluster_config::{BootstrapPlan, ClusterConfig, Inventory, Name, text, tls};
 use mail_model::{ClusterId, NodeId};
 use serde::Serialize;
 
 use super::Global;
 use crate::admin_client::AdminClient;
-use crate::found::{self, Authority, FoundError, Recipient, RecoveryKey};
+use crate::bootstrap;
+use crate::bootstrap::{Authority, BootstrapError, Recipient, RecoveryKey};
 
 /// Issue certificates of the cluster's own CA
 #[derive(Subcommand)]
@@ -34,7 +35,7 @@ Examples:
 #[derive(Args)]
 pub(super) struct Issue {
     #[command(flatten)]
-    recipient: To,
+    recipient: RecipientArgs,
     /// Write the files into this directory, without overwriting
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
@@ -46,7 +47,7 @@ pub(super) struct Issue {
 /// The recipient of the certificate.
 #[derive(Args)]
 #[group(required = true, multiple = false)]
-struct To {
+struct RecipientArgs {
     /// For a node
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
@@ -60,7 +61,7 @@ struct To {
 
 /// The files that were written.
 #[derive(Serialize)]
-struct Made {
+struct IssuedFiles {
     certificate: String,
     key: String,
     /// Human-readable instructions for installing them.
@@ -78,35 +79,35 @@ pub(super) struct AuthorityData {
     pub(super) certificate: String,
     sealed_key: String,
     pub(super) inventory: Inventory,
-    pub(super) plan: FoundingPlan,
+    pub(super) plan: BootstrapPlan,
 }
 
 pub(super) fn run(global: &Global, ca: &Ca) -> anyhow::Result<()> {
     let Ca::Issue(issue) = ca;
     let config = global.cluster()?;
-    let kept = AuthorityData::find(global, &config, issue.from.as_deref())?;
-    let recipient = issue.recipient.find(&config, &kept)?;
-    let at = found::issue(&kept.authority()?, recipient, &issue.out, SystemTime::now())?;
+    let ca_data = AuthorityData::find(global, &config, issue.from.as_deref())?;
+    let recipient = issue.recipient.find(&config, &ca_data)?;
+    let at = bootstrap::issue(&ca_data.authority()?, recipient, &issue.out, SystemTime::now())?;
     let (certificate, key) = (at.chain.display().to_string(), at.key.display().to_string());
     let next = next_step(&config, recipient);
     let text = format!("{certificate} and {key} were created\n{next}");
-    global.done(&text, &Made { certificate, key, next })
+    global.report_done(&text, &IssuedFiles { certificate, key, next })
 }
 
 impl AuthorityData {
     /// Loads it from `dir`, which must contain a plan, or else from any node that answers.
     pub(super) fn find(global: &Global, config: &ClusterConfig, dir: Option<&Path>) -> anyhow::Result<Self> {
         match dir {
-            Some(dir) => Self::in_dir(dir),
-            None => global.block_on(Self::in_cluster(config))?,
+            Some(dir) => Self::from_dir(dir),
+            None => global.block_on(Self::from_cluster(config))?,
         }
     }
 
-    async fn in_cluster(config: &ClusterConfig) -> anyhow::Result<Self> {
+    async fn from_cluster(config: &ClusterConfig) -> anyhow::Result<Self> {
         let client = AdminClient::new(config.clone())?;
-        let authority = client.anywhere(&GetAuthority {}).await?;
+        let authority = client.call_any(&GetAuthority {}).await?;
         let id = |text: &str| anyhow!("a node sent the invalid id {text:?}");
-        let plan = FoundingPlan::from_toml(&authority.founding_plan)?;
+        let plan = BootstrapPlan::from_toml(&authority.founding_plan)?;
         Ok(Self {
             cluster: authority.cluster.parse().map_err(|_| id(&authority.cluster))?,
             certificate: read(&config.admin_authority())?,
@@ -116,8 +117,8 @@ impl AuthorityData {
         })
     }
 
-    fn in_dir(dir: &Path) -> anyhow::Result<Self> {
-        let plan = FoundingPlan::load(dir)?;
+    fn from_dir(dir: &Path) -> anyhow::Result<Self> {
+        let plan = BootstrapPlan::load(dir)?;
         Ok(Self {
             cluster: plan.cluster,
             certificate: read(&dir.join(tls::AUTHORITY_FILE))?,
@@ -128,11 +129,11 @@ impl AuthorityData {
     }
 
     /// The id of a node that the cluster file names.
-    pub(super) fn node(&self, name: &str) -> Result<NodeId, FoundError> {
+    pub(super) fn node(&self, name: &str) -> Result<NodeId, BootstrapError> {
         self.inventory
             .node(name)
             .map(|node| node.id)
-            .ok_or_else(|| FoundError::AddedLater(name.to_owned()))
+            .ok_or_else(|| BootstrapError::NotInCluster(name.to_owned()))
     }
 
     /// Decrypts the CA with the recovery key from standard input.
@@ -146,21 +147,21 @@ fn read(file: &Path) -> anyhow::Result<String> {
     text::read_file(file).with_context(|| format!("read {}", file.display()))
 }
 
-impl To {
-    fn find<'a>(&'a self, config: &'a ClusterConfig, kept: &'a AuthorityData) -> anyhow::Result<Recipient<'a>> {
+impl RecipientArgs {
+    fn find<'a>(&'a self, config: &'a ClusterConfig, ca_data: &'a AuthorityData) -> anyhow::Result<Recipient<'a>> {
         if let Some(name) = &self.admin {
             return Ok(Recipient::Admin(name));
         }
         let Some(name) = &self.node else {
             return Ok(Recipient::Service(config));
         };
-        let node = config.node(name).with_context(|| no_node(config, name))?;
-        let id = kept.node(name)?;
-        Ok(Recipient::Node(id, node, kept.inventory.key(id)))
+        let node = config.node(name).with_context(|| unknown_node_message(config, name))?;
+        let id = ca_data.node(name)?;
+        Ok(Recipient::Node(id, node, ca_data.inventory.key(id)))
     }
 }
 
-pub(super) fn no_node(config: &ClusterConfig, name: &str) -> String {
+pub(super) fn unknown_node_message(config: &ClusterConfig, name: &str) -> String {
     let known: Vec<&str> = config.nodes.iter().map(|node| node.name.as_str()).collect();
     format!(
         "{} has no node {name}: it has {}",
@@ -174,7 +175,7 @@ fn read_key() -> anyhow::Result<RecoveryKey> {
     let line = if stdin().is_terminal() {
         rpassword::prompt_password("recovery key: ").context("read the recovery key")?
     } else {
-        text::read_filled_line(stdin().lock()).context("read the recovery key")?
+        text::read_nonblank_line(stdin().lock()).context("read the recovery key")?
     };
     if line.trim().is_empty() {
         bail!("no recovery key on standard input: holdfast init showed it once");

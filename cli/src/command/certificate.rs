@@ -8,7 +8,7 @@ use tokio::time::{Instant, sleep};
 
 use super::{Global, note};
 use crate::admin_client::AdminClient;
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{LOOK_EVERY, RENEWAL_WITHIN};
 use crate::output::{self, Cell, Rows, Tone};
 
@@ -38,13 +38,13 @@ pub(super) enum Certificate {
 pub(super) fn run(global: &Global, certificate: &Certificate) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     let rows = match certificate {
-        Certificate::List => global.block_on(client.anywhere(&ListCertificates {}))??,
+        Certificate::List => global.block_on(client.call_any(&ListCertificates {}))??,
         Certificate::Renew { names } => {
             let names = names.clone();
-            let names = global.block_on(client.anywhere(&RenewCertificates { names }))??;
-            let Some(rows) = global.block_on(outcome(&client, &names))? else {
+            let names = global.block_on(client.call_any(&RenewCertificates { names }))??;
+            let Some(rows) = global.block_on(wait_for_orders(&client, &names))? else {
                 note("the order continues, but no node reports its progress: see holdfast certificate list");
-                return Ok(FOUND.into());
+                return Ok(NEEDS_ATTENTION.into());
             };
             rows
         }
@@ -56,19 +56,23 @@ pub(super) fn run(global: &Global, certificate: &Certificate) -> anyhow::Result<
             kind: None,
             header: &["NAME", "STATE", "ENDS", "NEXT ORDER", "NOTE"],
             rows: &rows.iter().map(cells).collect::<Vec<_>>(),
-            none: "the cluster no longer has these names",
+            empty_text: "the cluster no longer has these names",
         })?;
     }
-    let is_well = !rows.is_empty() && rows.iter().all(|row| row.state == CertificateState::Valid);
-    Ok(if is_well { ExitCode::SUCCESS } else { FOUND.into() })
+    let all_valid = !rows.is_empty() && rows.iter().all(|row| row.state == CertificateState::Valid);
+    Ok(if all_valid {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
+    })
 }
 
 /// Polls until the orders for these names end or time out, and returns their rows. Like the order, it survives the failure of a
 /// node.
-async fn outcome(client: &AdminClient, names: &[String]) -> Option<Vec<CertificateRow>> {
+async fn wait_for_orders(client: &AdminClient, names: &[String]) -> Option<Vec<CertificateRow>> {
     let (deadline, mut last) = (Instant::now() + RENEWAL_WITHIN, None);
     while Instant::now() < deadline {
-        if let Ok(mut rows) = client.anywhere(&ListCertificates {}).await {
+        if let Ok(mut rows) = client.call_any(&ListCertificates {}).await {
             rows.retain(|row| names.contains(&row.name));
             if rows.iter().all(|row| row.state != CertificateState::Ordering) {
                 return Some(rows);

@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use super::{Global, account, block_on, note};
 use crate::admin_client::{AdminClient, CallError};
-use crate::exit::{FOUND, NOT_DONE};
+use crate::exit::{NEEDS_ATTENTION, NOT_DONE};
 use crate::limits::{COMPARE_AGAIN_AFTER, COMPARE_TRIES, MISSING_AWAITED, STATUS_WITHIN};
 use crate::output::{self, Cell, Rows, Tone};
 use crate::progress::Progress;
@@ -35,7 +35,7 @@ pub(super) struct Check {
 }
 
 #[derive(Serialize)]
-struct Checked {
+struct CheckReport {
     accounts: Vec<CheckedAccount>,
     groups: Vec<CheckedGroup>,
 }
@@ -70,7 +70,7 @@ struct CheckedAccount {
     row: CheckRow,
 }
 
-impl Checked {
+impl CheckReport {
     /// The exit status, and a sentence that explains it.
     fn verdict(&self) -> (u8, Cell) {
         let partial = self.groups.iter().filter(|of| of.copies < of.copies_of);
@@ -84,8 +84,11 @@ impl Checked {
                 );
                 (NOT_DONE, Tone::Warning.cell(text))
             }
-            1 => (FOUND, Tone::Bad.cell("something is wrong: 1 finding")),
-            wrong => (FOUND, Tone::Bad.cell(format!("something is wrong: {wrong} findings"))),
+            1 => (NEEDS_ATTENTION, Tone::Bad.cell("something is wrong: 1 finding")),
+            wrong => (
+                NEEDS_ATTENTION,
+                Tone::Bad.cell(format!("something is wrong: {wrong} findings")),
+            ),
         }
     }
 
@@ -124,33 +127,33 @@ pub(super) fn run(global: &Global, arguments: &Check) -> anyhow::Result<ExitCode
     Ok(status.into())
 }
 
-async fn check(client: &AdminClient, arguments: &Check, progress: &Progress) -> anyhow::Result<Checked> {
+async fn check(client: &AdminClient, arguments: &Check, progress: &Progress) -> anyhow::Result<CheckReport> {
     let (addresses, groups) = match &arguments.account {
         Some(address) => (vec![address.clone()], BTreeSet::new()),
         None => {
             let accounts = account::all(client).await?.into_iter();
             // An account that is being created has no mailboxes yet.
-            let made = accounts.filter(|account| account.state != "creating");
-            let addresses = made.filter_map(|account| account.addresses.into_iter().next());
+            let created = accounts.filter(|account| account.state != "creating");
+            let addresses = created.filter_map(|account| account.addresses.into_iter().next());
             (addresses.collect(), mail_groups(client).await?)
         }
     };
-    let mut checked = Checked {
+    let mut checked = CheckReport {
         accounts: Vec::with_capacity(addresses.len()),
         groups: Vec::with_capacity(groups.len()),
     };
     let all = addresses.len() + groups.len();
     for (done, address) in addresses.into_iter().enumerate() {
-        progress.count(&format!("checking {address}"), done, all);
+        progress.set_count(&format!("checking {address}"), done, all);
         let call = CheckAccount {
             address: address.clone(),
         };
-        let row = client.anywhere(&call).await;
-        let mut row = row.map_err(|error| error.advised("holdfast account list shows all accounts"))?;
+        let row = client.call_any(&call).await;
+        let mut row = row.map_err(|error| error.with_advice("holdfast account list shows all accounts"))?;
         let mut next = arguments.mail.then_some((0, 0));
         while let Some(from) = next {
             let address = address.clone();
-            let read = client.anywhere(&CheckMail { address, from }).await?;
+            let read = client.call_any(&CheckMail { address, from }).await?;
             row.findings.extend(read.findings);
             next = read.next;
         }
@@ -159,8 +162,8 @@ async fn check(client: &AdminClient, arguments: &Check, progress: &Progress) -> 
     let mut first_missed = None;
     for group in groups {
         let done = checked.accounts.len() + checked.groups.len();
-        progress.count(&format!("checking group {group}"), done, all);
-        let row = client.anywhere(&CheckGroup { group }).await?;
+        progress.set_count(&format!("checking group {group}"), done, all);
+        let row = client.call_any(&CheckGroup { group }).await?;
         let mut copies = compare(client, group).await?;
         while copies.copies < copies.copies_of
             && first_missed.get_or_insert_with(Instant::now).elapsed() < MISSING_AWAITED
@@ -177,8 +180,8 @@ async fn check(client: &AdminClient, arguments: &Check, progress: &Progress) -> 
 pub(super) async fn compare(client: &AdminClient, group: u32) -> Result<CopiesRow, CallError> {
     let mut tries = 1;
     loop {
-        match client.anywhere(&CompareGroup { group }).await {
-            Err(CallError::Nobody(_)) if tries < COMPARE_TRIES => tokio::time::sleep(COMPARE_AGAIN_AFTER).await,
+        match client.call_any(&CompareGroup { group }).await {
+            Err(CallError::AllNodesFailed(_)) if tries < COMPARE_TRIES => tokio::time::sleep(COMPARE_AGAIN_AFTER).await,
             outcome => return outcome,
         }
         tries += 1;
@@ -187,7 +190,7 @@ pub(super) async fn compare(client: &AdminClient, group: u32) -> Result<CopiesRo
 
 /// The mail groups that have a replica on a reachable node.
 pub(super) async fn mail_groups(client: &AdminClient) -> anyhow::Result<BTreeSet<u32>> {
-    let answers = client.everywhere(&GetNode {}, STATUS_WITHIN).await;
+    let answers = client.call_all(&GetNode {}, STATUS_WITHIN).await;
     let reports = answers.into_iter().filter_map(|(_, answer)| answer.ok());
     let groups: BTreeSet<u32> = reports
         .flat_map(|report| report.replicas)
@@ -198,7 +201,7 @@ pub(super) async fn mail_groups(client: &AdminClient) -> anyhow::Result<BTreeSet
     Ok(groups)
 }
 
-fn show(checked: &Checked) -> std::io::Result<()> {
+fn show(checked: &CheckReport) -> std::io::Result<()> {
     let verdict = |findings: &[String]| match findings.len() {
         0 => Tone::Good.cell("ok"),
         wrong => Tone::Bad.cell(format!("{wrong} wrong")),
@@ -216,7 +219,7 @@ fn show(checked: &Checked) -> std::io::Result<()> {
         kind: None,
         header: &["ACCOUNT", "VERDICT", "MAILBOXES", "MESSAGES"],
         rows: &checked.accounts.iter().map(account).collect::<Vec<_>>(),
-        none: "there is no account yet",
+        empty_text: "there is no account yet",
     })?;
     let group = |of: &CheckedGroup| -> Vec<Cell> {
         let (bodies, references) = (of.bodies.to_string(), of.references.to_string());
@@ -237,7 +240,7 @@ fn show(checked: &Checked) -> std::io::Result<()> {
             kind: None,
             header: &["GROUP", "VERDICT", "BODIES", "REFERENCES", "REPLICAS COMPARED"],
             rows: &groups,
-            none: "",
+            empty_text: "",
         })?;
     }
     for finding in checked.findings() {

@@ -29,7 +29,7 @@ pub(super) fn run(completion: &Completion) -> anyhow::Result<()> {
     let text = match completion.words.as_slice() {
         [] => script(completion.shell),
         // Ignore errors: they would be printed into the line that the user is typing.
-        words => names::after(words)
+        words => names::candidates(words)
             .unwrap_or_default()
             .into_iter()
             .map(|name| name + "\n")
@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_shell_learns_every_command() {
+    fn completion_script_of_every_shell_has_every_command() {
         for shell in [Shell::Bash, Shell::Zsh, Shell::Fish] {
             let script = script(shell);
             assert!(

@@ -13,17 +13,18 @@ use anyhow::{Context, bail};
 use backup_archive::place::Address;
 use clap::builder::RangedU64ValueParser;
 use cluster_config::demo::Relay;
-use cluster_config::{ClusterConfig, FoundingPlan, NodeConfig};
+use cluster_config::{BootstrapPlan, ClusterConfig, NodeConfig};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-use super::backup::access::{KeyOption, PlaceOptions};
-use super::backup::rebuild::Wanted;
-use super::{Global, go_on, moment};
+use super::backup::access::{KeyOption, LocationOptions};
+use super::backup::rebuild::RestoreSource;
+use super::{Global, moment, run_until_interrupted};
 use crate::admin_client::AdminClient;
-use crate::demo::place::{DemoDir, Shape};
+use crate::bootstrap;
+use crate::bootstrap::{NodeLocations, PlannedCluster};
+use crate::demo::dir::{DemoDir, ShapeOptions};
 use crate::demo::processes::{Nodes, Programs};
 use crate::demo::{accounts, ready, relay, resolver, samples, screen};
-use crate::found::{self, Founding, Places};
 use crate::limits::{DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_GROUPS};
 use crate::output;
 use crate::progress::Progress;
@@ -31,7 +32,7 @@ use crate::progress::Progress;
 /// Run a whole cluster on this machine, with accounts ready to use
 #[derive(clap::Args)]
 #[command(
-    mut_group("PlaceOptions", |group| group.requires("restore_from")),
+    mut_group("LocationOptions", |group| group.requires("restore_from")),
     mut_group("KeyOption", |group| group.requires("restore_from")),
     after_help = "Examples:\n  holdfast demo\n  holdfast demo --dir DIR --nodes 5 --base-port 30000\n  holdfast demo --relay localhost:2525\n  holdfast demo --screen\n\n\
     Runs until Ctrl-C, SIGTERM or until the terminal closes. A restart on the same directory keeps all mail. Ports of node n are \
@@ -72,7 +73,7 @@ pub(super) struct Demo {
     #[command(flatten)]
     key: KeyOption,
     #[command(flatten)]
-    access: PlaceOptions,
+    access: LocationOptions,
 }
 
 pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
@@ -89,15 +90,16 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
         None => default_dir()?,
     };
     let programs = Programs::find()?;
-    let place = DemoDir::take(&dir)?;
-    let config = place.cluster(&demo.shape(), demo.relay.as_ref(), demo.screen)?;
-    output::line(&format!("demo in {}", place.dir().display()))?;
+    let demo_dir = DemoDir::lock(&dir)?;
+    let config = demo_dir.cluster(&demo.shape(), demo.relay.as_ref(), demo.screen)?;
+    output::line(&format!("demo in {}", demo_dir.dir().display()))?;
     // Repeating the same command resumes a restored demo.
-    let is_ordinary = |node: &NodeConfig| FoundingPlan::load(&node.state_dir).is_ok_and(|plan| plan.restored.is_none());
+    let is_ordinary =
+        |node: &NodeConfig| BootstrapPlan::load(&node.state_dir).is_ok_and(|plan| plan.restored.is_none());
     if demo.restore_from.is_some() && config.nodes.iter().any(is_ordinary) {
         bail!("this demo already exists: restore into another directory, with --dir DIR");
     }
-    if let Some(recovery_key) = place.found(&config, |places| demo.prepare(global, &config, places))? {
+    if let Some(recovery_key) = demo_dir.bootstrap(&config, |places| demo.prepare(global, &config, places))? {
         output::line(&format!(
             "recovery key of this cluster, shown this once: {recovery_key}"
         ))?;
@@ -105,12 +107,12 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(config.clone())?;
     let progress = global.progress();
     progress.reveal();
-    progress.say("creating shelves");
-    go_on(async {
+    progress.set_message("creating shelves");
+    run_until_interrupted(async {
         let mut stop = StopSignals::new()?;
         let mut nodes = Nodes::new(&config, programs);
         let outcome = tokio::select! {
-            outcome = live(&mut nodes, &client, &place, demo, progress) => outcome,
+            outcome = run_cluster(&mut nodes, &client, &demo_dir, demo, progress) => outcome,
             () = stop.next() => Ok(()),
         };
         // Stop the nodes even after an error.
@@ -124,10 +126,10 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
 }
 
 /// Starts the cluster, announces that it is ready, and then shows its status indefinitely.
-async fn live(
+async fn run_cluster(
     nodes: &mut Nodes,
     client: &AdminClient,
-    place: &DemoDir,
+    demo_dir: &DemoDir,
     demo: &Demo,
     progress: Progress,
 ) -> anyhow::Result<()> {
@@ -135,24 +137,24 @@ async fn live(
     if demo.screen {
         resolver::start(client.config(), samples::records()?).await?;
     }
-    nodes.make_shelves().await?;
+    nodes.init_shelves().await?;
     nodes.start()?;
-    progress.aside(|| output::line("waiting for the nodes"))?;
+    progress.suspend(|| output::line("waiting for the nodes"))?;
     let status = ready::wait(nodes, client, &progress).await?;
-    accounts::provide(client, accounts, &progress)
+    accounts::provision(client, accounts, &progress)
         .await
         .context("create the accounts")?;
     let relay_lines = relay::wait(client, &progress).await?;
     drop(progress);
     let programs = nodes.programs();
-    screen::introduce(client.config(), accounts)?;
+    screen::print_ports_and_accounts(client.config(), accounts)?;
     relay_lines.iter().try_for_each(|line| output::line(line))?;
     if demo.screen {
-        let lines = samples::write(client.config(), &programs.tool, place.dir())?;
+        let lines = samples::write(client.config(), &programs.tool, demo_dir.dir())?;
         lines.iter().try_for_each(|line| output::line(line))?;
     }
-    output::line(&screen::ready_line(&status, accounts, place.dir()))?;
-    for line in screen::paste_lines(client.config(), programs, place.dir()) {
+    output::line(&screen::ready_line(&status, accounts, demo_dir.dir()))?;
+    for line in screen::example_commands(client.config(), programs, demo_dir.dir()) {
         output::line(&line)?;
     }
     screen::watch(nodes, client, status).await
@@ -160,12 +162,17 @@ async fn live(
 
 impl Demo {
     /// The cluster to bootstrap, and whether its recovery key is new.
-    fn prepare(&self, global: &Global, config: &ClusterConfig, places: Places<'_>) -> anyhow::Result<(Founding, bool)> {
+    fn prepare(
+        &self,
+        global: &Global,
+        config: &ClusterConfig,
+        places: NodeLocations<'_>,
+    ) -> anyhow::Result<(PlannedCluster, bool)> {
         let Some(place) = &self.restore_from else {
-            let founding = found::prepare(config, places, None, SystemTime::now());
+            let founding = bootstrap::prepare(config, places, None, SystemTime::now());
             return Ok((founding.context("the cluster was not created")?, true));
         };
-        let wanted = Wanted {
+        let wanted = RestoreSource {
             place,
             access: &self.access,
             key: &self.key,
@@ -176,8 +183,8 @@ impl Demo {
         Ok((prepared.founding, prepared.is_key_new))
     }
 
-    fn shape(&self) -> Shape {
-        Shape {
+    fn shape(&self) -> ShapeOptions {
+        ShapeOptions {
             nodes: self.nodes,
             shelves: self.shelves,
             groups: self.groups,
@@ -186,7 +193,7 @@ impl Demo {
     }
 }
 
-impl Shape {
+impl ShapeOptions {
     /// Fills in the defaults for a new demo.
     pub(crate) fn or_default(&self) -> cluster_config::demo::DemoShape {
         cluster_config::demo::DemoShape {
@@ -222,7 +229,7 @@ impl StopSignals {
         Ok(Self {
             terminate: signal(SignalKind::terminate())?,
             interrupt: signal(SignalKind::interrupt())?,
-            hangup: match outlives_terminal() {
+            hangup: match is_sighup_ignored() {
                 true => None,
                 false => Some(signal(SignalKind::hangup())?),
             },
@@ -250,7 +257,7 @@ impl StopSignals {
 }
 
 /// Whether this process was started with SIGHUP (signal 1) ignored, as by `nohup`.
-fn outlives_terminal() -> bool {
+fn is_sighup_ignored() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
     let ignored = ignored.and_then(|signals| u64::from_str_radix(signals.trim(), 16).ok());

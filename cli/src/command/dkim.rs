@@ -10,7 +10,7 @@ use cluster_config::sending::Signatures;
 use super::{Global, note};
 use crate::admin_client::AdminClient;
 use crate::dns::NO_KEYS;
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Show and replace the keys that sign outgoing mail
@@ -44,11 +44,11 @@ pub(super) fn run(global: &Global, dkim: &Dkim) -> anyhow::Result<ExitCode> {
         client.config().outbound.is_some(),
         "no mail leaves this cluster, so it signs none: its cluster file has no [outbound]"
     );
-    let report = global.block_on(client.anywhere(&GetDkim {}))??;
+    let report = global.block_on(client.call_any(&GetDkim {}))??;
     let Dkim::Rotate { revoke } = *dkim else {
         return show(global, &report, client.config().signatures());
     };
-    global.block_on(client.anywhere(&RotateDkim { revoke }))??;
+    global.block_on(client.call_any(&RotateDkim { revoke }))??;
     let is_needed = |is_newest| {
         report
             .keys
@@ -65,7 +65,7 @@ pub(super) fn run(global: &Global, dkim: &Dkim) -> anyhow::Result<ExitCode> {
         Some(_) => "holdfast dkim show says when they sign",
         None => "bring your DNS in line with holdfast dns show, and run holdfast dns check",
     };
-    global.done(&format!("{done}: {next}"), &RotateDkim { revoke })?;
+    global.report_done(&format!("{done}: {next}"), &RotateDkim { revoke })?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -81,26 +81,30 @@ fn show(global: &Global, report: &DkimReport, signatures: Signatures) -> anyhow:
             kind: Some("key"),
             header: &["SELECTOR", "STATE", "MADE", "DOMAINS", "GOES"],
             rows: &Vec::from_iter(report.keys.iter().map(|key| key_cells(key, signatures))),
-            none: "",
+            empty_text: "",
         })?;
         output::gap()?;
         output::rows(&Rows {
             kind: Some("domain"),
             header: &["DOMAIN", "SIGNED BY", "NOTE"],
             rows: &Vec::from_iter(report.domains.iter().map(domain_cells)),
-            none: "the cluster has no domain",
+            empty_text: "the cluster has no domain",
         })?;
         if report.is_asked {
             note("new keys were requested: they are generated once no mail needs one of the two pairs");
         }
     }
-    let is_well = !report.keys.is_empty() && report.domains.iter().all(|row| row.lack.is_none());
-    Ok(if is_well { ExitCode::SUCCESS } else { FOUND.into() })
+    let is_healthy = !report.keys.is_empty() && report.domains.iter().all(|row| row.lack.is_none());
+    Ok(if is_healthy {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
+    })
 }
 
 fn key_cells(key: &DkimKeyRow, signatures: Signatures) -> Vec<Cell> {
     let state = match key.domains {
-        _ if !signatures.has(key.algorithm) => Tone::Plain.cell("unused"),
+        _ if !signatures.includes(key.algorithm) => Tone::Plain.cell("unused"),
         0 if key.is_newest => Tone::Warning.cell("waiting"),
         0 => Tone::Plain.cell("retired"),
         _ => Tone::Good.cell("signing"),

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use anyhow::ensure;
 use clap::{Args, Subcommand};
 use cluster_config::Listener;
-use cluster_config::admin::{GetDkim, GetPublic};
+use cluster_config::admin::{GetDkim, GetPublicAddresses};
 use mail_model::Domain;
 use serde::Serialize;
 
@@ -15,7 +15,7 @@ use crate::admin_client::AdminClient;
 use crate::dns::check::{self, Finding, Verdict};
 use crate::dns::resolver::Network;
 use crate::dns::{NO_KEYS, Sending, Site, records};
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Rows, Tone};
 
 /// Show the records that your DNS needs, and check them
@@ -66,7 +66,7 @@ fn resolver(text: &str) -> Result<SocketAddr, &'static str> {
 
 /// The records, as JSON.
 #[derive(Serialize)]
-struct Shown {
+struct RecordsReport {
     records: Vec<RecordRow>,
     /// The node that should currently hold the floating addresses.
     floating_holder: Option<String>,
@@ -95,7 +95,7 @@ pub(super) fn run(global: &Global, dns: &Dns) -> anyhow::Result<ExitCode> {
 
 /// The site, and the holder of its floating addresses.
 async fn site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Option<String>)> {
-    let public = client.anywhere(&GetPublic {}).await?;
+    let public = client.call_any(&GetPublicAddresses {}).await?;
     let rows = domain::all(client).await?;
     let mut domains: Vec<Domain> = rows
         .iter()
@@ -108,9 +108,9 @@ async fn site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Opti
         );
     }
     domains.retain(|name| scope.domains.is_empty() || scope.domains.contains(name));
-    let sending = match client.config().exits() {
+    let sending = match client.config().outbound_routes() {
         Some(exits) => {
-            let dkim = client.anywhere(&GetDkim {}).await?;
+            let dkim = client.call_any(&GetDkim {}).await?;
             Some(Sending { exits, dkim })
         }
         None => None,
@@ -152,7 +152,7 @@ fn show(global: &Global, site: &Site, floating_holder: Option<String>) -> anyhow
                 data: data.to_string(),
             });
         let records = records.collect();
-        return output::json(&Shown {
+        return output::json(&RecordsReport {
             records,
             floating_holder,
         });
@@ -163,8 +163,12 @@ fn show(global: &Global, site: &Site, floating_holder: Option<String>) -> anyhow
 }
 
 fn report(global: &Global, findings: &[Finding]) -> anyhow::Result<ExitCode> {
-    let is_well = findings.iter().all(|finding| finding.verdict <= Verdict::Note);
-    let status = if is_well { ExitCode::SUCCESS } else { FOUND.into() };
+    let is_healthy = findings.iter().all(|finding| finding.verdict <= Verdict::Note);
+    let status = if is_healthy {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
+    };
     if global.json {
         return output::json(findings).map(|()| status);
     }
@@ -193,9 +197,9 @@ fn report(global: &Global, findings: &[Finding]) -> anyhow::Result<ExitCode> {
         kind: None,
         header: &["", "CHECK", "NAME", "FOUND"],
         rows: &Vec::from_iter(findings.iter().map(row)),
-        none: "there is nothing to check: the service has no name in the DNS, and the cluster has no domain",
+        empty_text: "there is nothing to check: the service has no name in the DNS, and the cluster has no domain",
     })?;
-    if !is_well && !global.quiet {
+    if !is_healthy && !global.quiet {
         note("holdfast dns show prints the expected records");
     }
     Ok(status)

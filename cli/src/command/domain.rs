@@ -2,7 +2,7 @@
 
 use anyhow::{bail, ensure};
 use clap::Subcommand;
-use cluster_config::admin::{AddDomain, DomainRow, ListDomains, RemoveDomain, SetDetail};
+use cluster_config::admin::{AddDomain, DomainRow, ListDomains, RemoveDomain, SetSubaddressing};
 
 use super::{Changed, Global};
 use crate::admin_client::AdminClient;
@@ -49,9 +49,9 @@ pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
                 domain: domain.clone(),
                 alias_of: alias_of.clone(),
             };
-            let answer = global.block_on(client.anywhere(&call))?;
-            answer.map_err(|error| error.advised(ADVICE))?;
-            global.done(
+            let answer = global.block_on(client.call_any(&call))?;
+            answer.map_err(|error| error.with_advice(ADVICE))?;
+            global.report_done(
                 &format!("{domain} is added"),
                 &Changed {
                     what: domain,
@@ -61,26 +61,26 @@ pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
         }
         Domain::List => list(global, &client),
         Domain::Detail { domain, is } => {
-            let call = SetDetail {
+            let call = SetSubaddressing {
                 domain: domain.clone(),
                 enabled: is == "on",
             };
-            let answer = global.block_on(client.anywhere(&call))?;
-            answer.map_err(|error| error.advised(ADVICE))?;
+            let answer = global.block_on(client.call_any(&call))?;
+            answer.map_err(|error| error.with_advice(ADVICE))?;
             let (text, done) = match call.enabled {
                 true => ("is delivered to the name before the +", "details on"),
                 false => ("is delivered only if exactly that address exists", "details off"),
             };
-            global.done(
+            global.report_done(
                 &format!("NAME+ANYTHING@{domain} {text}"),
                 &Changed { what: domain, done },
             )
         }
         Domain::Remove { domain } => {
             let call = RemoveDomain { domain: domain.clone() };
-            let answer = global.block_on(client.anywhere(&call))?;
-            answer.map_err(|error| error.advised(REMOVE_ADVICE))?;
-            global.done(
+            let answer = global.block_on(client.call_any(&call))?;
+            answer.map_err(|error| error.with_advice(REMOVE_ADVICE))?;
+            global.report_done(
                 &format!("{domain} is removed"),
                 &Changed {
                     what: domain,
@@ -98,7 +98,7 @@ const REMOVE_ADVICE: &str =
     "holdfast domain list shows all domains, holdfast account list and alias list their addresses";
 
 /// Checks that senders can write to a new address, and that its domain belongs to the cluster.
-pub(super) async fn expect(client: &AdminClient, address: &str) -> anyhow::Result<()> {
+pub(super) async fn check_new_address(client: &AdminClient, address: &str) -> anyhow::Result<()> {
     if !address.contains('@') {
         bail!("{address} has no domain: write the whole address, as in {address}@example.org");
     }
@@ -117,7 +117,7 @@ pub(crate) async fn all(client: &AdminClient) -> anyhow::Result<Vec<DomainRow>> 
     let mut all: Vec<DomainRow> = Vec::new();
     let mut after = None;
     loop {
-        let page = client.anywhere(&ListDomains { after }).await?;
+        let page = client.call_any(&ListDomains { after }).await?;
         all.extend(page.rows);
         match all.last() {
             Some(last) if page.more => after = Some(last.domain.clone()),
@@ -141,7 +141,7 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["DOMAIN", "ALIAS OF", "CATCH-ALL", "DETAIL"],
         rows: &all.iter().map(row).collect::<Vec<_>>(),
-        none: "there is no domain yet: holdfast domain add DOMAIN creates one",
+        empty_text: "there is no domain yet: holdfast domain add DOMAIN creates one",
     })?;
     Ok(())
 }

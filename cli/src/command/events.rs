@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use anyhow::ensure;
 use cluster_config::admin::{EventRow, ListEvents, ListPendingEvents};
 
-use super::{Global, go_on, note};
+use super::{Global, note, run_until_interrupted};
 use crate::admin_client::AdminClient;
 use crate::limits::{EVENTS_EVERY, EVENTS_PER_CALL, EVENTS_REMEMBERED, EVENTS_SHOWN, STATUS_WITHIN};
 use crate::output::{self, Cell, Rows};
@@ -33,13 +33,13 @@ pub(super) struct Events {
 }
 
 impl Events {
-    fn wants(&self, event: &EventRow) -> bool {
+    fn matches(&self, event: &EventRow) -> bool {
         let Some(wanted) = &self.shelf else { return true };
-        event.about == "shelf" && is_called(&event.subject, wanted)
+        event.about == "shelf" && shelf_matches(&event.subject, wanted)
     }
 
     /// The first request. Without `--after` or `--shelf`, it asks only for the newest events.
-    fn first(&self) -> ListEvents {
+    fn first_request(&self) -> ListEvents {
         let after = self.after.or(self.shelf.as_ref().map(|_| 0));
         let limit = if after.is_some() { EVENTS_PER_CALL } else { EVENTS_SHOWN };
         ListEvents { after, limit }
@@ -47,23 +47,23 @@ impl Events {
 }
 
 /// Whether `wanted`, with or without a node, names the shelf `NODE/SHELF`.
-fn is_called(shelf: &str, wanted: &str) -> bool {
+fn shelf_matches(shelf: &str, wanted: &str) -> bool {
     shelf == wanted || shelf.rsplit_once('/').is_some_and(|(_, name)| name == wanted)
 }
 
 pub(super) fn run(global: &Global, arguments: &Events) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
-    let mut shown = Shown::default();
-    let (events, last) = global.block_on(news(&client, arguments.first(), &mut shown))??;
-    let wanted: Vec<EventRow> = events.into_iter().filter(|event| arguments.wants(event)).collect();
+    let mut shown = SeenEvents::default();
+    let (events, last) = global.block_on(fetch_new_events(&client, arguments.first_request(), &mut shown))??;
+    let wanted: Vec<EventRow> = events.into_iter().filter(|event| arguments.matches(event)).collect();
     // A shelf that was removed from the cluster file still has its events.
     if let Some(name) = arguments.shelf.as_ref().filter(|_| wanted.is_empty()) {
-        let is_known = client.config().shelf_names().any(|shelf| is_called(&shelf, name));
+        let is_known = client.config().shelf_names().any(|shelf| shelf_matches(&shelf, name));
         ensure!(is_known, "there is no shelf {name}: holdfast shelf list shows all");
     }
     if arguments.follow {
         show_each(global, &wanted)?;
-        return go_on(follow(global, &client, arguments, last, shown))?;
+        return run_until_interrupted(follow(global, &client, arguments, last, shown))?;
     }
     if global.json {
         return output::json(&wanted);
@@ -72,21 +72,21 @@ pub(super) fn run(global: &Global, arguments: &Events) -> anyhow::Result<()> {
         kind: None,
         header: &["NUMBER", "TIME (UTC)", "NODE", "KIND", "WHAT HAPPENED"],
         rows: &wanted.iter().map(row).collect::<Vec<_>>(),
-        none: "nothing has happened",
+        empty_text: "nothing has happened",
     })?;
     Ok(())
 }
 
 /// Recently shown events, so that a node's pending event is not repeated when it reaches the journal.
 #[derive(Default)]
-struct Shown(VecDeque<EventRow>);
+struct SeenEvents(VecDeque<EventRow>);
 
-impl Shown {
+impl SeenEvents {
     /// Returns the journal events and pending node events that have not been shown yet.
-    fn news(&mut self, told: Vec<EventRow>, mut untold: Vec<EventRow>) -> Vec<EventRow> {
-        untold.sort_by_key(|event| event.time_ms);
-        let mut all = told;
-        all.append(&mut untold);
+    fn filter_new(&mut self, journaled: Vec<EventRow>, mut pending: Vec<EventRow>) -> Vec<EventRow> {
+        pending.sort_by_key(|event| event.time_ms);
+        let mut all = journaled;
+        all.append(&mut pending);
         all.retain(|event| {
             let is_new = !self.0.iter().any(|shown| is_same(shown, event));
             if is_new {
@@ -105,22 +105,23 @@ fn is_same(one: &EventRow, other: &EventRow) -> bool {
 }
 
 /// Returns the events to show next, and the number to resume after.
-async fn news(client: &AdminClient, call: ListEvents, shown: &mut Shown) -> anyhow::Result<(Vec<EventRow>, u64)> {
-    let (told, last) = list(client, call).await?;
+async fn fetch_new_events(
+    client: &AdminClient,
+    call: ListEvents,
+    shown: &mut SeenEvents,
+) -> anyhow::Result<(Vec<EventRow>, u64)> {
+    let (journaled, last) = list(client, call).await?;
     // An unreachable node reports its events later.
-    let untold = client
-        .everywhere(&ListPendingEvents {}, STATUS_WITHIN)
-        .await
-        .into_iter();
-    let untold = untold.filter_map(|(_, answer)| answer.ok()).flatten();
-    Ok((shown.news(told, untold.collect()), last))
+    let pending = client.call_all(&ListPendingEvents {}, STATUS_WITHIN).await.into_iter();
+    let pending = pending.filter_map(|(_, answer)| answer.ok()).flatten();
+    Ok((shown.filter_new(journaled, pending.collect()), last))
 }
 
 /// Returns all journal events from that point on, and the number to resume after.
 async fn list(client: &AdminClient, mut call: ListEvents) -> anyhow::Result<(Vec<EventRow>, u64)> {
     let mut events: Vec<EventRow> = Vec::new();
     loop {
-        let page = client.anywhere(&call).await?;
+        let page = client.call_any(&call).await?;
         events.extend(page.rows);
         let last = events.last().and_then(|event| event.number).or(call.after).unwrap_or(0);
         if !page.more {
@@ -138,25 +139,25 @@ async fn follow(
     client: &AdminClient,
     arguments: &Events,
     mut last: u64,
-    mut shown: Shown,
+    mut shown: SeenEvents,
 ) -> anyhow::Result<()> {
-    let mut is_told = false;
+    let mut is_error_reported = false;
     loop {
         tokio::time::sleep(EVENTS_EVERY).await;
         let call = ListEvents {
             after: Some(last),
             limit: EVENTS_PER_CALL,
         };
-        match news(client, call, &mut shown).await {
+        match fetch_new_events(client, call, &mut shown).await {
             Ok((events, at)) => {
-                (last, is_told) = (at, false);
-                let wanted: Vec<EventRow> = events.into_iter().filter(|event| arguments.wants(event)).collect();
+                (last, is_error_reported) = (at, false);
+                let wanted: Vec<EventRow> = events.into_iter().filter(|event| arguments.matches(event)).collect();
                 show_each(global, &wanted)?;
             }
             // Keep following: node outages are among the things that the user is watching for.
-            Err(error) if !is_told => {
+            Err(error) if !is_error_reported => {
                 note(&format!("{error:#}"));
-                is_told = true;
+                is_error_reported = true;
             }
             Err(_) => {}
         }
@@ -196,17 +197,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_event_is_shown_once_whether_or_not_the_journal_has_it_already() {
+    fn pending_event_is_not_repeated_when_it_reaches_the_journal() {
         let at = |time_ms, number| EventRow {
             number,
             time_ms,
             ..event("node", "n1")
         };
-        let mut shown = Shown::default();
+        let mut shown = SeenEvents::default();
         let mut news = |told: &[u64], untold: &[u64]| {
             let told = told.iter().map(|ms| at(*ms, Some(*ms))).collect();
             let untold = untold.iter().map(|ms| at(*ms, None)).collect();
-            let news = shown.news(told, untold).into_iter();
+            let news = shown.filter_new(told, untold).into_iter();
             news.map(|event| (event.time_ms, event.number.is_some()))
                 .collect::<Vec<_>>()
         };
@@ -233,10 +234,10 @@ mod tests {
     }
 
     #[test]
-    fn a_shelf_is_found_by_its_name_alone_and_with_its_node() {
+    fn shelf_filter_matches_with_or_without_the_node_name() {
         let wants = |shelf: &str, event: EventRow| {
             let (after, follow, shelf) = (None, false, Some(shelf.to_owned()));
-            Events { after, follow, shelf }.wants(&event)
+            Events { after, follow, shelf }.matches(&event)
         };
         assert!(wants("a", event("shelf", "n1/a")) && wants("n1/a", event("shelf", "n1/a")));
         assert!(!wants("n2/a", event("shelf", "n1/a")) && !wants("a", event("node", "a")));

@@ -9,7 +9,7 @@ use anyhow::{Context, ensure};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use clap::Subcommand;
-use cluster_config::admin::{FindingRow, Trial, TryMessage, VerdictRow};
+use cluster_config::admin::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
 use cluster_config::limits::TRIED_BYTES_MAX;
 
 use super::Global;
@@ -52,14 +52,14 @@ pub(super) fn run(global: &Global, filter: &Filter) -> anyhow::Result<()> {
         to,
     } = filter;
     let message = read(file).with_context(|| format!("read the message in {}", file.display()))?;
-    let call = TryMessage {
+    let call = TestScreening {
         message: STANDARD.encode(message),
         client: *client,
         hello: helo.clone(),
         sender: from.clone(),
         recipients: to.clone(),
     };
-    let trial = global.block_on(AdminClient::new(global.cluster()?)?.anywhere(&call))??;
+    let trial = global.block_on(AdminClient::new(global.cluster()?)?.call_any(&call))??;
     match global.json {
         true => output::json(&trial),
         false => show(&trial),
@@ -73,7 +73,7 @@ fn read(file: &Path) -> anyhow::Result<Vec<u8>> {
     };
     let mut bytes = Vec::new();
     input.take(TRIED_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
-    let message = as_sent(&bytes);
+    let message = to_wire_format(&bytes);
     ensure!(!message.is_empty(), "it is empty");
     let mebibytes = TRIED_BYTES_MAX >> 20;
     ensure!(
@@ -84,7 +84,7 @@ fn read(file: &Path) -> anyhow::Result<Vec<u8>> {
 }
 
 /// Converts line ends to CRLF, and drops the `From ` line of an mbox.
-fn as_sent(saved: &[u8]) -> Vec<u8> {
+fn to_wire_format(saved: &[u8]) -> Vec<u8> {
     let lines = saved.split_inclusive(|byte| *byte == b'\n');
     let mut sent = Vec::with_capacity(saved.len());
     for line in lines.skip(usize::from(saved.starts_with(b"From "))) {
@@ -95,19 +95,19 @@ fn as_sent(saved: &[u8]) -> Vec<u8> {
     sent
 }
 
-fn show(trial: &Trial) -> anyhow::Result<()> {
+fn show(trial: &ScreeningTestReport) -> anyhow::Result<()> {
     output::rows(&Rows {
         kind: Some("step"),
         header: &["STEP", "ACTION", "FOR", "REASON"],
         rows: &Vec::from_iter(trial.findings.iter().map(finding_cells)),
-        none: "no step has a finding",
+        empty_text: "no step has a finding",
     })?;
     output::gap()?;
     output::rows(&Rows {
         kind: Some("recipient"),
         header: &["RECIPIENT", "VERDICT"],
         rows: &Vec::from_iter(trial.verdicts.iter().map(verdict_cells)),
-        none: "",
+        empty_text: "",
     })?;
     let fields = String::from_iter(trial.findings.iter().map(|finding| finding.fields.as_str()));
     if output::is_terminal() && !fields.is_empty() {
@@ -123,7 +123,12 @@ fn finding_cells(finding: &FindingRow) -> Vec<Cell> {
         false => finding.recipients.join(","),
     };
     let (step, reason) = (finding.step.as_str(), finding.reason.as_str());
-    vec![step.into(), toned(&finding.action), recipients.into(), reason.into()]
+    vec![
+        step.into(),
+        verdict_cell(&finding.action),
+        recipients.into(),
+        reason.into(),
+    ]
 }
 
 fn verdict_cells(row: &VerdictRow) -> Vec<Cell> {
@@ -131,10 +136,10 @@ fn verdict_cells(row: &VerdictRow) -> Vec<Cell> {
         true => format!("{} (forwarding)", row.recipient),
         false => row.recipient.clone(),
     };
-    vec![recipient.into(), toned(&row.verdict)]
+    vec![recipient.into(), verdict_cell(&row.verdict)]
 }
 
-fn toned(word: &str) -> Cell {
+fn verdict_cell(word: &str) -> Cell {
     match word {
         "allow" | "pass" | "inbox" => Tone::Good.cell(word),
         "refuse" | "refused" => Tone::Bad.cell(word),
@@ -147,13 +152,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_saved_message_becomes_what_was_sent() {
+    fn saved_message_is_converted_to_wire_format() {
         for saved in [
             "From: a\r\n\r\nb \r\n",
             "From: a\n\nb ",
             "From a Thu Jan  1\nFrom: a\n\nb \n",
         ] {
-            assert_eq!(as_sent(saved.as_bytes()), b"From: a\r\n\r\nb \r\n");
+            assert_eq!(to_wire_format(saved.as_bytes()), b"From: a\r\n\r\nb \r\n");
         }
     }
 }

@@ -6,12 +6,12 @@ use std::collections::BTreeSet;
 use std::process::ExitCode;
 
 use clap::{Args, Subcommand};
-use cluster_config::admin::{FailureKind, GroupLeft, RecoverGroup};
+use cluster_config::admin::{FailureKind, GroupRecoveryReport, RecoverGroup};
 use futures::future::join_all;
 
 use super::{Global, note, status};
 use crate::admin_client::{AdminClient, CallError};
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::limits::GROUPS_AT_ONCE;
 use crate::output::{self, Rows};
 
@@ -51,59 +51,63 @@ pub(super) struct Recover {
 pub(super) fn run(global: &Global, group: &Group) -> anyhow::Result<ExitCode> {
     let accept_data_loss = match group {
         Group::Recover(recover) => recover.accept_data_loss,
-        Group::Resize(asked) => return resize::run(global, asked),
+        Group::Resize(args) => return resize::run(global, args),
     };
     let client = AdminClient::new(global.cluster()?)?;
-    let (left, is_all) = global.block_on(recover(&client, accept_data_loss))??;
+    let (survivors, all_have_survivor) = global.block_on(recover(&client, accept_data_loss))??;
     if global.json {
-        output::json(&left)?;
-    } else if is_all || !left.is_empty() {
-        show(&left)?;
+        output::json(&survivors)?;
+    } else if all_have_survivor || !survivors.is_empty() {
+        show(&survivors)?;
     }
-    if left.is_empty() || accept_data_loss {
-        return Ok(if is_all { ExitCode::SUCCESS } else { FOUND.into() });
+    if survivors.is_empty() || accept_data_loss {
+        return Ok(if all_have_survivor {
+            ExitCode::SUCCESS
+        } else {
+            NEEDS_ATTENTION.into()
+        });
     }
     note(
         "nothing was changed. If any of the replicas that would be given up may come back, wait for them. \
          If not: holdfast group recover --accept-data-loss",
     );
-    Ok(FOUND.into())
+    Ok(NEEDS_ATTENTION.into())
 }
 
 /// Returns what remains of each group without a majority, and whether every such group has a remaining replica. The system group
 /// goes first, because it tracks the others.
-async fn recover(client: &AdminClient, accept_data_loss: bool) -> anyhow::Result<(Vec<GroupLeft>, bool)> {
+async fn recover(client: &AdminClient, accept_data_loss: bool) -> anyhow::Result<(Vec<GroupRecoveryReport>, bool)> {
     let groups = status::gather(client).await.groups.into_iter();
     let groups = groups.filter(|group| group.leader.is_none());
     let (system, mail): (Vec<u32>, Vec<u32>) = groups.map(|group| group.group).partition(|group| *group == 0);
-    let (mut left, mut is_all) = (Vec::new(), true);
-    for some in [&system[..]].into_iter().chain(mail.chunks(GROUPS_AT_ONCE)) {
-        let asked = some.iter().map(|group| async {
+    let (mut survivors, mut all_have_survivor) = (Vec::new(), true);
+    for batch in [&system[..]].into_iter().chain(mail.chunks(GROUPS_AT_ONCE)) {
+        let calls = batch.iter().map(|group| async {
             let call = RecoverGroup {
                 group: *group,
                 accept_data_loss,
             };
-            client.anywhere(&call).await
+            client.call_any(&call).await
         });
-        for outcome in join_all(asked).await {
+        for outcome in join_all(calls).await {
             match outcome {
-                Ok(row) => left.push(row),
+                Ok(row) => survivors.push(row),
                 // For example, the group is about to elect a leader.
                 Err(CallError::Failed { failure }) if failure.kind == FailureKind::Refused => note(&failure.error),
                 // No replica of this group remains or answers. Continue with the other groups.
-                Err(error @ CallError::Nobody(_)) if !some.contains(&0) => {
+                Err(error @ CallError::AllNodesFailed(_)) if !batch.contains(&0) => {
                     note(&error.to_string());
-                    is_all = false;
+                    all_have_survivor = false;
                 }
                 Err(error) => return Err(error.into()),
             }
         }
     }
-    Ok((left, is_all))
+    Ok((survivors, all_have_survivor))
 }
 
-fn show(left: &[GroupLeft]) -> std::io::Result<()> {
-    let row = |left: &GroupLeft| {
+fn show(left: &[GroupRecoveryReport]) -> std::io::Result<()> {
+    let row = |left: &GroupRecoveryReport| {
         let (group, written) = (left.group.to_string(), output::time(left.written_ms));
         vec![
             group.into(),
@@ -116,7 +120,7 @@ fn show(left: &[GroupLeft]) -> std::io::Result<()> {
         kind: None,
         header: &["GROUP", "GOES ON FROM", "LAST WRITE (UTC)", "GIVEN UP FOR EVER"],
         rows: &left.iter().map(row).collect::<Vec<_>>(),
-        none: "every group has a majority of its replicas",
+        empty_text: "every group has a majority of its replicas",
     })?;
     let lacking = left.iter().filter_map(|left| Some((&left.from, left.lacks.as_ref()?)));
     for (shelf, lacks) in lacking.collect::<BTreeSet<_>>() {

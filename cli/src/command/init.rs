@@ -11,7 +11,8 @@ use serde::Serialize;
 use super::Global;
 use super::backup::rebuild::Summary;
 use super::size::{self, Size};
-use crate::found::{self, Founding, Places};
+use crate::bootstrap;
+use crate::bootstrap::{NodeLocations, PlannedCluster};
 use crate::output;
 
 /// Create a cluster: its CA, certificates, recovery key and plan
@@ -33,7 +34,7 @@ pub(super) struct Init {
 
 /// The JSON summary of a new cluster.
 #[derive(Serialize)]
-struct Founded {
+struct BootstrapSummary {
     cluster: String,
     name: String,
     /// Absent if the key of the former cluster is reused.
@@ -42,7 +43,7 @@ struct Founded {
     /// Where the administrator's certificate is.
     admin_dir: String,
     /// Directories to copy to other machines.
-    carry: Vec<Carried>,
+    carry: Vec<BundleCopy>,
     #[serde(flatten)]
     policy: Option<PolicyPlan>,
     #[serde(flatten)]
@@ -50,7 +51,7 @@ struct Founded {
 }
 
 #[derive(Serialize)]
-struct Carried {
+struct BundleCopy {
     node: String,
     from: String,
     to: String,
@@ -61,14 +62,14 @@ pub(super) fn run(global: &Global, init: &Init) -> anyhow::Result<()> {
     let config = global.cluster()?;
     config.check_certificate(now)?;
     let bundles = bundles_dir(&config, init.bundles.as_deref())?;
-    let places = Places {
-        here: &init.node,
+    let places = NodeLocations {
+        local_nodes: &init.node,
         bundles: &bundles,
     };
-    size::explain(Some(init.default_quota));
-    let founding =
-        found::prepare(&config, places, init.default_quota.limit(), now).context("the cluster was not created")?;
-    complete(global, &config, (founding, None), true)
+    size::warn_if_no_unit(Some(init.default_quota));
+    let bootstrap =
+        bootstrap::prepare(&config, places, init.default_quota.limit(), now).context("the cluster was not created")?;
+    complete(global, &config, (bootstrap, None), true)
 }
 
 /// Where the files of nodes on other machines go.
@@ -80,25 +81,25 @@ pub(super) fn bundles_dir(config: &ClusterConfig, given: Option<&Path>) -> std::
 pub(super) fn complete(
     global: &Global,
     config: &ClusterConfig,
-    (founding, restored): (Founding, Option<Summary>),
+    (bootstrap, restored): (PlannedCluster, Option<Summary>),
     is_new: bool,
 ) -> anyhow::Result<()> {
-    let founded = Founded::of(config, &founding, restored, is_new);
-    show_key(global, &founded).context("show the recovery key")?;
-    founding.write().context(match is_new {
+    let summary = BootstrapSummary::of(config, &bootstrap, restored, is_new);
+    show_key(global, &summary).context("show the recovery key")?;
+    bootstrap.write().context(match is_new {
         true => "the cluster was not created, and the recovery key above is void",
         false => "the cluster was not created",
     })?;
     if !(global.json || global.quiet) {
-        next_steps(config, &founded)?;
+        next_steps(config, &summary)?;
     }
     Ok(())
 }
 
-impl Founded {
-    fn of(config: &ClusterConfig, founding: &Founding, restored: Option<Summary>, shows_key: bool) -> Self {
-        let plan = founding.plan();
-        let carried = |(name, from): &(cluster_config::Name, PathBuf)| Carried {
+impl BootstrapSummary {
+    fn of(config: &ClusterConfig, bootstrap: &PlannedCluster, restored: Option<Summary>, shows_key: bool) -> Self {
+        let plan = bootstrap.plan();
+        let bundle_copy = |(name, from): &(cluster_config::Name, PathBuf)| BundleCopy {
             node: name.to_string(),
             from: from.display().to_string(),
             to: config
@@ -109,9 +110,9 @@ impl Founded {
         Self {
             cluster: plan.cluster.to_string(),
             name: plan.name.clone(),
-            recovery_key: shows_key.then(|| founding.recovery_key().to_string()),
+            recovery_key: shows_key.then(|| bootstrap.recovery_key().to_string()),
             admin_dir: config.admin_dir.display().to_string(),
-            carry: founding.bundles().iter().map(carried).collect(),
+            carry: bootstrap.bundles().iter().map(bundle_copy).collect(),
             policy: plan.policy.clone(),
             restored,
         }
@@ -119,11 +120,11 @@ impl Founded {
 }
 
 /// Must be called before any file is written.
-fn show_key(global: &Global, founded: &Founded) -> anyhow::Result<()> {
+fn show_key(global: &Global, summary: &BootstrapSummary) -> anyhow::Result<()> {
     if global.json {
-        return output::json(founded);
+        return output::json(summary);
     }
-    let Some(key) = &founded.recovery_key else {
+    let Some(key) = &summary.recovery_key else {
         return Ok(());
     };
     output::line(&format!("Recovery key, shown this once:\n\n    {key}\n"))?;
@@ -134,13 +135,13 @@ fn show_key(global: &Global, founded: &Founded) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn next_steps(config: &ClusterConfig, founded: &Founded) -> std::io::Result<()> {
-    output::line(&format!("cluster {} is founded as {}", founded.name, founded.cluster))?;
+fn next_steps(config: &ClusterConfig, summary: &BootstrapSummary) -> std::io::Result<()> {
+    output::line(&format!("cluster {} is founded as {}", summary.name, summary.cluster))?;
     output::line(&format!(
         "administrator's certificate: {}",
         config.admin_certificate().chain.display()
     ))?;
-    if let Some(policy) = &founded.policy {
+    if let Some(policy) = &summary.policy {
         output::line(&format!(
             "default quota: {}; time zone: {}; holdfast policy set changes both",
             policy.default_quota_bytes.map_or("none".to_owned(), output::bytes),
@@ -148,12 +149,12 @@ fn next_steps(config: &ClusterConfig, founded: &Founded) -> std::io::Result<()> 
         ))?;
     }
     let file = config.file.display();
-    for Carried { node, from, to } in &founded.carry {
+    for BundleCopy { node, from, to } in &summary.carry {
         output::line(&format!(
             "copy {from} to the machine of {node}, as {to}, and delete it here"
         ))?;
     }
-    if !founded.carry.is_empty() {
+    if !summary.carry.is_empty() {
         output::line(&format!("copy {file} to the same machines"))?;
     }
     let (whom, name) = match config.nodes.as_slice() {

@@ -10,7 +10,7 @@ use serde_json::json;
 
 use super::{Global, note};
 use crate::admin_client::AdminClient;
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::limits::STATUS_WITHIN;
 use crate::output::{self, Cell, Rows, Tone};
 
@@ -34,7 +34,7 @@ pub(super) enum List {
     Deny(Rule),
     /// Remove a rule
     #[command(after_help = "Example:\n  holdfast list remove 192.0.2.0/24")]
-    Remove(Which),
+    Remove(RuleSelector),
     /// Show the rules of the site, with their hit counts
     #[command(after_help = "Examples:\n  holdfast list show\n  holdfast list show --for ann@example.org")]
     Show {
@@ -52,7 +52,7 @@ pub(super) enum List {
 }
 
 #[derive(Args)]
-pub(super) struct Which {
+pub(super) struct RuleSelector {
     /// An address, a domain with its subdomains, a network, or 'Field: text' for a header field that contains the text
     pattern: String,
     /// Use the list of this account [default: the list of the site]
@@ -63,7 +63,7 @@ pub(super) struct Which {
 #[derive(Args)]
 pub(super) struct Rule {
     #[command(flatten)]
-    which: Which,
+    which: RuleSelector,
     /// The reason for the rule
     #[arg(long, value_name = "TEXT")]
     comment: Option<String>,
@@ -106,30 +106,30 @@ fn set(global: &Global, client: &AdminClient, rule: &Rule, effect: Effect) -> an
         comment: rule.comment.clone().unwrap_or_default(),
         lasts_s: rule.expires,
     };
-    let pattern = global.block_on(client.anywhere(&call))??;
-    done(global, &rule.which, &pattern, &format!("set to {effect}"))
+    let pattern = global.block_on(client.call_any(&call))??;
+    report_change(global, &rule.which, &pattern, &format!("set to {effect}"))
 }
 
-fn remove(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result<()> {
+fn remove(global: &Global, client: &AdminClient, which: &RuleSelector) -> anyhow::Result<()> {
     let call = RemoveRule {
         account: which.account.clone(),
         pattern: which.pattern.clone(),
     };
-    let removed = global.block_on(client.anywhere(&call))?;
-    let pattern = removed.map_err(|error| error.advised("holdfast list show --all shows all rules"))?;
-    done(global, which, &pattern, "removed")
+    let removed = global.block_on(client.call_any(&call))?;
+    let pattern = removed.map_err(|error| error.with_advice("holdfast list show --all shows all rules"))?;
+    report_change(global, which, &pattern, "removed")
 }
 
-fn done(global: &Global, which: &Which, pattern: &str, done: &str) -> anyhow::Result<()> {
+fn report_change(global: &Global, which: &RuleSelector, pattern: &str, done: &str) -> anyhow::Result<()> {
     let text = format!(
         "{pattern} {done} for {}",
         which.account.as_deref().unwrap_or("the site")
     );
-    global.done(&output::escaped(&text), &json!({ "what": pattern, "done": done }))
+    global.report_done(&output::escaped(&text), &json!({ "what": pattern, "done": done }))
 }
 
 fn show(global: &Global, client: &AdminClient, call: &ListRules) -> anyhow::Result<()> {
-    let rules = global.block_on(client.anywhere(call))??;
+    let rules = global.block_on(client.call_any(call))??;
     if global.json {
         return output::json(&rules);
     }
@@ -153,14 +153,14 @@ fn show(global: &Global, client: &AdminClient, call: &ListRules) -> anyhow::Resu
         kind: None,
         header: &["FOR", "RULE", "PATTERN", "HITS", "LAST HIT", "EXPIRES", "BY", "COMMENT"],
         rows: &Vec::from_iter(rules.into_iter().map(cells)),
-        none: "there is no rule",
+        empty_text: "there is no rule",
     })?)
 }
 
 fn subscriptions(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
-    let (mut rows, mut is_whole) = (Vec::new(), true);
-    for (_, answer) in global.block_on(client.everywhere(&ListSubscriptions {}, STATUS_WITHIN))? {
-        is_whole &= answer.is_ok();
+    let (mut rows, mut all_answered) = (Vec::new(), true);
+    for (_, answer) in global.block_on(client.call_all(&ListSubscriptions {}, STATUS_WITHIN))? {
+        all_answered &= answer.is_ok();
         rows.extend(answer.inspect_err(|error| note(&error.to_string())).unwrap_or_default());
     }
     rows.sort_by(|one, other| one.name.cmp(&other.name));
@@ -171,11 +171,15 @@ fn subscriptions(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCo
             kind: None,
             header: &["LIST", "NODE", "RULE", "ENTRIES", "AGE", "HITS", "NOTE"],
             rows: &Vec::from_iter(rows.iter().map(subscription_cells)),
-            none: "no node has a subscribed list",
+            empty_text: "no node has a subscribed list",
         })?;
     }
-    let is_well = is_whole && rows.iter().all(|row| row.warning.is_none());
-    Ok(if is_well { ExitCode::SUCCESS } else { FOUND.into() })
+    let is_healthy = all_answered && rows.iter().all(|row| row.warning.is_none());
+    Ok(if is_healthy {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
+    })
 }
 
 fn subscription_cells(row: &SubscriptionRow) -> Vec<Cell> {
@@ -198,7 +202,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_expiry_is_a_time_ahead_with_its_unit() {
+    fn expiry_must_be_a_positive_duration_with_a_unit() {
         assert_eq!(
             ["12h", "7 days", "1w"].map(seconds),
             [Ok(43_200), Ok(604_800), Ok(604_800)]

@@ -4,40 +4,42 @@ use anyhow::{Context, ensure};
 use cluster_config::admin::{Call, Removal, group_list};
 use cluster_config::{Inventory, NodeConfig};
 
-use super::ca::no_node;
+use super::ca::unknown_node_message;
 use super::{Global, note};
 use crate::admin_client::AdminClient;
 
 /// Saves the cluster's inventory, and warns where the cluster file differs.
-pub(super) fn learn(client: &mut AdminClient, inventory: &Inventory) {
-    for line in client.learn(inventory) {
+pub(super) fn update_inventory(client: &mut AdminClient, inventory: &Inventory) {
+    for line in client.merge_inventory(inventory) {
         note(&format!("warning: {line}"));
     }
 }
 
 /// Looks up a node by name in the cluster file or the inventory.
-pub(super) fn named<'c>(client: &'c AdminClient, name: &str) -> anyhow::Result<&'c NodeConfig> {
+pub(super) fn find_node<'c>(client: &'c AdminClient, name: &str) -> anyhow::Result<&'c NodeConfig> {
     ensure!(!client.has_removed(name), "node {name} was removed from the cluster");
     let config = client.config();
-    config.node(name).with_context(|| no_node(config, name))
+    config.node(name).with_context(|| unknown_node_message(config, name))
 }
 
 /// The newest inventory that nodes have sent. Ignores a node that most answers list as removed.
-pub(super) fn newest<'a>(answers: &'a [(&str, Inventory)]) -> Option<&'a Inventory> {
-    let against = |name| {
+pub(super) fn newest_inventory<'a>(answers: &'a [(&str, Inventory)]) -> Option<&'a Inventory> {
+    let removal_votes = |name| {
         answers
             .iter()
-            .filter(|(_, inventory)| inventory.former(name).is_some())
+            .filter(|(_, inventory)| inventory.removed_node(name).is_some())
             .count()
     };
-    let believed = answers.iter().filter(|(name, _)| against(name) * 2 <= answers.len());
-    believed
+    let trusted = answers
+        .iter()
+        .filter(|(name, _)| removal_votes(name) * 2 <= answers.len());
+    trusted
         .map(|(_, inventory)| inventory)
         .max_by_key(|inventory| inventory.revision)
 }
 
 /// Calls any node except `name`, which may stop before it answers, or may be compromised.
-pub(super) fn ask_others<C: Call>(
+pub(super) fn call_other_nodes<C: Call>(
     global: &Global,
     client: &AdminClient,
     name: &str,
@@ -53,34 +55,36 @@ pub(super) fn ask_others<C: Call>(
         !others.is_empty(),
         "{name} is the only node in the cluster file: this needs another one that runs"
     );
-    Ok(global.block_on(client.in_turn(others, call))??)
+    Ok(global.block_on(client.call_in_order(others, call))??)
 }
 
 /// An extra output line if the removal abandoned replicas.
-pub(super) fn losses(removal: &Removal) -> String {
+pub(super) fn abandoned_replicas_note(removal: &Removal) -> String {
     if removal.weakened.is_empty() {
         return String::new();
     }
     let groups = group_list(removal.weakened.iter().copied());
-    format!("\nits replicas of {groups} are abandoned; the cluster creates new ones where it can: watch holdfast status")
+    format!(
+        "\nits replicas of {groups} are abandoned; the cluster creates new ones where it can: watch holdfast status"
+    )
 }
 
 #[cfg(test)]
 mod tests {
-    use cluster_config::FormerNode;
+    use cluster_config::RemovedNodeEntry;
     use mail_model::{ClusterId, NodeId};
 
     use super::*;
 
     #[test]
-    fn a_refused_node_is_not_believed_however_new_its_answer() {
+    fn inventory_from_a_removed_node_is_ignored_even_if_newest() {
         let without = |name: &str, changes| Inventory {
             cluster: ClusterId([1; 16]),
             revision: (0, changes),
             is_as_founded: false,
             nodes: Vec::new(),
             keys: Vec::new(),
-            removed: vec![FormerNode {
+            removed: vec![RemovedNodeEntry {
                 id: NodeId([2; 16]),
                 name: name.to_owned(),
                 is_refused: true,
@@ -91,6 +95,6 @@ mod tests {
             ("n2", without("n3", 4)),
             ("n3", without("n1", 99)),
         ];
-        assert_eq!(newest(&answers), Some(&answers[0].1));
+        assert_eq!(newest_inventory(&answers), Some(&answers[0].1));
     }
 }

@@ -5,7 +5,7 @@ pub(super) mod deleted;
 use std::process::ExitCode;
 
 use clap::Subcommand;
-use cluster_config::admin::{ChooseUse, ListMailboxes, MailboxRow};
+use cluster_config::admin::{ListMailboxes, MailboxRow, SetSpecialUse};
 use mail_model::SpecialUse;
 
 use super::{Changed, Global, account};
@@ -59,7 +59,7 @@ pub(super) fn run(global: &Global, command: &Mailbox) -> anyhow::Result<ExitCode
             special,
             mailbox,
             ..
-        } => choose(global, &client, address, special, mailbox.as_deref())?,
+        } => set_special_use(global, &client, address, special, mailbox.as_deref())?,
         Mailbox::Deleted(arguments) => deleted::list(global, &client, arguments)?,
         Mailbox::Undelete(arguments) => return deleted::undelete(global, &client, arguments),
         Mailbox::Forget(arguments) => return deleted::forget(global, &client, arguments),
@@ -67,25 +67,25 @@ pub(super) fn run(global: &Global, command: &Mailbox) -> anyhow::Result<ExitCode
     Ok(ExitCode::SUCCESS)
 }
 
-fn choose(
+fn set_special_use(
     global: &Global,
     client: &AdminClient,
     address: &str,
     special: &str,
     mailbox: Option<&str>,
 ) -> anyhow::Result<()> {
-    let call = ChooseUse {
+    let call = SetSpecialUse {
         address: address.to_owned(),
         special_use: format!("\\{special}"),
         mailbox: mailbox.map(str::to_owned),
     };
-    let answer = global.block_on(client.anywhere(&call))?;
-    answer.map_err(|error| error.advised("holdfast mailbox list shows the mailboxes of an account"))?;
+    let answer = global.block_on(client.call_any(&call))?;
+    answer.map_err(|error| error.with_advice("holdfast mailbox list shows the mailboxes of an account"))?;
     let text = match mailbox {
         Some(name) => format!("{address} uses {name} as the {special} mailbox"),
         None => format!("{address} gets the {special} mailbox by its name"),
     };
-    global.done(
+    global.report_done(
         &text,
         &Changed {
             what: address,
@@ -95,7 +95,7 @@ fn choose(
 }
 
 fn list(global: &Global, client: &AdminClient, address: String) -> anyhow::Result<()> {
-    let mut mailboxes = account::ask(global, client, &ListMailboxes { address })?;
+    let mut mailboxes = account::call_for_account(global, client, &ListMailboxes { address })?;
     for mailbox in mailboxes.iter_mut().filter(|mailbox| mailbox.special_uses.is_empty()) {
         mailbox.special_uses.extend(mailbox.special_use.clone());
     }
@@ -106,7 +106,7 @@ fn list(global: &Global, client: &AdminClient, address: String) -> anyhow::Resul
         kind: None,
         header: &["MAILBOX", "SIZE", "MESSAGES", "UNSEEN", "DELETED", "SUBSCRIBED", "USE"],
         rows: &mailboxes.iter().map(row).collect::<Vec<_>>(),
-        none: "the account has no mailbox",
+        empty_text: "the account has no mailbox",
     })?)
 }
 

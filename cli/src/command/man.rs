@@ -22,7 +22,7 @@ pub(super) struct Man {
 }
 
 #[derive(Serialize)]
-struct Written {
+struct ManPagesOutput {
     dir: String,
 }
 
@@ -31,8 +31,8 @@ pub(super) fn run(global: &Global, man: &Man) -> anyhow::Result<()> {
     let written = fs::create_dir_all(dir).and_then(|()| clap_mangen::generate_to(Cli::command(), dir));
     written.with_context(|| format!("write the pages into {}", dir.display()))?;
     let dir = dir.display().to_string();
-    global.done(
+    global.report_done(
         &format!("the pages are in {dir}: man -l {dir}/holdfast.1"),
-        &Written { dir },
+        &ManPagesOutput { dir },
     )
 }

@@ -23,7 +23,7 @@ mod mailbox;
 mod man;
 mod moment;
 mod node;
-mod parts;
+mod partial_results;
 mod plan;
 mod policy;
 mod queue;
@@ -165,10 +165,10 @@ enum Command {
 impl Cli {
     /// Parses the command line of this process. Exits on a usage error or a request for help.
     #[must_use]
-    pub fn of_this_process() -> Self {
+    pub fn from_process_args() -> Self {
         let arguments: Vec<_> = std::env::args_os().collect();
         // Help and usage errors need the color setting before the command line is parsed.
-        let color = color_of(&arguments);
+        let color = color_choice_from_args(&arguments);
         output::set_colors(color);
         let mut command = Self::command().color(color);
         let matches = command.clone().get_matches_from(arguments);
@@ -177,7 +177,7 @@ impl Cli {
 }
 
 /// Finds the value of `--color` anywhere in the arguments.
-fn color_of(arguments: &[impl AsRef<OsStr>]) -> ColorChoice {
+fn color_choice_from_args(arguments: &[impl AsRef<OsStr>]) -> ColorChoice {
     let mut texts = arguments
         .iter()
         .map(|argument| argument.as_ref().to_str().unwrap_or_default());
@@ -218,7 +218,7 @@ impl Global {
     }
 
     /// Reports a completed change: `text` for humans, `value` as JSON.
-    fn done<T: Serialize>(&self, text: &str, value: &T) -> anyhow::Result<()> {
+    fn report_done<T: Serialize>(&self, text: &str, value: &T) -> anyhow::Result<()> {
         match (self.json, self.quiet) {
             (true, _) => output::json(value),
             (false, true) => Ok(()),
@@ -238,7 +238,7 @@ impl Global {
 }
 
 /// Runs a future that continues until it is interrupted, without a progress indicator.
-fn go_on<F: Future>(future: F) -> anyhow::Result<F::Output> {
+fn run_until_interrupted<F: Future>(future: F) -> anyhow::Result<F::Output> {
     Ok(runtime()?.block_on(future))
 }
 
@@ -267,7 +267,10 @@ struct Runtime(Option<tokio::runtime::Runtime>);
 
 impl Runtime {
     fn block_on<F: Future>(&self, future: F) -> F::Output {
-        self.0.as_ref().expect("the runtime is only taken on drop").block_on(future)
+        self.0
+            .as_ref()
+            .expect("the runtime is only taken on drop")
+            .block_on(future)
     }
 }
 
@@ -341,8 +344,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_colors_that_were_asked_for_are_found_wherever_they_stand() {
-        let found = |line: &str| color_of(&line.split(' ').collect::<Vec<_>>());
+    fn color_option_is_found_at_any_position() {
+        let found = |line: &str| color_choice_from_args(&line.split(' ').collect::<Vec<_>>());
         assert_eq!(found("holdfast status"), ColorChoice::Auto);
         assert_eq!(found("holdfast status --color never"), ColorChoice::Never);
         assert_eq!(found("holdfast --color=always status"), ColorChoice::Always);

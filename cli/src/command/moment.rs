@@ -9,13 +9,13 @@ const ADVICE: &str = "write how long ago it was, such as 90m, 12h or 7d; or toda
 
 /// Returns milliseconds since the Unix epoch.
 pub(super) fn parse(text: &str) -> Result<u64, &'static str> {
-    let moment = at(text.trim(), Timestamp::now());
+    let moment = parse_relative_to(text.trim(), Timestamp::now());
     let ms = moment.and_then(|moment| u64::try_from(moment.as_millisecond()).ok());
     ms.ok_or(ADVICE)
 }
 
 /// Formats a time so that [`parse`] returns exactly the same value.
-pub(super) fn exactly(ms: u64) -> String {
+pub(super) fn format_exact(ms: u64) -> String {
     let moment = i64::try_from(ms)
         .ok()
         .and_then(|ms| Timestamp::from_millisecond(ms).ok());
@@ -29,7 +29,7 @@ pub(super) fn ensure_past(at_ms: u64) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn at(text: &str, now: Timestamp) -> Option<Timestamp> {
+fn parse_relative_to(text: &str, now: Timestamp) -> Option<Timestamp> {
     let now = now.to_zoned_datetime(TimeZone::UTC);
     let lower = text.to_lowercase();
     let moment = match lower.as_str() {
@@ -53,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_is_an_age_a_day_or_a_date() {
+    fn time_is_parsed_as_age_day_name_or_date() {
         let now = "2026-03-02T10:00:00Z".parse().unwrap();
         for (text, meant) in [
             ("90m", "2026-03-02T08:30:00Z"),
@@ -66,7 +66,7 @@ mod tests {
             ("2026-03-01 14:30:05", "2026-03-01T14:30:05Z"),
             ("2026-03-01 14:30+01:00", "2026-03-01T13:30:00Z"),
         ] {
-            assert_eq!(at(text, now), meant.parse().ok(), "{text}");
+            assert_eq!(parse_relative_to(text, now), meant.parse().ok(), "{text}");
         }
         for text in [
             "",

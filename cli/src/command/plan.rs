@@ -1,7 +1,7 @@
 //! `holdfast plan`: shows the moves of replicas, and pauses, resumes or stops a rebalance.
 
 use clap::Subcommand;
-use cluster_config::admin::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
+use cluster_config::admin::{ControlRebalance, GetPlan, MoveRow, PlanReport, ShareRow, StuckRow};
 use placement::{Pace, RebalanceState};
 
 use super::Global;
@@ -36,31 +36,31 @@ pub(super) enum Plan {
 pub(super) fn run(global: &Global, plan: &Plan) -> anyhow::Result<()> {
     match plan {
         Plan::Show => show(global, PLANNED_MOVES_SHOWN),
-        Plan::Pause => steer(global, SteerPlan::Pause),
-        Plan::Resume => steer(global, SteerPlan::Resume),
-        Plan::Stop => steer(global, SteerPlan::Stop),
+        Plan::Pause => control_rebalance(global, ControlRebalance::Pause),
+        Plan::Resume => control_rebalance(global, ControlRebalance::Resume),
+        Plan::Stop => control_rebalance(global, ControlRebalance::Stop),
     }
 }
 
-pub(super) fn steer(global: &Global, call: SteerPlan) -> anyhow::Result<()> {
+pub(super) fn control_rebalance(global: &Global, call: ControlRebalance) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
-    let report = global.block_on(client.anywhere(&call))??;
+    let report = global.block_on(client.call_any(&call))??;
     let mut lines = summary(&report);
     if report.state == RebalanceState::Running && !report.moves.is_empty() {
         lines.push("To follow it: holdfast plan show".to_owned());
     }
-    global.done(&lines.join("\n"), &report)
+    global.report_done(&lines.join("\n"), &report)
 }
 
 /// On a terminal, shows at most `planned_max` of the moves that have not started.
 pub(super) fn show(global: &Global, planned_max: usize) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
-    let report = global.block_on(client.anywhere(&GetPlan {}))??;
+    let report = global.block_on(client.call_any(&GetPlan {}))??;
     if global.json {
         return output::json(&report);
     }
     let shown = if output::is_terminal() {
-        planned_max.saturating_add(under_way(&report))
+        planned_max.saturating_add(moves_in_progress(&report))
     } else {
         usize::MAX
     };
@@ -88,7 +88,7 @@ fn table(kind: &str, header: &[&str], rows: impl Iterator<Item = Vec<Cell>>) -> 
         kind: Some(kind),
         header,
         rows: &rows,
-        none: "",
+        empty_text: "",
     })?;
     output::gap()
 }
@@ -147,13 +147,13 @@ fn pace_name(pace: Pace) -> &'static str {
     }
 }
 
-fn under_way(report: &PlanReport) -> usize {
+fn moves_in_progress(report: &PlanReport) -> usize {
     report.moves.iter().filter(|row| row.under_way).count()
 }
 
 /// The state in sentences, with the command that changes it.
 fn summary(report: &PlanReport) -> Vec<String> {
-    let (moved, left, moving) = (report.moved, report.moves.len(), under_way(report));
+    let (moved, left, moving) = (report.moved, report.moves.len(), moves_in_progress(report));
     let all = counted(moved as usize + left, "move", "moves");
     let progress = format!("{moved} of {all} done, {moving} under way");
     let rest = format!("{} left, {moving} under way", counted(left, "move", "moves"));
@@ -187,11 +187,13 @@ fn summary(report: &PlanReport) -> Vec<String> {
         );
         lines.push(format!("No shelf can take {stuck}: add a shelf, or free some space."));
     }
-    let is_ordered = report.state == RebalanceState::Running && report.pace.is_some();
+    let is_manual = report.state == RebalanceState::Running && report.pace.is_some();
     if report.state == RebalanceState::Paused {
         lines.push("Repairs and drains go on. To end the pause: holdfast plan resume".to_owned());
-    } else if !is_ordered && report.moves.iter().any(|row| row.reason.as_deref() == Some("balance")) {
-        lines.push("The cluster automatically moves one replica at a time, once it has been healthy for a while.".to_owned());
+    } else if !is_manual && report.moves.iter().any(|row| row.reason.as_deref() == Some("balance")) {
+        lines.push(
+            "The cluster automatically moves one replica at a time, once it has been healthy for a while.".to_owned(),
+        );
         lines.push("To balance now: holdfast rebalance. To hold it back: holdfast plan pause".to_owned());
     }
     lines
@@ -202,7 +204,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_running_rebalance_is_told_with_progress_rate_and_time_left() {
+    fn rebalance_summary_shows_progress_rate_and_time_left() {
         let row = |under_way| MoveRow {
             under_way,
             ..MoveRow::default()

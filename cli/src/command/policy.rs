@@ -63,17 +63,17 @@ pub(super) fn run(global: &Global, policy: &Policy) -> anyhow::Result<()> {
     match policy {
         Policy::Show => show(global, &client),
         Policy::Set(set) => {
-            size::explain(set.default_quota);
-            size::explain(set.undeliverable_size);
+            size::warn_if_no_unit(set.default_quota);
+            size::warn_if_no_unit(set.undeliverable_size);
             global.block_on(change(&client, set))??;
             let what = "policy";
-            global.done("the policy is set", &Changed { what, done: "set" })
+            global.report_done("the policy is set", &Changed { what, done: "set" })
         }
     }
 }
 
 fn show(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let policy = global.block_on(client.anywhere(&GetPolicy {}))??;
+    let policy = global.block_on(client.call_any(&GetPolicy {}))??;
     if global.json {
         return output::json(&policy);
     }
@@ -124,7 +124,7 @@ fn show(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["WHAT", "VALUE"],
         rows: &rows.map(|(what, value)| vec![what.into(), value.into()]),
-        none: "",
+        empty_text: "",
     })?;
     Ok(())
 }
@@ -151,28 +151,28 @@ async fn change(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
             .map(|size| PolicyChange::UndeliverableBytes(size.limit())),
     ];
     let changes = changes.into_iter().flatten().collect();
-    client.anywhere(&SetPolicy { changes }).await?;
+    client.call_any(&SetPolicy { changes }).await?;
     if quota.is_none() {
         return Ok(());
     }
     // Groups store the quotas of their accounts, not the policy. An account that is still being created gets its quota on
     // completion.
     let accounts = account::all(client).await?.into_iter();
-    let told = accounts
+    let updates = accounts
         .filter(|account| account.quota_bytes.is_none() && account.state != "creating")
         .map(|account| async move {
             let address = account.addresses.into_iter().next().unwrap_or_default();
             let (quota_bytes, called) = (None, address.clone());
-            let told = client.anywhere(&SetQuota { address, quota_bytes }).await;
-            told.err().map(|error| format!("{called}: {error:#}"))
+            let updates = client.call_any(&SetQuota { address, quota_bytes }).await;
+            updates.err().map(|error| format!("{called}: {error:#}"))
         });
-    let told = stream::iter(told).buffer_unordered(ACCOUNTS_TOLD_AT_ONCE);
-    let missed: Vec<_> = told.filter_map(future::ready).collect().await;
+    let updates = stream::iter(updates).buffer_unordered(ACCOUNTS_TOLD_AT_ONCE);
+    let failures: Vec<_> = updates.filter_map(future::ready).collect().await;
     ensure!(
-        missed.is_empty(),
+        failures.is_empty(),
         "the policy is set, and {} accounts did not get the new quota; repeat the command:\n{}",
-        missed.len(),
-        missed.join("\n")
+        failures.len(),
+        failures.join("\n")
     );
     Ok(())
 }

@@ -33,7 +33,7 @@ enum Command {
     )]
     List {
         #[command(flatten)]
-        which: Which,
+        which: FilterArgs,
         /// List everything [default: 1000 per group, and 100 on a terminal]
         #[arg(long)]
         all: bool,
@@ -44,7 +44,7 @@ enum Command {
     )]
     Summary {
         #[command(flatten)]
-        which: Which,
+        which: FilterArgs,
         /// Count by sender instead of by domain
         #[arg(long)]
         by_sender: bool,
@@ -61,48 +61,48 @@ enum Command {
         Mail for an account here that cannot be delivered keeps its schedule. The command then exits with status 3.\n\
         Mail for other sites becomes due, and the command does not wait for it: holdfast trace shows the outcome."
     )]
-    Retry(Which),
+    Retry(FilterArgs),
     /// Put mail for other sites on hold
     #[command(
-        group(named()),
+        group(filter_required_group()),
         after_help = "Example:\n  holdfast queue hold --from ann@example.org\n\n\
         It holds only mail that is queued now. An attempt that has begun may still deliver the message."
     )]
-    Hold(Which),
+    Hold(FilterArgs),
     /// Release held mail, or resend undeliverable mail
     #[command(
-        group(named()),
+        group(filter_required_group()),
         after_help = "Examples:\n  holdfast queue release --from news@example.org\n  \
         holdfast queue release 5c1f0e7a9b3d4c62a8e1f07d2b946c35 --redirect ann@example.org"
     )]
     Release {
         #[command(flatten)]
-        which: Which,
+        which: FilterArgs,
         /// Select only undeliverable mail, and send it to this local or external address
         #[arg(long, value_name = "ADDRESS")]
         redirect: Option<String>,
     },
     /// Bounce queued mail to its sender, or else to the postmaster
     #[command(
-        group(named()),
+        group(filter_required_group()),
         after_help = "Example:\n  holdfast queue bounce --domain exmaple.net\n\n\
         This cannot be undone. An attempt that has begun may still deliver it.\n\
         Mail for an account here stays if its bounce cannot be delivered. The command then exits with status 3."
     )]
-    Bounce(Which),
+    Bounce(FilterArgs),
     /// Delete queued mail; mail for other sites is not bounced
     #[command(
-        group(named()),
+        group(filter_required_group()),
         after_help = "Examples:\n  holdfast queue remove 5c1f0e7a9b3d4c62a8e1f07d2b946c35\n  \
         holdfast queue remove --from ann@example.org --reason allowance\n\n\
         This cannot be undone, and trace shows the removal. An attempt that has begun may still deliver it.\n\
         Mail for an account here is bounced."
     )]
-    Remove(Which),
+    Remove(FilterArgs),
 }
 
 #[derive(Default, clap::Args)]
-struct Which {
+struct FilterArgs {
     /// Only the messages with these ids, as holdfast queue shows them, or with these Message-IDs
     #[arg(value_name = "ID")]
     ids: Vec<String>,
@@ -126,12 +126,12 @@ struct Which {
 }
 
 /// Requires a filter, so that an irreversible command never affects all mail.
-fn named() -> ArgGroup {
+fn filter_required_group() -> ArgGroup {
     let conditions = ["ids", "to", "from", "domain", "reason", "said"];
     ArgGroup::new("named").args(conditions).multiple(true).required(true)
 }
 
-impl Which {
+impl FilterArgs {
     fn filter(&self) -> QueueFilter {
         let bare = |text: &String| text.trim_matches(['<', '>']).to_owned();
         QueueFilter {
@@ -161,9 +161,9 @@ pub(super) fn run(global: &Global, queue: &Queue) -> anyhow::Result<ExitCode> {
             return list::show(
                 global,
                 client,
-                &Which {
+                &FilterArgs {
                     ids,
-                    ..Which::default()
+                    ..FilterArgs::default()
                 }
                 .filter(),
             );

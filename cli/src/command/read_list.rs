@@ -5,7 +5,7 @@
 use std::io::stdin;
 
 use anyhow::{Context, bail, ensure};
-use cluster_config::text::{self, lookalike, trimmed};
+use cluster_config::text::{self, describe_lookalike, trimmed};
 use mail_model::Address;
 
 use crate::output;
@@ -32,16 +32,16 @@ pub(super) fn run(list: &ReadList) -> anyhow::Result<()> {
 }
 
 fn plain_lines(text: &str, passwords: usize) -> anyhow::Result<Vec<String>> {
-    let (mut lines, mut wrong) = (Vec::new(), String::new());
+    let (mut lines, mut errors) = (Vec::new(), String::new());
     let numbered = text.lines().map(trimmed).zip(1..);
     for (line, number) in numbered.filter(|(line, _)| !line.is_empty() && !line.starts_with('#')) {
         let fields = fields(line, passwords);
         match check(&fields, passwords) {
             Ok(()) => lines.push(fields.join("\t")),
-            Err(error) => wrong += &format!("\n  line {number} {error}"),
+            Err(error) => errors += &format!("\n  line {number} {error}"),
         }
     }
-    ensure!(wrong.is_empty(), "the list cannot be used:{wrong}");
+    ensure!(errors.is_empty(), "the list cannot be used:{errors}");
     ensure!(!lines.is_empty(), "the list is empty");
     Ok(lines)
 }
@@ -67,7 +67,7 @@ fn fields(mut line: &str, passwords: usize) -> Vec<&str> {
 }
 
 fn check(fields: &[&str], passwords: usize) -> anyhow::Result<()> {
-    if let Some(odd) = fields.iter().copied().find_map(lookalike) {
+    if let Some(odd) = fields.iter().copied().find_map(describe_lookalike) {
         bail!("has {odd}; type it again");
     }
     let is_quoted = |field: &&str| field.starts_with('"') && field.ends_with('"');
@@ -93,14 +93,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_person_is_read_with_the_right_passwords() {
+    fn each_line_is_parsed_into_address_and_passwords() {
         let list = "# who\n a@x.org  old new one \n\nb@x.org\u{a0}#1 a\"b\nc@x.org\told one\tnew\t";
         let plain = ["a@x.org\told\tnew one", "b@x.org\t#1\ta\"b", "c@x.org\told one\tnew"];
         assert_eq!(plain_lines(list, 2).unwrap(), plain);
     }
 
     #[test]
-    fn every_wrong_line_is_named_and_no_password_is_shown() {
+    fn errors_name_every_invalid_line_without_showing_passwords() {
         let list = "Address Password\na@x.org;secret\nb@x.org\nc@x.org \"secret\"\nd@x.org secret\u{2019}s\ne@x.org\tsecret\tEve";
         let error = plain_lines(list, 1).unwrap_err().to_string();
         for cause in [

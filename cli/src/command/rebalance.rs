@@ -1,7 +1,7 @@
 //! `holdfast rebalance`: gives each shelf its share of the replicas now.
 
 use clap::{Args, ValueEnum};
-use cluster_config::admin::SteerPlan;
+use cluster_config::admin::ControlRebalance;
 use placement::Pace;
 
 use super::{Global, plan};
@@ -41,5 +41,5 @@ pub(super) fn run(global: &Global, rebalance: &Rebalance) -> anyhow::Result<()> 
         PaceName::Normal => Pace::Normal,
         PaceName::Fast => Pace::Fast,
     });
-    plan::steer(global, SteerPlan::Start { pace })
+    plan::control_rebalance(global, ControlRebalance::Start { pace })
 }

@@ -6,7 +6,7 @@ use cluster_config::Inventory;
 use inspect::selftest::{Mode, Report, Row, Selftest as Client, State, Verdict};
 
 use super::Global;
-use crate::exit::{FOUND, NOT_SERVED};
+use crate::exit::{NEEDS_ATTENTION, SERVICE_DOWN};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Connect to every node as mail clients do, and show which services work
@@ -21,10 +21,10 @@ use crate::output::{self, Cell, Rows, Tone};
 pub(super) struct Selftest {}
 
 pub(super) fn run(global: &Global, _: &Selftest) -> anyhow::Result<ExitCode> {
-    let written = global.cluster()?;
-    let client = Client::new(&written.admin_authority())?;
-    let config = Inventory::load(&written.admin_dir)?.map(|known| known.complete(&written));
-    let report = global.block_on(client.run(&config.unwrap_or(written)))?;
+    let file_config = global.cluster()?;
+    let client = Client::new(&file_config.admin_authority())?;
+    let config = Inventory::load(&file_config.admin_dir)?.map(|known| known.complete_config(&file_config));
+    let report = global.block_on(client.run(&config.unwrap_or(file_config)))?;
     if global.json {
         output::json(&report)?;
     } else {
@@ -32,8 +32,8 @@ pub(super) fn run(global: &Global, _: &Selftest) -> anyhow::Result<ExitCode> {
     }
     Ok(match report.verdict {
         Verdict::Ok => ExitCode::SUCCESS,
-        Verdict::Impaired => FOUND.into(),
-        Verdict::Down => NOT_SERVED.into(),
+        Verdict::Impaired => NEEDS_ATTENTION.into(),
+        Verdict::Down => SERVICE_DOWN.into(),
     })
 }
 
@@ -43,7 +43,7 @@ fn show(report: &Report) -> std::io::Result<()> {
         kind: Some("service"),
         header: &["SERVICE", &modes[0], &modes[1], &modes[2]],
         rows: &Vec::from_iter(report.rows.iter().map(row)),
-        none: "",
+        empty_text: "",
     })?;
     output::gap()?;
     let findings = report.findings.iter().map(|finding| vec![Tone::Bad.cell(finding)]);
@@ -51,7 +51,7 @@ fn show(report: &Report) -> std::io::Result<()> {
         kind: Some("finding"),
         header: &["WHAT IS WRONG"],
         rows: &Vec::from_iter(findings),
-        none: "all is as the cluster file says",
+        empty_text: "all is as the cluster file says",
     })
 }
 

@@ -9,7 +9,7 @@ use cluster_config::admin::{EndSessions, ListSessions, SessionRow, SessionsEnded
 use futures::future::join_all;
 use serde::Serialize;
 
-use super::{Global, account, parts};
+use super::{Global, account, partial_results};
 use crate::admin_client::{AdminClient, CallError};
 use crate::output::{self, Cell, Rows};
 
@@ -48,7 +48,7 @@ fn node_and_number(text: &str) -> Result<(String, u64), &'static str> {
 
 /// A session and its node.
 #[derive(Serialize)]
-struct Listed<'a> {
+struct NodeSession<'a> {
     node: &'a str,
     #[serde(flatten)]
     row: SessionRow,
@@ -65,8 +65,12 @@ pub(super) fn run(global: &Global, session: &Session) -> anyhow::Result<ExitCode
 fn list(global: &Global, client: &AdminClient, address: Option<&str>) -> anyhow::Result<ExitCode> {
     let found = address.map(|address| account::find(global, client, address));
     let account = found.transpose()?.map(|row| row.account);
-    let asked = client.config().nodes.iter().map(|node| of_node(client, node, account));
-    let (lists, failed) = parts::replies(global.block_on(join_all(asked))?)?;
+    let calls = client
+        .config()
+        .nodes
+        .iter()
+        .map(|node| fetch_node_sessions(client, node, account));
+    let (lists, failed) = partial_results::replies(global.block_on(join_all(calls))?)?;
     let mut sessions: Vec<_> = lists.into_iter().flatten().collect();
     sessions.sort_by_cached_key(|session| (session.row.address.clone(), session.row.since_ms));
     if global.json {
@@ -76,30 +80,30 @@ fn list(global: &Global, client: &AdminClient, address: Option<&str>) -> anyhow:
             kind: None,
             header: &["ADDRESS", "SESSION", "PROTOCOL", "CLIENT", "SINCE (UTC)"],
             rows: &sessions.iter().map(row).collect::<Vec<_>>(),
-            none: "no session was found",
+            empty_text: "no session was found",
         })?;
     }
     Ok(failed.unwrap_or(ExitCode::SUCCESS))
 }
 
-async fn of_node<'n>(
+async fn fetch_node_sessions<'n>(
     client: &AdminClient,
     node: &'n NodeConfig,
     account: Option<u64>,
-) -> Result<Vec<Listed<'n>>, CallError> {
+) -> Result<Vec<NodeSession<'n>>, CallError> {
     let (mut all, mut after) = (Vec::new(), None);
     loop {
         let page = client.call(node, &ListSessions { account, after }).await?;
         after = page.rows.last().map(|last| (last.account, last.number));
         let node = node.name.as_str();
-        all.extend(page.rows.into_iter().map(|row| Listed { node, row }));
+        all.extend(page.rows.into_iter().map(|row| NodeSession { node, row }));
         if !page.more || after.is_none() {
             return Ok(all);
         }
     }
 }
 
-fn row(Listed { node, row }: &Listed<'_>) -> Vec<Cell> {
+fn row(NodeSession { node, row }: &NodeSession<'_>) -> Vec<Cell> {
     let fields = [
         row.address.clone(),
         format!("{node}/{}", row.number),
@@ -120,8 +124,8 @@ fn end(global: &Global, client: &AdminClient, address: &str, only: Option<&(Stri
         account: account::find(global, client, address)?.account,
         number: only.map(|(_, number)| *number),
     };
-    let asked = nodes.iter().map(|node| client.call(node, &call));
-    let (replies, failed) = parts::replies(global.block_on(join_all(asked))?)?;
+    let calls = nodes.iter().map(|node| client.call(node, &call));
+    let (replies, failed) = partial_results::replies(global.block_on(join_all(calls))?)?;
     let ended: usize = replies.iter().map(|reply| reply.ended).sum();
     if let Some((node, number)) = only {
         ensure!(
@@ -134,6 +138,6 @@ fn end(global: &Global, client: &AdminClient, address: &str, only: Option<&(Stri
         1 => format!("1 session of {address} is ended"),
         _ => format!("{ended} sessions of {address} are ended"),
     };
-    global.done(&text, &SessionsEnded { ended })?;
+    global.report_done(&text, &SessionsEnded { ended })?;
     Ok(failed.unwrap_or(ExitCode::SUCCESS))
 }

@@ -8,15 +8,15 @@ use anyhow::{Context, anyhow};
 use clap::Subcommand;
 use cluster_config::NodeConfig;
 use cluster_config::admin::{
-    Call, Done, DrainShelf, Drained, GetNode, GetShelf, LookAtShelf, ProbeRow, ProbeShelf, ReplaceShelf, ReplicaRow,
-    ScrubShelf, ShelfReport, ShelfRow, ShelfState, TrustShelf,
+    Call, Done, DrainReply, DrainShelf, GetNode, GetShelf, ProbeRow, ProbeShelf, RecheckShelf, ReplaceShelf,
+    ReplicaRow, ScrubShelf, ShelfReport, ShelfRow, ShelfState, TrustShelf,
 };
 use inspect::cluster_status::ClusterStatus;
 use serde::Serialize;
 
 use super::{Changed, Global, note, status};
 use crate::admin_client::AdminClient;
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::limits::STATUS_WITHIN;
 use crate::output::{self, Cell, Rows, Tone};
 
@@ -32,32 +32,32 @@ pub(super) enum Shelf {
     List,
     /// Show a shelf, and the replicas that run on it
     #[command(after_help = "Example:\n  holdfast shelf show n1/shelf2")]
-    Show(Which),
+    Show(ShelfArg),
     /// Explain the state of a shelf: its cause, what happens next automatically, and what you need to do
     #[command(after_help = "Example:\n  holdfast shelf explain n1/shelf2")]
-    Explain(Which),
+    Explain(ShelfArg),
     /// Test the disk of a shelf: read some of its files twice, and write one and read it back
     ///
     /// On a shelf in use it reads a file or two. On one that is not in use, it reads all files needed to open it.
     #[command(after_help = "Example:\n  holdfast shelf probe n1/shelf2\n\n\
         Exit status: 0 every step was fine; 3 a step failed; 1 the disk could not be tested; 2 wrong usage")]
-    Probe(Which),
+    Probe(ShelfArg),
     /// Read everything on a shelf from disk now, and repair damaged data from good copies
     ///
     /// Each shelf does this automatically every week, slowly enough that users do not notice. holdfast events shows when it ends.
     #[command(after_help = "Example:\n  holdfast shelf scrub n1/shelf2")]
-    Scrub(Which),
+    Scrub(ShelfArg),
     /// Check a shelf that is not in use now, and put it back into use if it is sound
     ///
     /// Nodes do this automatically every few seconds if the disk may come back, but never for a damaged shelf.
     #[command(after_help = "Example:\n  holdfast shelf reopen n1/shelf2")]
-    Reopen(Which),
+    Reopen(ShelfArg),
     /// End the probation of a suspect shelf, so that it may lead groups again
     ///
     /// After a fault, a shelf leads no group until it has been healthy for a while. Use this once you have fixed the cause. A new
     /// fault starts a new probation. A healthy shelf stays as it is, and one that is not in use is refused.
     #[command(after_help = "Example:\n  holdfast shelf trust n1/shelf2")]
-    Trust(Which),
+    Trust(ShelfArg),
     /// Move all replicas of a shelf to other shelves, for example before removing its disk
     ///
     /// The shelf keeps serving its replicas until they are replaced. holdfast events shows when it is empty. A drain that would
@@ -84,7 +84,7 @@ pub(super) enum Shelf {
 #[derive(clap::Args)]
 pub(super) struct Drain {
     #[command(flatten)]
-    which: Which,
+    which: ShelfArg,
     /// Cancel the drain, and let the shelf accept replicas again
     #[arg(long)]
     cancel: bool,
@@ -97,7 +97,7 @@ pub(super) struct Drain {
 #[derive(clap::Args)]
 pub(super) struct Replace {
     #[command(flatten)]
-    which: Which,
+    which: ShelfArg,
     /// Create it even if no disk seems to be mounted there
     #[arg(long)]
     accept_risk: bool,
@@ -105,13 +105,13 @@ pub(super) struct Replace {
 
 /// One shelf of the cluster.
 #[derive(clap::Args)]
-pub(super) struct Which {
+pub(super) struct ShelfArg {
     /// The shelf, as holdfast shelf list names it
     #[arg(value_name = "NODE/SHELF")]
     shelf: String,
 }
 
-impl Which {
+impl ShelfArg {
     /// Returns its node, and its name on that node.
     fn find<'c>(&'c self, client: &'c AdminClient) -> anyhow::Result<(&'c NodeConfig, &'c str)> {
         let unknown = || anyhow!("there is no shelf {}: holdfast shelf list shows all", self.shelf);
@@ -124,7 +124,7 @@ impl Which {
 
 /// A shelf with its node, as JSON.
 #[derive(Serialize)]
-struct Listed {
+struct NodeShelf {
     node: String,
     #[serde(flatten)]
     row: ShelfRow,
@@ -134,42 +134,49 @@ pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     let done = match shelf {
         Shelf::List => list(global, &client),
-        Shelf::Show(which) => show(global, &ask(global, &client, which)?),
-        Shelf::Explain(which) => explain(global, &ask(global, &client, which)?),
+        Shelf::Show(which) => show(global, &fetch_report(global, &client, which)?),
+        Shelf::Explain(which) => explain(global, &fetch_report(global, &client, which)?),
         Shelf::Probe(which) => return probe(global, &client, which),
         Shelf::Scrub(which) => {
-            let then = "all its data is being read; holdfast events shows when that is done";
-            order(
+            let detail = "all its data is being read; holdfast events shows when that is done";
+            send_shelf_command(
                 global,
                 &client,
                 which,
                 |shelf| ScrubShelf { shelf },
                 "being scrubbed",
-                then,
+                detail,
             )
         }
         Shelf::Reopen(which) => {
-            let then = "it is being checked; holdfast shelf explain shows its state";
-            order(global, &client, which, |shelf| LookAtShelf { shelf }, "looked at", then)
+            let detail = "it is being checked; holdfast shelf explain shows its state";
+            send_shelf_command(
+                global,
+                &client,
+                which,
+                |shelf| RecheckShelf { shelf },
+                "looked at",
+                detail,
+            )
         }
         Shelf::Trust(which) => {
-            let then = "it is healthy, and not on probation";
-            order(global, &client, which, |shelf| TrustShelf { shelf }, "trusted", then)
+            let detail = "it is healthy, and not on probation";
+            send_shelf_command(global, &client, which, |shelf| TrustShelf { shelf }, "trusted", detail)
         }
         Shelf::Add(Replace { which, accept_risk }) => change::add(global, client, which, *accept_risk),
         Shelf::Remove(old) => change::remove(global, client, old),
         Shelf::Drain(arguments) => drain(global, &client, arguments),
         Shelf::Replace(Replace { which, accept_risk }) => {
             let accept_risk = *accept_risk;
-            let then =
+            let detail =
                 "a new shelf is being created; holdfast events shows when its groups have all their replicas again";
-            order(
+            send_shelf_command(
                 global,
                 &client,
                 which,
                 |shelf| ReplaceShelf { shelf, accept_risk },
                 "replaced",
-                then,
+                detail,
             )
         }
     };
@@ -192,18 +199,18 @@ pub(super) fn probations(cluster: &ClusterStatus) -> Vec<String> {
 }
 
 /// Sends a shelf command to the shelf's node, and prints `detail`.
-fn order<C: Call<Reply = Done>>(
+fn send_shelf_command<C: Call<Reply = Done>>(
     global: &Global,
     client: &AdminClient,
-    which: &Which,
+    which: &ShelfArg,
     call: impl Fn(String) -> C,
     done: &str,
-    then: &str,
+    detail: &str,
 ) -> anyhow::Result<()> {
     let (node, shelf) = which.find(client)?;
     global.block_on(client.call(node, &call(shelf.to_owned())))??;
     let what = &which.shelf;
-    global.done(&format!("{what}: {then}"), &Changed { what, done })
+    global.report_done(&format!("{what}: {detail}"), &Changed { what, done })
 }
 
 fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Result<()> {
@@ -216,9 +223,9 @@ fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Re
         drained,
         accept_risk,
     };
-    let Drained { copies } = global.block_on(client.anywhere(&call))??;
+    let DrainReply { copies } = global.block_on(client.call_any(&call))??;
     let what = &which.shelf;
-    let (done, then) = match (drained, copies) {
+    let (done, detail) = match (drained, copies) {
         (true, 0) => ("drained", "it is empty".to_owned()),
         (true, copies) => (
             "being drained",
@@ -226,15 +233,19 @@ fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Re
         ),
         (false, _) => ("in use again", "it accepts replicas again".to_owned()),
     };
-    global.done(&format!("{what}: {then}"), &Changed { what, done })
+    global.report_done(&format!("{what}: {detail}"), &Changed { what, done })
 }
 
-fn probe(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result<ExitCode> {
+fn probe(global: &Global, client: &AdminClient, which: &ShelfArg) -> anyhow::Result<ExitCode> {
     let (node, shelf) = which.find(client)?;
     let shelf = shelf.to_owned();
     let probed = global.block_on(client.call(node, &ProbeShelf { shelf }))??;
-    let is_fine = probed.steps.iter().all(|row| row.trouble.is_none());
-    let status = if is_fine { ExitCode::SUCCESS } else { FOUND.into() };
+    let all_passed = probed.steps.iter().all(|row| row.trouble.is_none());
+    let status = if all_passed {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
+    };
     if global.json {
         return output::json(&probed).map(|()| status);
     }
@@ -247,25 +258,25 @@ fn probe(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result
         kind: None,
         header: &["TRIED", "OUTCOME"],
         rows: &probed.steps.iter().map(step).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })?;
     Ok(status)
 }
 
-fn ask(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result<ShelfReport> {
+fn fetch_report(global: &Global, client: &AdminClient, which: &ShelfArg) -> anyhow::Result<ShelfReport> {
     let (node, shelf) = which.find(client)?;
     let shelf = shelf.to_owned();
     Ok(global.block_on(client.call(node, &GetShelf { shelf }))??)
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let answers = global.block_on(client.everywhere(&GetNode {}, STATUS_WITHIN))?;
+    let answers = global.block_on(client.call_all(&GetNode {}, STATUS_WITHIN))?;
     let mut all = Vec::new();
     for (config, answer) in answers {
         match answer {
             Ok(report) => {
                 let node = config.name.to_string();
-                all.extend(report.shelves.into_iter().map(|row| Listed {
+                all.extend(report.shelves.into_iter().map(|row| NodeShelf {
                     node: node.clone(),
                     row,
                 }));
@@ -280,18 +291,18 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["SHELF", "STATE", "FREE", "OF", "SCRUBBED (UTC)", "NOTE"],
         rows: &all.iter().map(list_row).collect::<Vec<_>>(),
-        none: "no node reports its shelves",
+        empty_text: "no node reports its shelves",
     })?;
     Ok(())
 }
 
-fn list_row(of: &Listed) -> Vec<Cell> {
+fn list_row(of: &NodeShelf) -> Vec<Cell> {
     let [name, state, free, total, note] = status::shelf_row(&of.node, &of.row);
-    vec![name, state, free, total, scrubbed(&of.row), note]
+    vec![name, state, free, total, last_scrub_cell(&of.row), note]
 }
 
 /// When the last full scrub of the shelf finished.
-fn scrubbed(row: &ShelfRow) -> Cell {
+fn last_scrub_cell(row: &ShelfRow) -> Cell {
     row.scrubbed_ms.map_or_else(|| "-".to_owned(), output::time).into()
 }
 
@@ -304,15 +315,23 @@ fn show(global: &Global, report: &ShelfReport) -> anyhow::Result<()> {
     output::rows(&Rows {
         kind: Some("shelf"),
         header: &["SHELF", "STATE", "SINCE (UTC)", "SCRUBBED (UTC)", "FREE", "OF", "NOTE"],
-        rows: &[vec![name, state, since, scrubbed(&report.row), free, total, note]],
-        none: "",
+        rows: &[vec![
+            name,
+            state,
+            since,
+            last_scrub_cell(&report.row),
+            free,
+            total,
+            note,
+        ]],
+        empty_text: "",
     })?;
     output::gap()?;
     output::rows(&Rows {
         kind: Some("replica"),
         header: &["REPLICA", "GROUP", "ROLE", "BEHIND"],
         rows: &report.replicas.iter().map(replica_row).collect::<Vec<_>>(),
-        none: "no replica runs on it",
+        empty_text: "no replica runs on it",
     })?;
     Ok(())
 }

@@ -27,7 +27,7 @@ pub(super) fn run(global: &Global, sign_in: &SignIn) -> anyhow::Result<()> {
     let origin = origin.context("no node serves the page: set web = true in [service] of the cluster file")?;
     let end_s = UNIX_EPOCH.elapsed()?.as_secs() + sign_in.minutes * 60;
     let (credentials, _) = admin_client::credentials(&config)?;
-    let pass = credentials.pass(end_s)?;
+    let pass = credentials.sign_in_token(end_s)?;
     let link = format!("{origin}/admin/sign-in?pass={pass}");
     match global.json {
         true => output::json(&json!({ "link": link, "until_ms": end_s * 1_000 })),

@@ -32,7 +32,7 @@ impl Size {
 }
 
 /// Warns that a bare number means bytes: always on a terminal, and in a script only if hardly any message would fit.
-pub(super) fn explain(size: Option<Size>) {
+pub(super) fn warn_if_no_unit(size: Option<Size>) {
     if let Some(Size { bytes, .. }) = size.filter(|size| size.is_bare_number)
         && (bytes < MESSAGE_BYTES_LOW || stderr().is_terminal())
     {
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quotas_are_written_with_a_unit_or_as_words() {
+    fn quota_parses_units_and_keywords() {
         let bytes = |text: &str| text.parse().map(Size::bytes);
         for text in ["5G", "5g", "5GB", "5.0 GiB", "5\u{a0}gb\r", "5120M", "5368709120"] {
             assert_eq!(bytes(text), Ok(5 << 30), "{text:?}");

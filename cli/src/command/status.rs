@@ -12,8 +12,8 @@ use inspect::cluster_status::{ClusterStatus, GroupStatus, NodeState, NodeStatus,
 use tokio::time::{Instant, sleep};
 
 use super::Global;
-use crate::admin_client::{AdminClient, CallError, shown_at};
-use crate::exit::{FOUND, NOT_LED};
+use crate::admin_client::{AdminClient, CallError, format_admin_address};
+use crate::exit::{NEEDS_ATTENTION, NO_LEADER};
 use crate::limits::{HAND_OVER_LOOK_EVERY, HAND_OVER_WITHIN, STATUS_WITHIN};
 use crate::output::{self, Cell, Rows, Tone};
 
@@ -29,18 +29,18 @@ pub(super) struct Status {}
 pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
     let before = AdminClient::new(global.cluster()?)?;
     let (mut answers, inventories) = global.block_on(futures::future::join(
-        before.everywhere(&GetNode {}, STATUS_WITHIN),
-        before.everywhere(&GetInventory { is_fresh: false }, STATUS_WITHIN),
+        before.call_all(&GetNode {}, STATUS_WITHIN),
+        before.call_all(&GetInventory { is_fresh: false }, STATUS_WITHIN),
     ))?;
     let mut client = before.clone();
     let inventories = inventories
         .into_iter()
         .filter_map(|(node, answer)| Some((node.name.as_str(), answer.ok()?)));
-    if let Some(newest) = super::machines::newest(&Vec::from_iter(inventories)) {
-        super::machines::learn(&mut client, newest);
+    if let Some(newest) = super::machines::newest_inventory(&Vec::from_iter(inventories)) {
+        super::machines::update_inventory(&mut client, newest);
     }
     if client.config().nodes != before.config().nodes {
-        answers = global.block_on(client.everywhere(&GetNode {}, STATUS_WITHIN))?;
+        answers = global.block_on(client.call_all(&GetNode {}, STATUS_WITHIN))?;
     }
     // If the nodes reject this administrator, report that instead of reporting all nodes as down.
     let refused = answers.iter().position(|(_, answer)| is_refused(answer));
@@ -48,23 +48,31 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
         answers.swap_remove(refused).1?;
     }
     // TLS trust failed with every node. The cluster may be healthy, but this tool cannot tell.
-    if answers
-        .iter()
-        .all(|(_, answer)| matches!(answer, Err(CallError::Unreachable { is_distrust: true, .. })))
-    {
+    if answers.iter().all(|(_, answer)| {
+        matches!(
+            answer,
+            Err(CallError::Unreachable {
+                is_certificate_rejected: true,
+                ..
+            })
+        )
+    }) {
         let errors = answers.into_iter().filter_map(|(_, answer)| answer.err());
-        return Err(CallError::Nobody(errors.collect()).into());
+        return Err(CallError::AllNodesFailed(errors.collect()).into());
     }
-    let is_silent =
+    let is_unreachable =
         |answer: &Result<_, _>| matches!(answer, Err(CallError::Unreachable { .. } | CallError::NoAnswer { .. }));
-    let is_alone = answers.iter().all(|(_, answer)| is_silent(answer));
-    let status = global.block_on(after_hand_overs(&client, of_answers(&client, answers)))?;
+    let all_unreachable = answers.iter().all(|(_, answer)| is_unreachable(answer));
+    let status = global.block_on(wait_for_leader_transfers(
+        &client,
+        status_from_replies(&client, answers),
+    ))?;
     if global.json {
         output::json(&status)?;
-    } else if !is_alone {
+    } else if !all_unreachable {
         show(&status)?;
     }
-    if is_alone {
+    if all_unreachable {
         let reason =
             |node: &NodeStatus| format!("\n  node {}: {}", node.name, node.reason.as_deref().unwrap_or("down"));
         let reasons: Vec<String> = status.nodes.iter().map(reason).collect();
@@ -73,21 +81,23 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
             reasons.concat()
         );
     }
-    Ok(match (status.is_well(), status.is_led()) {
-        (true, _) => ExitCode::SUCCESS,
-        (false, true) => FOUND.into(),
-        (false, false) => NOT_LED.into(),
-    })
+    Ok(
+        match (status.is_healthy_without_warnings(), status.all_groups_have_leader()) {
+            (true, _) => ExitCode::SUCCESS,
+            (false, true) => NEEDS_ATTENTION.into(),
+            (false, false) => NO_LEADER.into(),
+        },
+    )
 }
 
 /// Polls again while a group has all replicas running but no leader. A planned leader transfer is brief and is not an outage.
-async fn after_hand_overs(client: &AdminClient, mut status: ClusterStatus) -> ClusterStatus {
-    let hands_over = |group: &GroupStatus| {
+async fn wait_for_leader_transfers(client: &AdminClient, mut status: ClusterStatus) -> ClusterStatus {
+    let is_transferring = |group: &GroupStatus| {
         let mut states = group.replicas.iter().map(|replica| replica.state);
         group.leader.is_none() && !group.replicas.is_empty() && states.all(|state| state != ReplicaState::Down)
     };
     let deadline = Instant::now() + HAND_OVER_WITHIN;
-    while status.groups.iter().any(hands_over) && Instant::now() < deadline {
+    while status.groups.iter().any(is_transferring) && Instant::now() < deadline {
         sleep(HAND_OVER_LOOK_EVERY).await;
         status = gather(client).await;
     }
@@ -100,24 +110,27 @@ fn is_refused<T>(answer: &Result<T, CallError>) -> bool {
 
 /// Queries every node.
 pub(crate) async fn gather(client: &AdminClient) -> ClusterStatus {
-    of_answers(client, client.everywhere(&GetNode {}, STATUS_WITHIN).await)
+    status_from_replies(client, client.call_all(&GetNode {}, STATUS_WITHIN).await)
 }
 
-fn of_answers(client: &AdminClient, answers: Vec<(&NodeConfig, Result<NodeReport, CallError>)>) -> ClusterStatus {
+fn status_from_replies(
+    client: &AdminClient,
+    answers: Vec<(&NodeConfig, Result<NodeReport, CallError>)>,
+) -> ClusterStatus {
     let answers = answers.into_iter().map(|(node, answer)| {
         let name = node.name.to_string();
-        let answer = right_node(&name, &shown_at(node), answer);
+        let answer = verify_node_name(&name, &format_admin_address(node), answer);
         (name, answer)
     });
-    ClusterStatus::of(answers.collect(), client.config().groups)
+    ClusterStatus::from_reports(answers.collect(), client.config().groups)
 }
 
 /// When nodes share a host, another node may answer on the expected port.
-fn right_node(name: &str, at: &str, answer: Result<NodeReport, CallError>) -> Result<NodeReport, String> {
+fn verify_node_name(name: &str, at: &str, answer: Result<NodeReport, CallError>) -> Result<NodeReport, String> {
     match answer {
         Ok(report) if report.node == name => Ok(report),
         Ok(report) => Err(format!("node {} answers at {at} in its place", report.node)),
-        Err(CallError::Unreachable { what, .. }) => Err(format!("at {at} it {what}")),
+        Err(CallError::Unreachable { reason: what, .. }) => Err(format!("at {at} it {what}")),
         Err(CallError::NoAnswer { detail, .. }) => Err(format!("no answer at {at}: {detail}")),
         Err(error) => Err(error.to_string()),
     }
@@ -132,21 +145,21 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
         kind: Some("node"),
         header: &["NODE", "STATE", "LEADS", "REPLICAS", "UP FOR", "NOTE"],
         rows: &status.nodes.iter().map(node_row).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })?;
     output::gap()?;
     output::rows(&Rows {
         kind: Some("shelf"),
         header: &["SHELF", "STATE", "FREE", "OF", "NOTE"],
         rows: &shelves.collect::<Vec<_>>(),
-        none: "no node reports its shelves",
+        empty_text: "no node reports its shelves",
     })?;
     output::gap()?;
     output::rows(&Rows {
         kind: Some("group"),
         header: &["GROUP", "LEADER", "REPLICAS", "LAG"],
         rows: &status.groups.iter().map(group_row).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })?;
     output::gap()?;
     filter_table(&status.filters)?;
@@ -156,7 +169,7 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
         .iter()
         .chain(&status.screening)
         .chain(&status.backup)
-        .map(|trouble| output::escaped(trouble).to_string());
+        .map(|problem| output::escaped(problem).to_string());
     let probations = super::shelf::probations(status).into_iter();
     let mut lines = survival_lines(status)
         .into_iter()
@@ -177,7 +190,7 @@ fn filter_table(rows: &[FilterRow]) -> std::io::Result<()> {
             None => Tone::Good.cell("up"),
             Some(_) => Tone::Bad.cell("failing"),
         };
-        let note = row.note(rows).unwrap_or_default();
+        let note = row.describe_problem(rows).unwrap_or_default();
         vec![
             row.filter.as_str().into(),
             row.node.as_str().into(),
@@ -190,7 +203,7 @@ fn filter_table(rows: &[FilterRow]) -> std::io::Result<()> {
         kind: Some("filter"),
         header: &["FILTER", "NODE", "HOST", "STATE", "NOTE"],
         rows: &rows.iter().map(cells).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })?;
     output::gap()
 }
@@ -230,7 +243,7 @@ fn certificate_line(row: &CertificateRow) -> String {
 /// Describes the failures that the cluster would survive, and any warnings.
 pub(crate) fn survival_lines(status: &ClusterStatus) -> Vec<String> {
     let (service, mail) = (&status.survival.service, &status.survival.mail);
-    let tone = match (status.is_led(), status.is_in_order()) {
+    let tone = match (status.all_groups_have_leader(), status.is_healthy()) {
         (true, true) => Tone::Good,
         (true, false) => Tone::Warning,
         (false, _) => Tone::Bad,
@@ -307,7 +320,7 @@ fn group_row(group: &GroupStatus) -> Vec<Cell> {
         }
     });
     let replicas = replicas.collect::<Vec<_>>().join(" ");
-    let is_whole = group.replicas.iter().all(|replica| replica.state != ReplicaState::Down);
+    let all_running = group.replicas.iter().all(|replica| replica.state != ReplicaState::Down);
     let lag = group.replicas.iter().filter_map(|replica| replica.lag).max();
     vec![
         number.into(),
@@ -315,7 +328,7 @@ fn group_row(group: &GroupStatus) -> Vec<Cell> {
             Some(leader) => leader.as_str().into(),
             None => Tone::Bad.cell("none"),
         },
-        if is_whole {
+        if all_running {
             replicas.into()
         } else {
             Tone::Warning.cell(replicas)

@@ -8,7 +8,7 @@ use cluster_config::admin::{Trace as Call, TraceRow};
 
 use super::{Global, note};
 use crate::admin_client::AdminClient;
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{ANSWER_WITHIN, TRACE_RECORDS, TRACE_RECORDS_MAX};
 use crate::output::{self, Cell, Rows, Tone};
 
@@ -37,21 +37,21 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
         text: arguments.what.clone(),
         limit,
     };
-    let answers = global.block_on(client.everywhere(&call, ANSWER_WITHIN))?;
+    let answers = global.block_on(client.call_all(&call, ANSWER_WITHIN))?;
     let mut records = Vec::new();
-    let mut silent = Vec::new();
-    let mut in_part = Vec::new();
+    let mut unreachable = Vec::new();
+    let mut partly_read = Vec::new();
     for (node, answer) in answers {
         match answer {
             Ok(reply) => {
                 if !reply.is_whole && reply.records.len() < limit {
-                    in_part.push(node.name.as_str());
+                    partly_read.push(node.name.as_str());
                 }
                 records.extend(reply.records);
             }
             Err(error) => {
                 note(&error.to_string());
-                silent.push(node.name.as_str());
+                unreachable.push(node.name.as_str());
             }
         }
     }
@@ -60,31 +60,31 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
     if global.json {
         output::json(&records)?;
     } else if output::is_terminal() && !records.is_empty() {
-        output::line(&by_message(&records, output::width().into()))?;
+        output::line(&format_by_message(&records, output::width().into()))?;
     } else {
         output::rows(&Rows {
             kind: None,
             header: &[],
             rows: &records.iter().map(row).collect::<Vec<_>>(),
-            none: "nothing was found",
+            empty_text: "nothing was found",
         })?;
     }
-    if !in_part.is_empty() {
+    if !partly_read.is_empty() {
         note(&format!(
             "the logs of {} could only be read in part",
-            in_part.join(", ")
+            partly_read.join(", ")
         ));
     }
-    if records.is_empty() && silent.is_empty() && in_part.is_empty() {
+    if records.is_empty() && unreachable.is_empty() && partly_read.is_empty() {
         note(
             "no node was offered such a message: it went elsewhere, a relay still has it, or it is larger than \
              message_bytes_max allows",
         );
     }
-    match (records.is_empty(), silent.is_empty()) {
+    match (records.is_empty(), unreachable.is_empty()) {
         (false, _) => Ok(ExitCode::SUCCESS),
-        (true, true) => Ok(FOUND.into()),
-        (true, false) => bail!("nothing was found, and {} could not be asked", silent.join(", ")),
+        (true, true) => Ok(NEEDS_ATTENTION.into()),
+        (true, false) => bail!("nothing was found, and {} could not be asked", unreachable.join(", ")),
     }
 }
 
@@ -118,7 +118,7 @@ fn outcome(record: &TraceRow) -> Cell {
 }
 
 /// For a terminal: a heading for each message, and a line for each recipient. Ids and addresses are too long for a table.
-fn by_message(records: &[TraceRow], width: usize) -> String {
+fn format_by_message(records: &[TraceRow], width: usize) -> String {
     let heading = |record: &TraceRow| {
         let mut cells: Vec<Cell> = vec![
             format!("{} UTC", output::time(record.time_ms)).into(),
@@ -136,17 +136,17 @@ fn by_message(records: &[TraceRow], width: usize) -> String {
     };
     let mut lines = Vec::new();
     for message in records.chunk_by(|one, next| heading(one) == heading(next)) {
-        lines.push(flowed("", &heading(&message[0]), width));
+        lines.push(wrap_fields("", &heading(&message[0]), width));
         for record in message {
             let to = format!("to <{}>", record.recipient);
-            lines.push(flowed("  ", &[outcome(record), to.into(), detail(record)], width));
+            lines.push(wrap_fields("  ", &[outcome(record), to.into(), detail(record)], width));
         }
     }
     lines.join("\n")
 }
 
 /// Joins fields on a line. A field that does not fit starts a new line, so that it can be copied whole.
-fn flowed(indent: &str, cells: &[Cell], width: usize) -> String {
+fn wrap_fields(indent: &str, cells: &[Cell], width: usize) -> String {
     const CONTINUED: &str = "    ";
     let (mut text, mut column) = (String::new(), 0);
     for mut cell in cells.iter().cloned() {
@@ -170,7 +170,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_message_fits_100_columns_and_has_one_line_for_each_recipient() {
+    fn trace_output_fits_100_columns_with_one_line_per_recipient() {
         let record = |name: &str| TraceRow {
             time_ms: 0,
             id: "0123456789abcdef".repeat(2),
@@ -186,7 +186,7 @@ mod tests {
             detail_by_name: Some(format!("{name}@example.org INBOX uid 7")),
             screened: None,
         };
-        let shown = by_message(&[record("ann"), record("bob")], 100);
+        let shown = format_by_message(&[record("ann"), record("bob")], 100);
         let lines = [
             "1970-01-01 00:00:00 UTC  n1  from <carol.miller@lists.example.net>",
             "    Message-ID <19700101.4711@mail.example.net>  id 0123456789abcdef0123456789abcdef",

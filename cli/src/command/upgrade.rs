@@ -13,14 +13,14 @@ use tokio::time::{Instant, sleep};
 
 use super::{Global, block_on, check, note, status};
 use crate::admin_client::{AdminClient, CallError};
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::levels::{LevelStatus, NextLevel, NodeLevel, Step};
 use crate::limits::{LOOK_EVERY, TAKEN_UP_WITHIN};
 use crate::output::{self, Cell, Rows, Tone};
 use crate::progress::Progress;
 
 /// The error for nodes that predate levels, which cannot talk to later nodes.
-pub(super) fn all_at_once() -> String {
+pub(super) fn full_restart_required_message() -> String {
     format!(
         "nodes of the first release and later ones cannot run together: this once, stop all, and start them with the new \
          program, as {} says",
@@ -60,10 +60,10 @@ pub(super) fn run(global: &Global, upgrade: &Upgrade) -> anyhow::Result<ExitCode
             } else {
                 show(&levels)?;
             }
-            Ok(if levels.is_settled() {
+            Ok(if levels.is_fully_upgraded() {
                 ExitCode::SUCCESS
             } else {
-                FOUND.into()
+                NEEDS_ATTENTION.into()
             })
         }
         Upgrade::Finish => finish(global, &client),
@@ -76,7 +76,7 @@ async fn gather(client: &AdminClient) -> anyhow::Result<(ClusterStatus, LevelSta
     let mut running = cluster.nodes.iter().filter(|node| node.version.is_some()).peekable();
     ensure!(
         running.peek().is_none() || running.any(|node| node.knows.is_some()),
-        all_at_once()
+        full_restart_required_message()
     );
     // Ask the newest node first: it knows the most about the next level.
     let mut nodes: Vec<(&NodeConfig, Option<u32>)> = client
@@ -87,7 +87,7 @@ async fn gather(client: &AdminClient) -> anyhow::Result<(ClusterStatus, LevelSta
         .collect();
     nodes.sort_by_key(|(_, knows)| Reverse(*knows));
     let nodes = nodes.into_iter().map(|(node, _)| node);
-    let mut directory = client.in_turn(nodes, &GetUpgrade {}).await?;
+    let mut directory = client.call_in_order(nodes, &GetUpgrade {}).await?;
     if directory.next.is_none() {
         directory.next = NextLevelRow::of(Level(directory.allowed.level).next());
     }
@@ -100,12 +100,16 @@ fn show(levels: &LevelStatus) -> std::io::Result<()> {
         kind: Some("node"),
         header: &["NODE", "STATE", "PROGRAM", "KNOWS LEVEL"],
         rows: &levels.nodes.iter().map(node_row).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })?;
     if output::is_terminal() {
         output::line("")?;
-        let tone = if levels.is_settled() { Tone::Good } else { Tone::Warning };
-        return output::line(&tone.paint(&levels.sentence()));
+        let tone = if levels.is_fully_upgraded() {
+            Tone::Good
+        } else {
+            Tone::Warning
+        };
+        return output::line(&tone.paint(&levels.summary_line()));
     }
     let behind: Vec<String> = levels.groups_behind.iter().map(u32::to_string).collect();
     let program = levels.program.clone().unwrap_or_default();
@@ -114,7 +118,7 @@ fn show(levels: &LevelStatus) -> std::io::Result<()> {
             kind: Some(kind),
             header: &[],
             rows: &[row],
-            none: "",
+            empty_text: "",
         })
     };
     facts(
@@ -148,24 +152,28 @@ fn next_row(next: &NextLevel) -> Vec<Cell> {
 
 fn finish(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
     let progress = global.progress();
-    let mut is_begun = false;
-    let finished = block_on(&progress, raise_all(client, &progress, &mut is_begun))?;
+    let mut has_started = false;
+    let finished = block_on(&progress, raise_all(client, &progress, &mut has_started))?;
     drop(progress);
     let levels = match finished {
         Ok(levels) => levels,
         // Exit status 1 would claim that nothing changed.
-        Err(error) if is_begun && !is_uncertain(&error) => {
+        Err(error) if has_started && !is_uncertain(&error) => {
             note(&format!("{error:#}"));
-            return Ok(FOUND.into());
+            return Ok(NEEDS_ATTENTION.into());
         }
         Err(error) => return Err(error),
     };
-    global.done(&levels.sentence(), &levels)?;
-    let is_everywhere = levels.groups_behind.is_empty();
-    if !is_everywhere {
+    global.report_done(&levels.summary_line(), &levels)?;
+    let all_adopted = levels.groups_behind.is_empty();
+    if !all_adopted {
         note("each group adopts it automatically once it has a leader: holdfast upgrade status shows the progress");
     }
-    Ok(if is_everywhere { ExitCode::SUCCESS } else { FOUND.into() })
+    Ok(if all_adopted {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
+    })
 }
 
 fn is_uncertain(error: &anyhow::Error) -> bool {
@@ -174,29 +182,35 @@ fn is_uncertain(error: &anyhow::Error) -> bool {
 
 /// Raises the level step by step, each time after all groups have adopted the previous one. Sets `has_started` if any level was
 /// allowed.
-async fn raise_all(client: &AdminClient, progress: &Progress, is_begun: &mut bool) -> anyhow::Result<LevelStatus> {
+async fn raise_all(client: &AdminClient, progress: &Progress, has_started: &mut bool) -> anyhow::Result<LevelStatus> {
     loop {
         let (cluster, levels) = gather(client).await?;
-        match levels.step(cluster.is_in_order()) {
+        match levels.step(cluster.is_healthy()) {
             Step::Done => return Ok(levels),
             Step::Wait => {
-                let levels = taken_up(client, progress).await?;
+                let levels = wait_for_adoption(client, progress).await?;
                 if !levels.groups_behind.is_empty() {
                     return Ok(levels);
                 }
             }
             // The highest level that all nodes support has been reached.
-            Step::Blocked(_) if *is_begun && levels.is_waiting() => return Ok(levels),
+            Step::Blocked(_) if *has_started && levels.is_waiting() => return Ok(levels),
             Step::Blocked(reason) => bail!("not raised: {reason}"),
             Step::Raise(next) => {
                 compare_all(client, progress, &cluster).await?;
-                progress.aside(|| note(&format!("bringing level {}. {}", next.level, next.consequence())));
-                let raised = client.anywhere(&RaiseLevel { to: next.level }).await;
+                progress.suspend(|| {
+                    note(&format!(
+                        "bringing level {}. {}",
+                        next.level,
+                        next.irreversibility_warning()
+                    ))
+                });
+                let raised = client.call_any(&RaiseLevel { to: next.level }).await;
                 raised.map_err(|error| match error.is_uncertain() {
                     true => anyhow!(error),
                     false => anyhow!(error).context("not raised"),
                 })?;
-                *is_begun = true;
+                *has_started = true;
             }
         }
     }
@@ -205,7 +219,7 @@ async fn raise_all(client: &AdminClient, progress: &Progress, is_begun: &mut boo
 /// Fails unless all replicas of every group are reachable and identical.
 async fn compare_all(client: &AdminClient, progress: &Progress, cluster: &ClusterStatus) -> anyhow::Result<()> {
     for (done, group) in cluster.groups.iter().map(|group| group.group).enumerate() {
-        progress.count(
+        progress.set_count(
             &format!("comparing the replicas of group {group}"),
             done,
             cluster.groups.len(),
@@ -214,7 +228,7 @@ async fn compare_all(client: &AdminClient, progress: &Progress, cluster: &Cluste
         let compared =
             compared.with_context(|| format!("not raised: the replicas of group {group} cannot be compared"))?;
         for finding in &compared.findings {
-            progress.aside(|| note(&format!("group {group}: {finding}")));
+            progress.suspend(|| note(&format!("group {group}: {finding}")));
         }
         ensure!(
             compared.findings.is_empty(),
@@ -231,7 +245,7 @@ async fn compare_all(client: &AdminClient, progress: &Progress, cluster: &Cluste
 }
 
 /// Waits until every group has adopted the allowed level, or until the timeout.
-async fn taken_up(client: &AdminClient, progress: &Progress) -> anyhow::Result<LevelStatus> {
+async fn wait_for_adoption(client: &AdminClient, progress: &Progress) -> anyhow::Result<LevelStatus> {
     let deadline = Instant::now() + TAKEN_UP_WITHIN;
     loop {
         let is_late = Instant::now() >= deadline;
@@ -240,7 +254,7 @@ async fn taken_up(client: &AdminClient, progress: &Progress) -> anyhow::Result<L
             Ok((cluster, levels)) => {
                 let all = cluster.groups.len();
                 let done = all.saturating_sub(levels.groups_behind.len());
-                progress.count(&format!("groups are adopting level {}", levels.level), done, all);
+                progress.set_count(&format!("groups are adopting level {}", levels.level), done, all);
             }
             Err(error) if is_late => return Err(error),
             // Calls can fail during a leader change; retry.

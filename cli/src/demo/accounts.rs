@@ -23,10 +23,10 @@ pub(crate) fn address(number: u32) -> String {
 }
 
 /// Returns once the domain and the first `count` accounts exist. Retries after a failure, since every step is idempotent.
-pub(crate) async fn provide(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
+pub(crate) async fn provision(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
     let deadline = Instant::now() + DEMO_READY_WITHIN;
     loop {
-        let error = match provide_once(client, count, progress).await {
+        let error = match try_provision(client, count, progress).await {
             Ok(()) => return Ok(()),
             Err(error) => error,
         };
@@ -37,34 +37,34 @@ pub(crate) async fn provide(client: &AdminClient, count: u32, progress: &Progres
     }
 }
 
-async fn provide_once(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
+async fn try_provision(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
     if domain::all(client).await?.iter().all(|row| row.domain != DOMAIN) {
         let domain = DOMAIN.to_owned();
-        client.anywhere(&AddDomain { domain, alias_of: None }).await?;
+        client.call_any(&AddDomain { domain, alias_of: None }).await?;
     }
-    let there = account::all(client)
+    let existing = account::all(client)
         .await?
         .into_iter()
         .filter(|row| row.state != "creating");
-    let there: BTreeSet<String> = there.flat_map(|row| row.addresses).collect();
-    let missing = (1..=count).map(address).filter(|address| !there.contains(address));
-    let mut making = stream::iter(missing)
-        .map(|address| make(client, address))
+    let existing: BTreeSet<String> = existing.flat_map(|row| row.addresses).collect();
+    let missing = (1..=count).map(address).filter(|address| !existing.contains(address));
+    let mut creations = stream::iter(missing)
+        .map(|address| create_account(client, address))
         .buffer_unordered(DEMO_ACCOUNTS_AT_ONCE);
-    let mut done = there.len();
-    while let Some(made) = making.next().await {
+    let mut done = existing.len();
+    while let Some(made) = creations.next().await {
         made?;
         done += 1;
-        progress.count("creating accounts", done, count as usize);
+        progress.set_count("creating accounts", done, count as usize);
     }
     Ok(())
 }
 
-async fn make(client: &AdminClient, address: String) -> Result<(), CallError> {
+async fn create_account(client: &AdminClient, address: String) -> Result<(), CallError> {
     let call = AddAccount {
         address,
         password: Password(PASSWORD.to_owned()),
         quota_bytes: None,
     };
-    client.anywhere(&call).await.map(drop)
+    client.call_any(&call).await.map(drop)
 }

@@ -3,7 +3,7 @@
 //! Must not know: the internals of a node. The demo starts nodes as an operator would, and queries them through the admin API.
 
 pub(crate) mod accounts;
-pub(crate) mod place;
+pub(crate) mod dir;
 pub(crate) mod processes;
 pub(crate) mod ready;
 pub(crate) mod relay;

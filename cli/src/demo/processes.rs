@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use anyhow::{Context, bail};
-use cluster_config::{ClusterConfig, LOCK_FILE, NodeConfig, PID_FILE, SHELVES_MADE_FILE};
+use cluster_config::{ClusterConfig, LOCK_FILE, NodeConfig, PID_FILE, SHELVES_CREATED_FILE};
 use futures::future::try_join_all;
 use nix::errno::Errno;
 use nix::fcntl::{Flock, FlockArg};
@@ -102,12 +102,12 @@ impl Nodes {
     }
 
     /// Initializes the shelves of every node that has none yet.
-    pub(crate) async fn make_shelves(&self) -> anyhow::Result<()> {
+    pub(crate) async fn init_shelves(&self) -> anyhow::Result<()> {
         let without = self
             .config
             .nodes
             .iter()
-            .filter(|node| !node.state_dir.join(SHELVES_MADE_FILE).exists());
+            .filter(|node| !node.state_dir.join(SHELVES_CREATED_FILE).exists());
         let making = without.map(|node| async move {
             let mut command = self.command(node)?;
             command.arg("--init-shelves");

@@ -1,8 +1,8 @@
 //! Waits until a demo is ready: every listener answers, and every group has a leader.
 
 use anyhow::bail;
-use cluster_config::admin::GetPublic;
-use cluster_config::{ClusterConfig, ListenAt, Listener, Transport};
+use cluster_config::admin::GetPublicAddresses;
+use cluster_config::{ClusterConfig, Listener, ListenerBinding, Transport};
 use futures::future::join_all;
 use hickory_resolver::proto::rr::RecordType;
 use inspect::cluster_status::{ClusterStatus, NodeState};
@@ -28,10 +28,12 @@ pub(crate) async fn wait(
     loop {
         nodes.ensure_alive()?;
         let status = status::gather(client).await;
-        progress.say(how_far(&status));
-        let missing = match status.is_led() {
+        progress.set_message(progress_text(&status));
+        let missing = match status.all_groups_have_leader() {
             false => Some("some groups have no leader".to_owned()),
-            true => silent_listener(client.config()).await.or(incomplete_zone(client).await),
+            true => unresponsive_listener(client.config())
+                .await
+                .or(incomplete_zone(client).await),
         };
         match missing {
             None => return Ok(status),
@@ -43,7 +45,7 @@ pub(crate) async fn wait(
     }
 }
 
-fn how_far(status: &ClusterStatus) -> String {
+fn progress_text(status: &ClusterStatus) -> String {
     let up = status.nodes.iter().filter(|node| node.state != NodeState::Down).count();
     let led = status.groups.iter().filter(|group| group.leader.is_some()).count();
     let (nodes, groups) = (status.nodes.len(), status.groups.len());
@@ -51,14 +53,14 @@ fn how_far(status: &ClusterStatus) -> String {
 }
 
 /// A listener of any node that does not answer, if there is one.
-async fn silent_listener(config: &ClusterConfig) -> Option<String> {
+async fn unresponsive_listener(config: &ClusterConfig) -> Option<String> {
     let all = config.nodes.iter().flat_map(|node| {
         let over_tcp = node
             .listeners
             .iter()
             .filter(|(listener, _)| listener.uses(Transport::Tcp));
         over_tcp.map(move |(listener, at)| async move {
-            let silent = !answers(*listener, at).await;
+            let silent = !is_responding(*listener, at).await;
             silent.then(|| format!("the {} listener of {} does not respond", listener.name(), node.name))
         })
     });
@@ -70,14 +72,14 @@ async fn incomplete_zone(client: &AdminClient) -> Option<String> {
     let config = client.config();
     let zone = config.service.zone.as_ref()?;
     // Below the required level, the zone never answers and this call is refused.
-    client.anywhere(&GetPublic {}).await.ok()?;
+    client.call_any(&GetPublicAddresses {}).await.ok()?;
     let servers = config
         .nodes
         .iter()
         .filter_map(|node| Some((node, node.listeners.get(&Listener::Dns)?)));
     for (node, at) in servers.clone() {
         let dns = Network::new(Some((*at.bind.first()?, at.port).into())).ok()?;
-        let answer = dns.ask(Via::Resolver, zone.as_str(), RecordType::NS).await;
+        let answer = dns.query(Via::Resolver, zone.as_str(), RecordType::NS).await;
         let named = answer.iter().flatten().filter(|(_, data)| matches!(data, Data::Ns(_)));
         if named.count() < servers.clone().count() {
             return Some(format!("the zone of {} lacks some nodes", node.name));
@@ -87,7 +89,7 @@ async fn incomplete_zone(client: &AdminClient) -> Option<String> {
 }
 
 /// Whether a listener accepts a connection and, if its protocol has one, sends a greeting.
-async fn answers(listener: Listener, at: &ListenAt) -> bool {
+async fn is_responding(listener: Listener, at: &ListenerBinding) -> bool {
     let greets = match listener {
         Listener::Smtp | Listener::Lmtp | Listener::Submission | Listener::Imap | Listener::Pop3 => true,
         Listener::Submissions | Listener::Imaps | Listener::Pop3s => false,

@@ -20,26 +20,26 @@ pub(crate) async fn wait(client: &AdminClient, progress: &Progress) -> anyhow::R
             "no mail leaves for other sites; with --relay HOST:PORT it goes there".to_owned(),
         ]);
     };
-    if client.anywhere(&GetUpgrade {}).await?.allowed.level < Level::MAIL_OUT.0 {
+    if client.call_any(&GetUpgrade {}).await?.allowed.level < Level::MAIL_OUT.0 {
         return Ok(vec![
             "no mail leaves for other sites before holdfast upgrade finish: an older release created this demo"
                 .to_owned(),
         ]);
     }
-    let leaves = match outbound.smarthosts.first() {
+    let route_line = match outbound.smarthosts.first() {
         Some(relay) => format!("mail for other sites goes to {}, port {}", relay.name(), relay.port),
         None => "mail for other sites leaves as the cluster file says".to_owned(),
     };
     let serves_keys = config.service.zone.as_ref().is_some_and(|zone| zone.as_str() == DOMAIN);
     if !serves_keys || config.signatures() == Signatures::None {
-        return Ok(vec![leaves]);
+        return Ok(vec![route_line]);
     }
-    progress.say("generating DKIM keys");
+    progress.set_message("generating DKIM keys");
     let deadline = Instant::now() + DEMO_READY_WITHIN;
     loop {
-        let report = client.anywhere(&GetDkim {}).await.ok();
+        let report = client.call_any(&GetDkim {}).await.ok();
         match report.and_then(|report| key_line(config, &report)) {
-            Some(key) => return Ok(vec![leaves, key]),
+            Some(key) => return Ok(vec![route_line, key]),
             None if Instant::now() >= deadline => bail!("no DKIM key signs for {DOMAIN}: see holdfast dkim show"),
             None => sleep(DEMO_LOOK_EVERY).await,
         }

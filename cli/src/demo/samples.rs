@@ -17,7 +17,7 @@ use super::processes::quoted;
 const HOST: &str = "out.friend.test";
 const REJECT: &str = "v=DMARC1; p=reject";
 /// Allows a host that is not this machine.
-const ELSEWHERE: &str = "v=spf1 ip4:192.0.2.1 -all";
+const SPF_OTHER_HOST: &str = "v=spf1 ip4:192.0.2.1 -all";
 /// The public key for the signature below. Nobody has the private one.
 const KEY: &str = "v=DKIM1; k=ed25519; p=8YyJNdEitKxeaIr+rbPD7QlKFiFt8xWpv8sNX6AFW6I=";
 
@@ -80,10 +80,10 @@ pub(crate) fn records() -> anyhow::Result<Vec<(String, RData)>> {
     for (name, text) in [
         ("friend.test.", "v=spf1 ip4:127.0.0.1 -all"),
         ("_dmarc.friend.test.", REJECT),
-        ("paper.test.", ELSEWHERE),
+        ("paper.test.", SPF_OTHER_HOST),
         ("demo._domainkey.paper.test.", KEY),
         ("_dmarc.paper.test.", REJECT),
-        ("bank.test.", ELSEWHERE),
+        ("bank.test.", SPF_OTHER_HOST),
         ("_dmarc.bank.test.", REJECT),
     ] {
         records.push((

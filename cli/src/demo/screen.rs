@@ -17,7 +17,7 @@ use crate::limits::DEMO_SHOW_EVERY;
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Prints the ports and the login credentials.
-pub(crate) fn introduce(config: &ClusterConfig, accounts: u32) -> std::io::Result<()> {
+pub(crate) fn print_ports_and_accounts(config: &ClusterConfig, accounts: u32) -> std::io::Result<()> {
     let listeners: Vec<Listener> = Listener::ALL
         .into_iter()
         .filter(|listener| listener.uses(Transport::Tcp))
@@ -36,7 +36,7 @@ pub(crate) fn introduce(config: &ClusterConfig, accounts: u32) -> std::io::Resul
             kind: None,
             header: &header,
             rows: &listeners.iter().map(row).collect::<Vec<_>>(),
-            none: "",
+            empty_text: "",
         })?;
         output::line("")?;
     } else {
@@ -76,7 +76,7 @@ pub(crate) fn ready_line(status: &ClusterStatus, accounts: u32, dir: &Path) -> S
 }
 
 /// Commands to try next.
-pub(crate) fn paste_lines(config: &ClusterConfig, programs: &Programs, dir: &Path) -> Vec<String> {
+pub(crate) fn example_commands(config: &ClusterConfig, programs: &Programs, dir: &Path) -> Vec<String> {
     let mut lines = vec![format!("{} --dir {} status", quoted(&programs.tool), quoted(dir))];
     let (Some(first), Some(last)) = (config.nodes.first(), config.nodes.last()) else {
         return lines;
@@ -142,9 +142,9 @@ pub(crate) async fn watch(nodes: &mut Nodes, client: &AdminClient, first: Cluste
         let now = status::gather(client).await;
         nodes.reap();
         if is_terminal {
-            shown_lines = redraw(&picture(&now, |node| start(node, nodes)), shown_lines)?;
+            shown_lines = redraw(&status_lines(&now, |node| start(node, nodes)), shown_lines)?;
         } else {
-            for line in news(&before, &now, |node| start(node, nodes)) {
+            for line in change_lines(&before, &now, |node| start(node, nodes)) {
                 output::line(&line)?;
             }
         }
@@ -171,7 +171,7 @@ fn redraw(lines: &[String], before: usize) -> std::io::Result<usize> {
 }
 
 /// The full status display.
-fn picture(status: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<String> {
+fn status_lines(status: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<String> {
     let mut lines = vec![String::new()];
     for node in &status.nodes {
         let state = match node.state {
@@ -206,8 +206,8 @@ fn picture(status: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<String
 /// Lines for the shelves that are not healthy.
 fn unhealthy_shelves(status: &ClusterStatus) -> Vec<String> {
     let of_node = |node: &NodeStatus| {
-        let ill = node.shelves.iter().filter(|shelf| shelf.state != ShelfState::Healthy);
-        ill.map(|shelf| shelf_line(&node.name, shelf)).collect::<Vec<_>>()
+        let unhealthy = node.shelves.iter().filter(|shelf| shelf.state != ShelfState::Healthy);
+        unhealthy.map(|shelf| shelf_line(&node.name, shelf)).collect::<Vec<_>>()
     };
     status.nodes.iter().flat_map(of_node).collect()
 }
@@ -220,7 +220,7 @@ fn shelf_line(node: &str, shelf: &ShelfRow) -> String {
 }
 
 /// Lines for the changes between two statuses.
-fn news(before: &ClusterStatus, now: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<String> {
+fn change_lines(before: &ClusterStatus, now: &ClusterStatus, start: impl Fn(&str) -> String) -> Vec<String> {
     let mut lines = Vec::new();
     for (was, is) in before.nodes.iter().zip(&now.nodes) {
         match (was.state, is.state) {
@@ -240,7 +240,7 @@ fn news(before: &ClusterStatus, now: &ClusterStatus, start: impl Fn(&str) -> Str
             }
         }
     }
-    match (before.is_led(), now.is_led()) {
+    match (before.all_groups_have_leader(), now.all_groups_have_leader()) {
         (true, false) => {
             let without = now.groups.iter().filter(|group| group.leader.is_none());
             let without: Vec<String> = without.map(|group| group.group.to_string()).collect();
@@ -292,11 +292,11 @@ mod tests {
             ("n1".to_owned(), Ok(report("n1"))),
             ("n2".to_owned(), second.map(|()| report("n2")).map_err(str::to_owned)),
         ];
-        ClusterStatus::of(answers, 0)
+        ClusterStatus::from_reports(answers, 0)
     }
 
     #[test]
-    fn a_shelf_that_is_not_in_use_is_told_from_the_start() {
+    fn unhealthy_shelf_is_reported_at_startup() {
         let mut status = status(Ok(()));
         status.nodes[1].shelves.push(ShelfRow {
             name: "a".to_owned(),
@@ -310,13 +310,13 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_goes_down_is_news_with_the_command_that_starts_it() {
+    fn node_going_down_is_reported_with_its_start_command() {
         let (up, down) = (status(Ok(())), status(Err("refused")));
         let start = |node: &str| format!("start {node}");
-        assert_eq!(news(&up, &down, start), ["n2 is down; start it: start n2"]);
-        assert_eq!(news(&down, &up, start), ["n2 is up"]);
-        assert!(news(&down, &down, start).is_empty());
-        assert!(picture(&down, start).contains(&"n2 is down; start it: start n2".to_owned()));
-        assert!(picture(&up, start).contains(&"n1 is up, and leads 0 groups".to_owned()));
+        assert_eq!(change_lines(&up, &down, start), ["n2 is down; start it: start n2"]);
+        assert_eq!(change_lines(&down, &up, start), ["n2 is up"]);
+        assert!(change_lines(&down, &down, start).is_empty());
+        assert!(status_lines(&down, start).contains(&"n2 is down; start it: start n2".to_owned()));
+        assert!(status_lines(&up, start).contains(&"n1 is up, and leads 0 groups".to_owned()));
     }
 }

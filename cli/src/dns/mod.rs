@@ -68,7 +68,7 @@ impl Site {
         self.service
             .zone
             .as_ref()
-            .filter(|zone| cluster_config::dns::is_inside(name, zone))
+            .filter(|zone| cluster_config::dns::is_within_zone(name, zone))
     }
 
     /// The MTA-STS policy of a domain, if the cluster file gives it one.
@@ -79,7 +79,7 @@ impl Site {
 
     /// Whether a name has other records beside its addresses, so that it cannot be an alias (RFC 1034 section 3.6.2).
     fn has_other_records(&self, name: &Domain) -> bool {
-        let is_above = |zone: &Domain| cluster_config::dns::is_inside(zone.as_str(), name);
+        let is_above = |zone: &Domain| cluster_config::dns::is_within_zone(zone.as_str(), name);
         self.domains.contains(name) || self.service.zone.as_ref().is_some_and(is_above)
     }
 }

@@ -7,7 +7,7 @@
 use std::fmt;
 
 use cluster_config::Listener;
-use cluster_config::dns::{self, MX_PREFERENCE, PublicNode, SERVICES, SETTINGS_HOSTS};
+use cluster_config::dns::{self, AUTOCONFIG_HOSTS, MX_PREFERENCE, PublicNode, SERVICES};
 use cluster_config::mta_sts::{HOST_LABEL, RECORD_LABEL};
 use cluster_config::sending::{DMARC, dkim_name};
 use mail_model::Domain;
@@ -16,13 +16,13 @@ use super::{Data, Sending, Site, reverse_name};
 use crate::limits::{NODE_RECORD_TTL_S, RECORD_TTL_S};
 
 /// The limitation of plain address records.
-pub(super) const PLAIN_LIMIT: &str = "Plain records do not follow the health of the nodes. While a machine is down, mail clients that try its \
+pub(super) const PLAIN_RECORDS_CAVEAT: &str = "Plain records do not follow the health of the nodes. While a machine is down, mail clients that try its \
     address first hang for up to two minutes. A zone or floating addresses in the cluster file avoid that.";
 
 /// Records that belong together.
 pub(crate) struct Section {
     /// What they are for, in whole sentences.
-    pub(crate) about: String,
+    pub(crate) description: String,
     pub(crate) records: Vec<(String, Data)>,
 }
 
@@ -42,7 +42,11 @@ pub(crate) fn sections(site: &Site) -> Vec<Section> {
     for name in outside {
         sections.push(domain(site, name));
         sections.extend(mta_sts(site, name));
-        sections.extend(site.sending.as_ref().map(|sending| authors(site, sending, name)));
+        sections.extend(
+            site.sending
+                .as_ref()
+                .map(|sending| authentication_records(site, sending, name)),
+        );
     }
     sections.extend(site.sending.iter().flat_map(|sending| senders(site, sending)));
     sections.retain(|section| !section.records.is_empty());
@@ -51,7 +55,7 @@ pub(crate) fn sections(site: &Site) -> Vec<Section> {
 
 fn delegation(site: &Site, zone: &Domain) -> Section {
     let mut records = Vec::new();
-    for node in dns::offering(&site.nodes, &[Listener::Dns]) {
+    for node in dns::nodes_offering(&site.nodes, &[Listener::Dns]) {
         let host = dns::ns_name(node, zone);
         records.push((zone.to_string(), Data::Ns(host.clone())));
         records.extend(
@@ -61,7 +65,10 @@ fn delegation(site: &Site, zone: &Domain) -> Section {
         );
     }
     let about = format!("The nodes answer for {zone}. Remove all other records at that name and below it.");
-    Section { about, records }
+    Section {
+        description: about,
+        records,
+    }
 }
 
 fn names(site: &Site) -> Section {
@@ -70,7 +77,7 @@ fn names(site: &Site) -> Section {
         let data = match &service.zone {
             Some(zone) if !site.has_other_records(name) => vec![Data::Cname(zone.to_string())],
             _ if service.floating_addresses.is_empty() => {
-                let addresses = dns::addresses(&lasting(site, &service.listeners_of(name)));
+                let addresses = dns::addresses(&undrained_nodes(site, &service.listeners_of(name)));
                 addresses.into_iter().map(Data::Address).collect()
             }
             _ => service.floating_addresses.iter().copied().map(Data::Address).collect(),
@@ -80,16 +87,19 @@ fn names(site: &Site) -> Section {
     let is_plain = service.floating_addresses.is_empty() && records.iter().any(|(_, data)| data.address().is_some());
     let about = format!(
         "The names that mail clients are given. {}",
-        if is_plain { PLAIN_LIMIT } else { "" }
+        if is_plain { PLAIN_RECORDS_CAVEAT } else { "" }
     );
     let about = about.trim_end().to_owned();
-    Section { about, records }
+    Section {
+        description: about,
+        records,
+    }
 }
 
 fn domain(site: &Site, domain: &Domain) -> Section {
     let (service, zone) = (&site.service, site.service.zone.as_ref());
     let mut exchangers = Vec::from_iter(site.relays.iter().map(ToString::to_string));
-    if exchangers.is_empty() && !dns::offering(&site.nodes, &[Listener::Smtp]).is_empty() {
+    if exchangers.is_empty() && !dns::nodes_offering(&site.nodes, &[Listener::Smtp]).is_empty() {
         exchangers.push(service.mx_host());
     }
     let exchangers = exchangers.into_iter().map(|host| Data::Mx(MX_PREFERENCE, host));
@@ -99,7 +109,7 @@ fn domain(site: &Site, domain: &Domain) -> Section {
             let target = target.to_owned();
             Data::Srv { priority, port, target }
         };
-        let ports = dns::ports(&lasting(site, &[listener]), listener);
+        let ports = dns::ports(&undrained_nodes(site, &[listener]), listener);
         let data = match zone {
             Some(zone) => vec![Data::Cname(format!("{label}.{zone}"))],
             None if ports.is_empty() => vec![srv(0, "")],
@@ -111,8 +121,8 @@ fn domain(site: &Site, domain: &Domain) -> Section {
         };
         records.extend(data.into_iter().map(|data| (format!("{label}.{domain}"), data)));
     }
-    if !dns::offering(&site.nodes, &[Listener::Https]).is_empty() {
-        for host in SETTINGS_HOSTS {
+    if !dns::nodes_offering(&site.nodes, &[Listener::Https]).is_empty() {
+        for host in AUTOCONFIG_HOSTS {
             let target = zone.map_or_else(|| service.names[0].to_string(), |zone| format!("{host}.{zone}"));
             let name = format!("{host}.{domain}");
             // As a service name, it already has its records.
@@ -122,7 +132,10 @@ fn domain(site: &Site, domain: &Domain) -> Section {
         }
     }
     let about = format!("Where mail for {domain} goes, and where mail clients find their settings.");
-    Section { about, records }
+    Section {
+        description: about,
+        records,
+    }
 }
 
 fn mta_sts(site: &Site, domain: &Domain) -> Option<Section> {
@@ -147,10 +160,13 @@ fn mta_sts(site: &Site, domain: &Domain) -> Option<Section> {
         None => " The TXT record changes with the policy.",
     };
     let about = format!("Where other servers find the MTA-STS policy of {domain}.{change}");
-    Some(Section { about, records })
+    Some(Section {
+        description: about,
+        records,
+    })
 }
 
-fn authors(site: &Site, sending: &Sending, domain: &Domain) -> Section {
+fn authentication_records(site: &Site, sending: &Sending, domain: &Domain) -> Section {
     let mut records = Vec::from_iter(sending.exits.spf().map(|spf| (domain.to_string(), Data::Txt(spf))));
     for selector in sending.exits.signatures.selectors() {
         let key = sending.dkim.keys.iter().find(|key| key.selector == selector);
@@ -169,7 +185,10 @@ fn authors(site: &Site, sending: &Sending, domain: &Domain) -> Section {
         "What vouches for mail from {domain}: SPF, DKIM and DMARC. Keep a DMARC record that it has, and add to an SPF record \
          that it has.{smarthost}"
     );
-    Section { about, records }
+    Section {
+        description: about,
+        records,
+    }
 }
 
 /// The forward records of the HELO names, and the PTR records of the addresses.
@@ -192,7 +211,7 @@ fn senders(site: &Site, sending: &Sending) -> [Section; 2] {
         }
     }
     let section = |about: &str, records| Section {
-        about: about.to_owned(),
+        description: about.to_owned(),
         records,
     };
     [
@@ -205,8 +224,8 @@ fn senders(site: &Site, sending: &Sending) -> [Section; 2] {
 }
 
 /// The nodes to list in manually maintained records: those that are not drained, or all if every node is drained.
-pub(super) fn lasting<'s>(site: &'s Site, listeners: &[Listener]) -> Vec<&'s PublicNode> {
-    let mut nodes = dns::offering(&site.nodes, listeners);
+pub(super) fn undrained_nodes<'s>(site: &'s Site, listeners: &[Listener]) -> Vec<&'s PublicNode> {
+    let mut nodes = dns::nodes_offering(&site.nodes, listeners);
     if nodes.iter().any(|node| !node.is_drained) {
         nodes.retain(|node| !node.is_drained);
     }
@@ -216,7 +235,7 @@ pub(super) fn lasting<'s>(site: &'s Site, listeners: &[Listener]) -> Vec<&'s Pub
 /// Formats the section as lines of a zone file.
 impl fmt::Display for Section {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "; {}", self.about.replace(". ", ".\n; "))?;
+        write!(f, "; {}", self.description.replace(". ", ".\n; "))?;
         let width = self.records.iter().map(|(name, _)| name.len() + 1).max().unwrap_or(0);
         for (name, data) in &self.records {
             write!(

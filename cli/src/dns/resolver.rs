@@ -27,7 +27,7 @@ pub(crate) type Answer = Vec<(String, Data)>;
 /// A source of DNS answers.
 pub(crate) trait Dns: Sync {
     /// An empty answer means that no such records exist. An error means that the result is unknown.
-    fn ask(&self, via: Via, name: &str, kind: RecordType) -> impl Future<Output = Result<Answer, String>> + Send;
+    fn query(&self, via: Via, name: &str, kind: RecordType) -> impl Future<Output = Result<Answer, String>> + Send;
 }
 
 /// Queries the real DNS.
@@ -60,7 +60,7 @@ fn client(servers: Vec<SocketAddr>, transport: dns_client::Transport, is_recursi
 }
 
 impl Dns for Network {
-    async fn ask(&self, via: Via, name: &str, kind: RecordType) -> Result<Answer, String> {
+    async fn query(&self, via: Via, name: &str, kind: RecordType) -> Result<Answer, String> {
         let name = Name::from_labels(name.split('.').map(str::as_bytes));
         let query = Query::query(name.map_err(|error| format!("there is no answer: {error}"))?, kind);
         let client = match via {
@@ -68,10 +68,10 @@ impl Dns for Network {
             Via::Server(address, Transport::Udp) => client(vec![address], dns_client::Transport::Udp, false),
             Via::Server(address, Transport::Tcp) => client(vec![address], dns_client::Transport::Tcp, false),
         };
-        let mut response = client.ask(&query, false).await;
+        let mut response = client.query(&query, false).await;
         for _ in 0..DNS_RETRIES {
             if matches!(response, Err(Failure::Timeout | Failure::Transport(_))) {
-                response = client.ask(&query, false).await;
+                response = client.query(&query, false).await;
             }
         }
         let response = response.map_err(|failure| failure.to_string())?;

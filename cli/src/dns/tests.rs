@@ -5,7 +5,7 @@ mod sending;
 
 use std::path::Path;
 
-use cluster_config::dns::{PublicNode, SERVICES, SETTINGS_HOSTS};
+use cluster_config::dns::{AUTOCONFIG_HOSTS, PublicNode, SERVICES};
 use cluster_config::{ClusterConfig, Listener, Transport};
 use futures::executor::block_on;
 use hickory_resolver::proto::rr::RecordType;
@@ -74,7 +74,7 @@ impl Table {
         if site.service.zone.is_some() {
             records.extend([at(2), Data::Soa(String::new())].map(|data| (ZONE.to_owned(), data)));
             records.extend(
-                SETTINGS_HOSTS
+                AUTOCONFIG_HOSTS
                     .iter()
                     .chain(&["mx", "mta-sts"])
                     .map(|host| (format!("{host}.{ZONE}"), at(2))),
@@ -96,7 +96,7 @@ impl Table {
     }
 
     /// The findings that are not "ok", as lines.
-    fn flaws(&self, site: &Site) -> Vec<String> {
+    fn problems(&self, site: &Site) -> Vec<String> {
         let flaws = block_on(findings(site, self))
             .into_iter()
             .filter(|finding| finding.verdict != Verdict::Ok);
@@ -108,7 +108,7 @@ impl Table {
 }
 
 impl Dns for Table {
-    async fn ask(&self, via: Via, name: &str, kind: RecordType) -> Result<Answer, String> {
+    async fn query(&self, via: Via, name: &str, kind: RecordType) -> Result<Answer, String> {
         if self.silent == Some(via) {
             return Err("there is no answer".to_owned());
         }
@@ -135,14 +135,14 @@ impl Dns for Table {
 }
 
 #[test]
-fn what_is_shown_passes_the_check_and_plain_records_name_their_limit() {
+fn shown_records_pass_the_check_and_plain_records_get_a_note() {
     for line in [DELEGATED, FLOATING] {
         let site = site(line);
-        assert_eq!(Table::of(&site).flaws(&site), [""; 0], "{line}");
+        assert_eq!(Table::of(&site).problems(&site), [""; 0], "{line}");
     }
     let plain = site("");
     let notes = [ZONE, "imap.example.org"].map(|name| format!("Note name {name}: 192.0.2.1, 192.0.2.2, 192.0.2.3"));
-    assert_eq!(Table::of(&plain).flaws(&plain), notes);
+    assert_eq!(Table::of(&plain).problems(&plain), notes);
     assert!(
         records::sections(&plain)[0]
             .to_string()
@@ -151,7 +151,7 @@ fn what_is_shown_passes_the_check_and_plain_records_name_their_limit() {
 }
 
 #[test]
-fn a_delegating_site_gets_aliases_wherever_they_are_allowed() {
+fn delegated_zone_uses_cnames_wherever_allowed() {
     let mut site = site(DELEGATED);
     site.nodes.truncate(1);
     site.domains = ["example.org", "lists.mail.example.org"]
@@ -177,7 +177,7 @@ fn a_delegating_site_gets_aliases_wherever_they_are_allowed() {
 }
 
 #[test]
-fn i15_each_mistake_in_the_records_is_found_alone() {
+fn i15_each_record_error_is_reported_individually() {
     let mx = |host: &str| Data::Mx(10, host.to_owned());
     let cases: &[(&str, &[Data], &str)] = &[
         (
@@ -263,7 +263,7 @@ fn i15_each_mistake_in_the_records_is_found_alone() {
     for (name, data, expected) in cases {
         let mut table = Table::of(&site);
         table.set(name, data);
-        let flaws = table.flaws(&site);
+        let flaws = table.problems(&site);
         assert!(
             matches!(&flaws[..], [flaw] if flaw.contains(expected)),
             "{expected}: {flaws:#?}"
@@ -272,14 +272,14 @@ fn i15_each_mistake_in_the_records_is_found_alone() {
 }
 
 #[test]
-fn a_closed_port_is_wrong_and_a_silent_resolver_proves_nothing() {
+fn closed_dns_port_is_wrong_and_resolver_timeout_is_unknown() {
     let site = site(DELEGATED);
     let mut table = Table::of(&site);
     table.silent = Some(Via::Server(([192, 0, 2, 3], 53).into(), Transport::Tcp));
     let closed = "Wrong name-server n3.ns.mail.example.org: at 192.0.2.3:53 over TCP, there is no answer";
-    assert_eq!(table.flaws(&site), [closed]);
+    assert_eq!(table.problems(&site), [closed]);
     table.silent = Some(Via::Resolver);
-    let flaws = table.flaws(&site);
+    let flaws = table.problems(&site);
     assert!(
         flaws.len() == 23 && flaws.iter().all(|flaw| flaw.starts_with("Unknown")),
         "{flaws:#?}"
@@ -287,7 +287,7 @@ fn a_closed_port_is_wrong_and_a_silent_resolver_proves_nothing() {
 }
 
 #[test]
-fn plain_records_have_to_follow_the_nodes_and_a_named_relay_is_no_mistake() {
+fn plain_records_must_match_the_nodes_and_named_relays_pass() {
     let mut site = site("");
     site.relays.push(Domain::new("ns.example.org").unwrap());
     let mut table = Table::of(&site);
@@ -302,11 +302,11 @@ fn plain_records_have_to_follow_the_nodes_and_a_named_relay_is_no_mistake() {
         "Wrong name mail.example.org: it leads to 192.0.2.3",
         "Note name imap.example.org: it lacks 192.0.2.2",
     ];
-    assert_eq!(table.flaws(&site), expected);
+    assert_eq!(table.problems(&site), expected);
 }
 
 #[test]
-fn the_records_of_mta_sts_are_shown_and_checked_only_for_its_domains() {
+fn mta_sts_records_are_shown_and_checked_only_for_policy_domains() {
     let with_policy = |line, mode| {
         site(&format!(
             "{line}\nweb = true\n[mta_sts]\ndomains = ['example.org']\nmode = '{mode}'"
@@ -317,7 +317,7 @@ fn the_records_of_mta_sts_are_shown_and_checked_only_for_its_domains() {
         let shown = records::sections(&site).into_iter().flat_map(|section| section.records);
         let names = shown.map(|(name, _)| name).filter(|name| name.contains("mta-sts"));
         assert!(names.eq(["_mta-sts.example.org", "mta-sts.example.org"]), "{line}");
-        assert_eq!(Table::of(&site).flaws(&site), [""; 0], "{line}");
+        assert_eq!(Table::of(&site).problems(&site), [""; 0], "{line}");
     }
     let (record, old) = ("_mta-sts.example.org", Data::Txt("v=STSv1; id=1".to_owned()));
     let (twice, relayed) = ([old.clone(), old], [Data::Mx(10, "ns.example.org".to_owned())]);
@@ -364,7 +364,7 @@ fn the_records_of_mta_sts_are_shown_and_checked_only_for_its_domains() {
         let mut table = Table::of(&site);
         site.relays.push(Domain::new("ns.example.org").unwrap());
         table.set(name, data);
-        let flaws = table.flaws(&site);
+        let flaws = table.problems(&site);
         assert!(
             matches!(&flaws[..], [flaw] if flaw.starts_with(expected)),
             "{expected}: {flaws:#?}"
@@ -373,7 +373,7 @@ fn the_records_of_mta_sts_are_shown_and_checked_only_for_its_domains() {
 }
 
 #[test]
-fn an_mx_host_of_the_policy_has_to_be_in_the_certificate_or_a_relay() {
+fn mta_sts_mx_host_must_be_in_the_certificate_or_a_relay() {
     let host = Domain::new("mx.example.org").unwrap();
     for (mode, verdict) in [("testing", "Note"), ("enforce", "Wrong")] {
         let policy = format!("[mta_sts]\ndomains = ['example.org']\nmode = '{mode}'\nmx = ['{host}']");
@@ -382,11 +382,14 @@ fn an_mx_host_of_the_policy_has_to_be_in_the_certificate_or_a_relay() {
         table.set("example.org", &[Data::Mx(10, host.to_string())]);
         table.set(host.as_str(), &[at(10)]);
         let found = "the MX host mx.example.org is not among the names for the certificate";
-        assert_eq!(table.flaws(&site), [format!("{verdict} mta-sts example.org: {found}")]);
+        assert_eq!(
+            table.problems(&site),
+            [format!("{verdict} mta-sts example.org: {found}")]
+        );
         site.relays.push(host.clone());
-        assert_eq!(table.flaws(&site), [""; 0], "{mode}");
+        assert_eq!(table.problems(&site), [""; 0], "{mode}");
         site.relays.clear();
         site.service.names.push(host.clone());
-        assert_eq!(table.flaws(&site), [""; 0], "{mode}");
+        assert_eq!(table.problems(&site), [""; 0], "{mode}");
     }
 }

@@ -12,7 +12,7 @@ use std::time::UNIX_EPOCH;
 
 use backup_archive::place::{Credential, Dir, connect};
 use backup_archive::{Archive, BackupKey, BaseStart, Label, PlaceErrorKind, SegmentName, Writer};
-use cli::found::RecoveryKey;
+use cli::bootstrap::RecoveryKey;
 use mail_model::{ClusterId, EntryId, GroupId, Level, LevelMark, LogIndex, LogPosition, ReplicaId};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, User, getuid};
@@ -37,18 +37,22 @@ fn position(index: u64) -> LogPosition {
 }
 
 /// A directory with the file `recovery`, and an archive in `$the archive`. Each group has bases at 10 and 40, and the log up to 50.
-struct Vault {
+struct ArchiveFixture {
     dir: TempDir,
     root: PathBuf,
     key: BackupKey,
 }
 
-impl Vault {
+impl ArchiveFixture {
     async fn new() -> Self {
         let dir = TempDir::new().unwrap();
         let root = dir.path().join("$the archive");
         fs::create_dir(&root).unwrap();
-        let (cluster, key, recovery) = (ClusterId([1; 16]), BackupKey::make(), RecoveryKey::make().unwrap());
+        let (cluster, key, recovery) = (
+            ClusterId([1; 16]),
+            BackupKey::generate(),
+            RecoveryKey::generate().unwrap(),
+        );
         fs::write(dir.path().join("recovery"), recovery.to_string()).unwrap();
         let (authority, sealing) = (rcgen::KeyPair::generate().unwrap(), key.sealing_key().unwrap());
         let label = Label {
@@ -64,7 +68,7 @@ impl Vault {
                 let start = BaseStart {
                     group,
                     position: position(at),
-                    level: LevelMark::of(Level::KNOWN),
+                    level: LevelMark::of(Level::MAX_SUPPORTED),
                     groups: GROUPS.into(),
                     ends_gap: false,
                 };
@@ -141,8 +145,8 @@ impl Vault {
 }
 
 #[tokio::test]
-async fn check_names_a_damaged_a_cut_off_and_a_missing_file() {
-    let vault = Vault::new().await;
+async fn check_reports_damaged_truncated_and_missing_files() {
+    let vault = ArchiveFixture::new().await;
     assert_eq!(vault.json("check", "").0, 0);
     let (damaged, cut) = (&vault.names("groups/0/packs")[0], &vault.names("groups/1/bases")[1]);
     let missing = &vault.names("groups/2/packs")[0];
@@ -177,7 +181,7 @@ async fn check_names_a_damaged_a_cut_off_and_a_missing_file() {
 
 #[tokio::test]
 async fn check_shows_the_end_of_each_group_and_names_one_that_ends_early() {
-    let vault = Vault::new().await;
+    let vault = ArchiveFixture::new().await;
     fs::remove_file(vault.root.join(&vault.names("groups/1/log")[3])).unwrap();
     let (status, shown, _) = vault.run("check", "");
     assert_eq!(status, 3);
@@ -195,8 +199,8 @@ async fn check_shows_the_end_of_each_group_and_names_one_that_ends_early() {
 }
 
 #[tokio::test]
-async fn prune_goes_on_past_a_faulty_group_and_a_dry_run_deletes_nothing() {
-    let vault = Vault::new().await;
+async fn prune_skips_a_faulty_group_and_dry_run_deletes_nothing() {
+    let vault = ArchiveFixture::new().await;
     let later = vault.names("groups/1/bases")[1].replace("1.1.40-", "1.1.50-");
     fs::write(vault.root.join(later), "no base").unwrap();
     let leftover = vault.root.join("groups/2/packs/.partOld");
@@ -216,8 +220,8 @@ async fn prune_goes_on_past_a_faulty_group_and_a_dry_run_deletes_nothing() {
 }
 
 #[tokio::test]
-async fn the_recovery_key_gives_the_backup_key_and_replaces_no_file() {
-    let vault = Vault::new().await;
+async fn backup_key_is_derived_from_recovery_key_without_overwriting() {
+    let vault = ArchiveFixture::new().await;
     let saved = format!("\u{feff}{}\r\n", fs::read_to_string(vault.file("recovery")).unwrap());
     let saved: Vec<_> = saved.encode_utf16().flat_map(u16::to_le_bytes).collect();
     fs::write(vault.file("recovery"), &saved).unwrap();
@@ -235,14 +239,14 @@ async fn the_recovery_key_gives_the_backup_key_and_replaces_no_file() {
     assert!(vault.run("key", "--out recovery").2.contains("is not overwritten"));
     assert_eq!(fs::read(vault.file("recovery")).unwrap(), saved);
 
-    fs::write(vault.file("other"), BackupKey::make().to_string()).unwrap();
+    fs::write(vault.file("other"), BackupKey::generate().to_string()).unwrap();
     let (status, _, said) = vault.run("check", "--key other");
     assert!(status == 1 && said.contains("is sealed to the backup key"), "{said}");
 }
 
 /// Starts an `sshd` for each connection to a port of loopback. The key `writer` is append-only, and `admin` is not. Returns the
 /// port, and the count of connections.
-fn sshd(vault: &Vault) -> (u16, Arc<AtomicUsize>) {
+fn sshd(vault: &ArchiveFixture) -> (u16, Arc<AtomicUsize>) {
     let [host, writer, admin] = ["host", "writer", "admin"].map(|name| {
         let mut keygen = Command::new("ssh-keygen");
         keygen
@@ -301,8 +305,8 @@ fn our_ssh(port: u16) -> (Pid, PathBuf) {
 }
 
 #[tokio::test]
-async fn over_ssh_the_key_of_the_nodes_cannot_delete_and_a_killed_connection_comes_back() {
-    let vault = Vault::new().await;
+async fn ssh_node_key_is_append_only_and_killed_connection_reconnects() {
+    let vault = ArchiveFixture::new().await;
     let ((port, connections), user) = (sshd(&vault), User::from_uid(getuid()).unwrap().unwrap().name);
     let address = format!("ssh://{user}@127.0.0.1:{port}{}", vault.root.display());
     let text = |name| fs::read_to_string(vault.file(name)).ok();

@@ -12,8 +12,8 @@ use cli::command::Cli;
 use cli::levels::LevelStatus;
 use cluster_config::admin::{
     AccountRow, AliasRow, CheckRow, CopiesRow, DomainRow, EventRow, ForeignFromRow, ForeignFromRule, GroupCheckRow,
-    GroupLeft, LevelRow, LimitRow, MemberRow, NodeReport, PolicyRow, ProbeRow, Probed, QueueReason, QueueRow,
-    RemovedRow, ReplicaRow, ShelfReport, ShelfRow, ShelfState, TraceRow, UpgradeReport,
+    GroupRecoveryReport, LevelRow, LimitRow, MemberRow, NodeReport, PolicyRow, ProbeRow, QueueReason, QueueRow,
+    RemovedRow, ReplicaRow, ShelfProbeReport, ShelfReport, ShelfRow, ShelfState, TraceRow, UpgradeReport,
 };
 use inspect::cluster_status::ClusterStatus;
 use serde::Serialize;
@@ -75,7 +75,7 @@ fn words(line: &str) -> Vec<String> {
 }
 
 #[test]
-fn every_command_has_an_example_that_it_takes() {
+fn every_command_has_a_valid_example() {
     let mut wrong = Vec::new();
     for (name, command) in commands() {
         let examples = examples(&command);
@@ -135,7 +135,7 @@ fn pages() -> Vec<(String, String)> {
 }
 
 /// The commands on a page: lines of its code blocks, and inline code. The flag is true for a block line.
-fn typed(page: &str) -> Vec<(String, bool)> {
+fn commands_on_page(page: &str) -> Vec<(String, bool)> {
     let (mut typed, mut text, mut is_code) = (Vec::new(), String::new(), false);
     for line in page.lines() {
         if line.trim_start().starts_with("```") {
@@ -156,10 +156,10 @@ fn typed(page: &str) -> Vec<(String, bool)> {
 }
 
 #[test]
-fn every_command_on_a_page_is_one_that_the_tool_takes() {
+fn every_documented_command_parses() {
     let (mut seen, mut wrong) = (0, Vec::new());
     for (path, page) in pages() {
-        for (code, is_line) in typed(&page) {
+        for (code, is_line) in commands_on_page(&page) {
             let words = words(&code.replace('"', ""));
             if words.is_empty() || !(is_line || code.starts_with("holdfast ")) {
                 continue;
@@ -354,7 +354,7 @@ fn the_fields_of_lists_are_documented() {
     );
     assert_documented(
         "`shelf probe`",
-        &Probed {
+        &ShelfProbeReport {
             steps: vec![ProbeRow {
                 step: text("s"),
                 trouble: None,
@@ -429,7 +429,7 @@ fn the_fields_of_lists_are_documented() {
     );
     assert_documented(
         "`group recover`",
-        &GroupLeft {
+        &GroupRecoveryReport {
             group: 1,
             from: text("n1/a"),
             written_ms: 1,
@@ -476,7 +476,7 @@ fn the_fields_of_events_and_shelves_are_documented() {
 #[test]
 fn the_fields_of_the_status_are_documented() {
     let answers = vec![(text("n1"), Ok(node_report())), (text("n2"), Err(text("refused")))];
-    assert_documented("`status`", &ClusterStatus::of(answers, 0));
+    assert_documented("`status`", &ClusterStatus::from_reports(answers, 0));
 }
 
 #[test]
@@ -492,7 +492,7 @@ fn the_fields_of_the_plan_are_documented() {
 
 #[test]
 fn the_fields_of_an_upgrade_are_documented() {
-    let cluster = ClusterStatus::of(vec![(text("n1"), Ok(node_report()))], 0);
+    let cluster = ClusterStatus::from_reports(vec![(text("n1"), Ok(node_report()))], 0);
     let directory = UpgradeReport {
         allowed: LevelRow {
             level: 1,
@@ -587,7 +587,7 @@ fn json(output: &Output) -> Value {
 }
 
 #[test]
-fn what_needs_no_node_tells_json_as_documented() {
+fn offline_commands_print_json_as_documented() {
     let site = site();
     let checked = json(&holdfast(&site, &["config", "check", "--json"]));
     assert_eq!(checked["shelves"], 4);
@@ -632,7 +632,7 @@ fn what_needs_no_node_tells_json_as_documented() {
 }
 
 #[test]
-fn config_show_tells_every_value_and_limit_and_where_they_are_from() {
+fn config_show_lists_all_settings_and_limits_with_their_source() {
     let site = site();
     let shown = json(&holdfast(&site, &["config", "show", "--json"]));
     assert_documented("`config show`", &shown);
@@ -668,7 +668,7 @@ fn config_show_tells_every_value_and_limit_and_where_they_are_from() {
 }
 
 #[test]
-fn colors_are_there_when_asked_for_and_never_else_in_a_pipe() {
+fn piped_output_has_colors_only_on_request() {
     let site = site();
     let shown = |arguments: &[&str]| holdfast(&site, arguments).stdout.contains(&0x1b);
     assert!(!shown(&["config", "show", "cluster"]));
@@ -679,7 +679,7 @@ fn colors_are_there_when_asked_for_and_never_else_in_a_pipe() {
 }
 
 #[test]
-fn quiet_says_nothing_of_what_was_done() {
+fn quiet_suppresses_confirmations() {
     let site = site();
     let checked = holdfast(&site, &["config", "check", "--quiet"]);
     let said = String::from_utf8(checked.stdout).unwrap();

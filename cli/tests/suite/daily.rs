@@ -25,7 +25,7 @@ fn assert_json_is_documented(site: &Site, line: &str, row: &str) {
 /// The first node replies by path, and fails as unavailable if it has no reply. The second node is down.
 pub(super) fn site(mut reply: impl FnMut(&str) -> Option<Value> + Send + 'static) -> Site {
     let mut site = Site::new();
-    site.play(0, move |path| match reply(path) {
+    site.mock_node(0, move |path| match reply(path) {
         Some(reply) => Some((200, reply.to_string())),
         None => Some((503, json!({"kind": "unavailable", "error": "no leader"}).to_string())),
     });
@@ -42,7 +42,7 @@ fn usage(id: u64, bytes: u64) -> Value {
 }
 
 #[test]
-fn an_older_node_is_named_or_passed_over_and_nothing_is_uncertain() {
+fn older_node_is_reported_or_skipped_without_uncertain_status() {
     let mut site = Site::new();
     site.node(0, Some((404, "")));
     site.node(1, Some((404, "")));
@@ -66,7 +66,7 @@ fn an_older_node_is_named_or_passed_over_and_nothing_is_uncertain() {
 }
 
 #[test]
-fn the_largest_account_comes_first_and_an_unknown_size_last() {
+fn accounts_are_sorted_by_size_with_unknown_sizes_last() {
     let mut replies = vec![json!([usage(2, 20), usage(3, 100)])];
     let site = site(move |path| match path {
         ListAccounts::PATH => Some(json!({"rows": [account(1, 1), account(2, 2), account(3, 2)], "more": false})),
@@ -82,7 +82,7 @@ fn the_largest_account_comes_first_and_an_unknown_size_last() {
 }
 
 #[test]
-fn the_sizes_of_thousands_of_accounts_take_a_few_calls() {
+fn account_sizes_are_fetched_in_batches() {
     let calls = Arc::new(AtomicUsize::new(0));
     let counted = calls.clone();
     let site = site(move |path| {
@@ -113,9 +113,9 @@ fn all_pages_of_sessions_are_listed_and_a_node_that_is_down_is_named() {
 }
 
 #[test]
-fn sessions_may_have_ended_or_not_on_a_node_that_gives_no_answer() {
+fn session_end_is_uncertain_if_a_node_does_not_answer() {
     let mut site = Site::new();
-    site.play(0, |path| match path {
+    site.mock_node(0, |path| match path {
         FindAccount::PATH => Some((200, account(1, 1).to_string())),
         _ => Some((200, json!({"ended": 1}).to_string())),
     });
@@ -127,7 +127,7 @@ fn sessions_may_have_ended_or_not_on_a_node_that_gives_no_answer() {
 }
 
 #[test]
-fn a_name_cannot_steer_the_terminal() {
+fn control_characters_in_names_are_escaped() {
     let row = json!({"mailbox": 1, "name": "Büro\u{1b}[2J\u{9b}\u{202e}", "messages": 3, "unseen": 2, "deleted": 1,
         "bytes": 9, "is_subscribed": false});
     let site = site(move |_| Some(json!([row])));
@@ -139,7 +139,7 @@ fn a_name_cannot_steer_the_terminal() {
 }
 
 #[test]
-fn a_queue_that_is_listed_in_part_is_searched_and_what_stays_is_status_3() {
+fn truncated_queue_is_searched_and_remaining_mail_exits_3() {
     let replica = json!({"replica": 1, "group": 1, "leads": true, "term": 1, "committed_index": 1, "applied_index": 1,
         "members": []});
     let node = json!({"cluster": "c", "node": "n1", "version": "1", "pid": 1, "uptime_s": 1, "shelves": [],

@@ -17,7 +17,7 @@ fn changed(folders: &[&str], more: bool) -> Value {
 }
 
 #[test]
-fn what_strangers_wrote_cannot_steer_the_terminal() {
+fn control_characters_in_deleted_mail_are_escaped() {
     let (bad, shown_as) = ("a\u{202e}\u{1b}[2J", r"a\u{202e}\u{1b}[2J");
     let report = json!({
         "undelete_days": 30, "messages": 2, "bytes": 9, "drafts": 1, "still_there": [{"folder": bad, "messages": 3}],
@@ -38,7 +38,7 @@ fn what_strangers_wrote_cannot_steer_the_terminal() {
 }
 
 #[test]
-fn a_long_undelete_calls_again_and_its_status_says_how_far_it_came() {
+fn long_undelete_repeats_calls_and_exit_status_shows_progress() {
     let (begun, ended) = (|| changed(&["a"], true), || changed(&["b"], false));
     let site = replying(vec![begun(), ended(), ended(), changed(&[], false), begun()]);
     let undelete = |more: &str| run(&site, &format!("mailbox undelete a@b.c --since 2h{more}"));
@@ -49,13 +49,13 @@ fn a_long_undelete_calls_again_and_its_status_says_how_far_it_came() {
     assert!(status == 1 && said.contains("no deleted mail matches"), "{said}");
     let (status, shown, said) = undelete("");
     assert!(
-        status == 3 && shown.contains("1000 messages") && said.contains("only a part"),
+        status == 3 && shown.contains("1000 messages") && said.contains("only partly done"),
         "{said}"
     );
 }
 
 #[test]
-fn a_change_means_all_mail_only_if_that_is_said() {
+fn change_to_all_deleted_mail_requires_the_all_option() {
     let site = replying(Vec::new());
     for line in [
         "undelete a@b.c",

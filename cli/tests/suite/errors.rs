@@ -5,21 +5,21 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use super::site::{Failed, Site, tool};
+use super::site::{Site, ToolOutput, tool};
 
 /// Runs the tool on a cluster file with this text.
-fn with_file(text: &str) -> Failed {
+fn with_file(text: &str) -> ToolOutput {
     let dir = tempfile::tempdir().unwrap();
     fs::write(dir.path().join("cluster.toml"), text).unwrap();
     in_dir(dir.path(), &["config", "check"])
 }
 
-fn in_dir(dir: &Path, arguments: &[&str]) -> Failed {
-    Failed::of(Command::new(tool()).current_dir(dir).args(arguments).output().unwrap())
+fn in_dir(dir: &Path, arguments: &[&str]) -> ToolOutput {
+    ToolOutput::of(Command::new(tool()).current_dir(dir).args(arguments).output().unwrap())
 }
 
 #[test]
-fn a_cluster_file_that_is_not_there_or_cannot_be_read_is_named_with_the_way_out() {
+fn missing_or_unreadable_cluster_file_is_reported_with_advice() {
     let dir = tempfile::tempdir().unwrap();
     in_dir(dir.path(), &["status"]).assert_is(
         1,
@@ -27,7 +27,8 @@ fn a_cluster_file_that_is_not_there_or_cannot_be_read_is_named_with_the_way_out(
     );
     in_dir(dir.path(), &["--config", "x.toml", "status"])
         .assert_is(1, &["/x.toml: No such file", "docs/admin/cluster-file.md"]);
-    in_dir(dir.path(), &["--config", ".", "status"]).assert_is(1, &["Is a directory", "name the file itself"]);
+    in_dir(dir.path(), &["--config", ".", "status"])
+        .assert_is(1, &["Is a directory", "specify the file, not its directory"]);
     fs::write(dir.path().join("noise"), [0xff, 0xfe, 0]).unwrap();
     in_dir(dir.path(), &["--config", "noise", "status"]).assert_is(1, &["/noise: ", "UTF-8", "is it another file?"]);
     fs::write(dir.path().join("large"), vec![b'#'; 5 << 20]).unwrap();
@@ -35,7 +36,7 @@ fn a_cluster_file_that_is_not_there_or_cannot_be_read_is_named_with_the_way_out(
 }
 
 #[test]
-fn what_is_wrong_in_a_cluster_file_is_told_with_line_key_and_remedy() {
+fn cluster_file_errors_show_line_key_and_remedy() {
     with_file("[cluster\n").assert_is(1, &["cluster.toml:1: ", "unclosed table"]);
     let groups = "[cluster]\nname = \"a\"\ngroups = \"many\"\n";
     with_file(groups).assert_is(
@@ -52,7 +53,7 @@ fn what_is_wrong_in_a_cluster_file_is_told_with_line_key_and_remedy() {
     with_file(twofold).assert_is(
         1,
         &[
-            "things are wrong in the cluster file:\n",
+            "problems in the cluster file:\n",
             "cluster.toml:3: cluster: replication: two replicas survive no loss",
             "choose 3, or 1",
             "cluster.toml:5: service: names: there is none",
@@ -62,7 +63,7 @@ fn what_is_wrong_in_a_cluster_file_is_told_with_line_key_and_remedy() {
 }
 
 #[test]
-fn wrong_usage_is_status_2_and_says_what_would_be_right() {
+fn usage_error_exits_2_and_shows_correct_usage() {
     let site = Site::new();
     site.run(&["stauts"])
         .assert_is(2, &["a similar subcommand exists: 'status'"]);
@@ -73,7 +74,7 @@ fn wrong_usage_is_status_2_and_says_what_would_be_right() {
 }
 
 #[test]
-fn a_certificate_that_is_missing_or_wrong_is_named_with_the_way_out() {
+fn missing_or_wrong_certificate_is_reported_with_advice() {
     let mut site = Site::new();
     site.node(0, Some((200, "{}")));
     fs::copy(site.path("n1/node.pem"), site.path("admin/admin.pem")).unwrap();
@@ -105,7 +106,7 @@ fn a_certificate_that_is_missing_or_wrong_is_named_with_the_way_out() {
 }
 
 #[test]
-fn a_stranger_is_told_that_the_clusters_are_two() {
+fn certificate_of_another_cluster_reports_the_mismatch() {
     let (mut ours, theirs) = (Site::new(), Site::new());
     ours.node(0, Some((200, "{}")));
     ours.node(1, Some((200, "{}")));
@@ -125,10 +126,7 @@ fn a_stranger_is_told_that_the_clusters_are_two() {
     );
     fs::copy(theirs.path("admin/ca.pem"), ours.path("admin/ca.pem")).unwrap();
     let distrusted = ours.run(&["status"]);
-    distrusted.assert_is(
-        1,
-        &["admin/ca.pem does not vouch for", "same cluster, is the clock right"],
-    );
+    distrusted.assert_is(1, &["admin/ca.pem does not trust", "same cluster, is the clock right"]);
 }
 
 #[test]
@@ -136,8 +134,11 @@ fn nodes_that_do_not_answer_are_named_with_their_address() {
     let mut site = Site::new();
     let ports = [site.close(0), site.close(1)];
     let list = site.run(&["domain", "list"]);
-    let places = ports.map(|port| format!("(127.0.0.1 port {port}) does not run, or listens elsewhere"));
-    list.assert_is(1, &["no node can be asked:\n  node n1 ", &places[0], &places[1]]);
+    let places = ports.map(|port| format!("(127.0.0.1 port {port}) is not running, or listens elsewhere"));
+    list.assert_is(
+        1,
+        &["no node could handle the request:\n  node n1 ", &places[0], &places[1]],
+    );
     let cut_off = "no node can be reached from here: all are down, or this machine is cut off\n  node n1: at ";
     site.run(&["status"]).assert_is(1, &[cut_off, "connection refused"]);
     // An invalid address fails before any node is called or a password is requested.
@@ -146,7 +147,7 @@ fn nodes_that_do_not_answer_are_named_with_their_address() {
 }
 
 #[test]
-fn what_one_node_cannot_do_now_another_one_is_asked() {
+fn unavailable_node_fails_over_to_the_next() {
     let mut site = Site::new();
     site.node(0, Some((503, "{\"kind\":\"unavailable\",\"error\":\"no leader\"}")));
     site.node(1, Some((200, "{}")));
@@ -154,7 +155,7 @@ fn what_one_node_cannot_do_now_another_one_is_asked() {
 }
 
 #[test]
-fn a_refusal_is_final_and_says_where_to_look() {
+fn refusal_is_not_retried_and_includes_advice() {
     let mut site = Site::new();
     site.node(
         0,
@@ -172,7 +173,7 @@ fn a_refusal_is_final_and_says_where_to_look() {
 }
 
 #[test]
-fn an_administrator_who_is_refused_does_not_hear_that_all_is_down() {
+fn rejected_administrator_is_not_reported_as_all_nodes_down() {
     let mut site = Site::new();
     let refused = "{\"kind\":\"refused\",\"error\":\"the certificate is not taken any more\"}";
     site.node(0, Some((409, refused)));
@@ -182,7 +183,7 @@ fn an_administrator_who_is_refused_does_not_hear_that_all_is_down() {
 }
 
 #[test]
-fn a_change_without_an_answer_is_status_5_and_asked_of_nobody_else() {
+fn unanswered_change_exits_5_without_failover() {
     let mut site = Site::new();
     site.node(0, None);
     site.node(1, Some((200, "{}")));
@@ -204,7 +205,7 @@ fn a_change_without_an_answer_is_status_5_and_asked_of_nobody_else() {
 }
 
 #[test]
-fn what_a_node_calls_uncertain_is_status_5() {
+fn uncertain_failure_from_a_node_exits_5() {
     let mut site = Site::new();
     site.node(
         0,
@@ -215,7 +216,7 @@ fn what_a_node_calls_uncertain_is_status_5() {
 }
 
 #[test]
-fn a_second_founding_names_what_is_there_and_touches_nothing() {
+fn second_init_lists_existing_files_and_changes_nothing() {
     let site = Site::new();
     let before = fs::read(site.path("n1/founding.toml")).unwrap();
     let again = site.run(&["init"]);
@@ -234,11 +235,11 @@ fn a_second_founding_names_what_is_there_and_touches_nothing() {
 }
 
 #[test]
-fn a_demo_says_why_it_cannot_be() {
+fn demo_explains_why_it_cannot_start() {
     let site = Site::new();
     fs::remove_file(site.path("cluster.toml")).unwrap();
     site.run(&["demo", "--json"])
         .assert_is(1, &["writes no JSON", "status --json"]);
-    let config = Failed::of(Command::new(tool()).args(["demo", "--config", "x"]).output().unwrap());
+    let config = ToolOutput::of(Command::new(tool()).args(["demo", "--config", "x"]).output().unwrap());
     config.assert_is(1, &["name its directory with --dir DIR"]);
 }

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use cluster_config::admin::{AddShelf, Call};
 use cluster_config::tls::CertificateFiles;
-use cluster_config::{FormerNode, FoundingPlan, INVENTORY_FILE, Inventory};
+use cluster_config::{BootstrapPlan, INVENTORY_FILE, Inventory, RemovedNodeEntry};
 
 use super::site::{Site, tool};
 
@@ -24,7 +24,7 @@ fn pasted(text: &str) -> Vec<u8> {
 }
 
 #[test]
-fn a_node_is_reached_with_files_that_were_pasted_on_windows() {
+fn files_pasted_on_windows_are_accepted() {
     let mut site = Site::new();
     site.node(0, Some((200, "{}")));
     for name in ["cluster.toml", "admin/ca.pem", "admin/admin.pem", "admin/admin.key"] {
@@ -35,7 +35,7 @@ fn a_node_is_reached_with_files_that_were_pasted_on_windows() {
 }
 
 #[test]
-fn a_chain_is_read_whole_in_every_form_and_other_files_are_named() {
+fn certificate_chain_parses_in_every_form_and_other_files_fail() {
     let site = Site::new();
     let [leaf, ca, key] =
         ["admin/admin.pem", "admin/ca.pem", "admin/admin.key"].map(|name| fs::read_to_string(site.path(name)).unwrap());
@@ -80,7 +80,7 @@ fn a_chain_is_read_whole_in_every_form_and_other_files_are_named() {
 }
 
 #[test]
-fn a_node_that_was_added_to_the_file_is_not_called_right_and_not_restored() {
+fn node_only_in_the_cluster_file_is_flagged_and_not_restored() {
     let site = Site::new();
     let more = "[[node]]\nname = 'n3'\nhost = '127.0.0.3'\nstate_dir = 'n3'\nshelf = [{ name = 'a', path = 'a ' }]\n";
     let file = site.path("cluster.toml");
@@ -96,9 +96,9 @@ fn a_node_that_was_added_to_the_file_is_not_called_right_and_not_restored() {
 /// A cluster of which only the administrator's tool knows that n2 is removed.
 fn without_n2() -> Site {
     let site = Site::new();
-    let mut inventory = Inventory::of(&FoundingPlan::load(&site.path("n1")).unwrap());
+    let mut inventory = Inventory::of(&BootstrapPlan::load(&site.path("n1")).unwrap());
     let gone = inventory.nodes.remove(1);
-    inventory.removed.push(FormerNode {
+    inventory.removed.push(RemovedNodeEntry {
         id: gone.id,
         name: gone.name,
         is_refused: false,
@@ -119,7 +119,7 @@ fn a_node_that_was_removed_is_neither_restored_nor_restarted() {
 }
 
 #[test]
-fn the_file_of_a_changed_cluster_says_nothing_of_its_replicas_on_any_machine() {
+fn config_check_omits_replica_counts_once_the_cluster_changed() {
     let site = without_n2();
     let on_a_node = shown(&site, &["config", "check"]);
     for node in ["n1", "n2"] {
@@ -134,14 +134,14 @@ fn the_file_of_a_changed_cluster_says_nothing_of_its_replicas_on_any_machine() {
 #[test]
 fn a_shelf_that_is_added_again_while_it_is_down_gets_a_warning() {
     let mut site = Site::new();
-    let inventory = Inventory::of(&FoundingPlan::load(&site.path("n1")).unwrap());
+    let inventory = Inventory::of(&BootstrapPlan::load(&site.path("n1")).unwrap());
     let name = &inventory.nodes[0].shelves[0].name;
     let report = serde_json::json!({
         "node": "n1", "name": name, "state": "link-down", "since_ms": 1,
         "means": "", "next": "", "advice": "", "evidence": [], "replicas": []
     });
     let (shelf, added) = (format!("n1/{name}"), serde_json::to_string(&inventory).unwrap());
-    site.play(0, move |path| {
+    site.mock_node(0, move |path| {
         Some((
             200,
             if path == AddShelf::PATH {
@@ -157,10 +157,10 @@ fn a_shelf_that_is_added_again_while_it_is_down_gets_a_warning() {
 }
 
 /// A cluster whose first node has two accounts, a removed one and an alias, and accepts every change.
-fn peopled() -> Site {
+fn site_with_accounts() -> Site {
     let mut site = Site::new();
     site.close(1);
-    site.play(0, |path| {
+    site.mock_node(0, |path| {
         let rows = match path {
             "/v1/account/list" => {
                 r#"{"account":1,"group":1,"state":"active","addresses":["ann@a.b"],"created_ms":1},
@@ -185,8 +185,8 @@ fn bash(site: &Site, script: &str) -> String {
 }
 
 #[test]
-fn an_address_that_gets_no_mail_is_not_given_but_can_be_found_and_removed() {
-    let site = peopled();
+fn undeliverable_address_cannot_be_added_but_can_be_removed() {
+    let site = site_with_accounts();
     site.run(&["account", "add", "Jürgen@a.b"]).assert_is(1, &["SMTPUTF8"]);
     let typed = r"$'\xef\xbb\xbfbob@a.b'";
     site.run(&["account", "list"]).assert_is(0, &[typed]);
@@ -195,8 +195,8 @@ fn an_address_that_gets_no_mail_is_not_given_but_can_be_found_and_removed() {
 }
 
 #[test]
-fn the_tool_says_what_a_value_came_to_mean() {
-    let site = peopled();
+fn tool_reports_how_a_value_was_interpreted() {
+    let site = site_with_accounts();
     site.run(&["account", "quota", "ann@a.b", "500"])
         .assert_is(0, &["means 500 bytes"]);
     assert_eq!(
@@ -213,8 +213,8 @@ fn the_tool_says_what_a_value_came_to_mean() {
 }
 
 #[test]
-fn erasing_asks_a_person_and_no_script() {
-    let site = peopled();
+fn erase_asks_for_confirmation_only_on_a_terminal() {
+    let site = site_with_accounts();
     assert!(shown(&site, &["account", "erase", "eve@a.b"]).contains("is being erased"));
     for (typed, option, asks, erases) in [("", "", true, false), ("y", "", true, true), ("", "--yes", false, true)] {
         let erase = format!("echo {typed} | script -qc 'holdfast account erase eve@a.b {option}' /dev/null");
@@ -287,7 +287,7 @@ fn import_mail_gives_each_folder_state_files_of_its_own() {
 
 #[test]
 fn bash_completes_the_names_of_the_cluster() {
-    let site = peopled();
+    let site = site_with_accounts();
     // The line before the word that bash replaces, that word, and what is offered for it.
     for (before, word, offered) in [
         ("shelf explain ", "n2", "n2/shelf1 n2/shelf2"),

@@ -1,11 +1,11 @@
 //! Integration tests of the administration tool, and of the clusters that it bootstraps.
 
 mod archives;
+mod bootstrap;
 mod commands;
 mod daily;
 mod deleted;
 mod errors;
-mod founding;
 mod input;
 mod node_restore;
 mod site;

@@ -2,28 +2,28 @@
 
 use std::fs;
 
-use cluster_config::{FoundingPlan, SHELF_IDENTITY_FILE};
+use cluster_config::{BootstrapPlan, SHELF_IDENTITY_FILE};
 
-use super::site::{Failed, Site};
+use super::site::{Site, ToolOutput};
 
 /// What the command says once all its checks have passed.
-const ASKS_FOR_KEY: &[&str] = &["no recovery key came"];
+const ASKS_FOR_KEY: &[&str] = &["no recovery key on standard input"];
 
-fn restore(site: &Site, more: &[&str]) -> Failed {
+fn restore(site: &Site, more: &[&str]) -> ToolOutput {
     let from = site.path("n1");
     site.run(&[&["node", "restore", "n2", "--from", from.to_str().unwrap()], more].concat())
 }
 
 /// Puts something like the identity of a shelf of `owner` into `dir`.
 fn mount(site: &Site, dir: &str, owner: &str) {
-    let id = FoundingPlan::load(&site.path("n1")).unwrap().node(owner).unwrap().id;
+    let id = BootstrapPlan::load(&site.path("n1")).unwrap().node(owner).unwrap().id;
     fs::create_dir_all(site.path(dir)).unwrap();
     let identity = [b"head\x50".as_slice(), &id.0, b"rest"].concat();
     fs::write(site.path(dir).join(SHELF_IDENTITY_FILE), identity).unwrap();
 }
 
 #[test]
-fn shelves_of_another_node_are_refused_unless_the_files_go_elsewhere() {
+fn shelves_of_another_node_are_refused_without_the_out_option() {
     let mut site = Site::new();
     site.close(1);
     fs::remove_dir_all(site.path("n2")).unwrap();
@@ -37,7 +37,7 @@ fn shelves_of_another_node_are_refused_unless_the_files_go_elsewhere() {
 }
 
 #[test]
-fn a_node_that_answers_is_refused_without_an_administrators_certificate() {
+fn running_node_is_detected_without_an_admin_certificate() {
     let mut site = Site::new();
     site.node(1, None);
     for dir in ["n2", "admin"] {
@@ -48,7 +48,7 @@ fn a_node_that_answers_is_refused_without_an_administrators_certificate() {
 }
 
 #[test]
-fn files_of_another_node_are_named_and_that_node_is_not_taken_for_this_one() {
+fn files_of_another_node_are_reported_with_their_owner() {
     let mut site = Site::new();
     for file in ["node.pem", "node.key"] {
         fs::copy(site.path("n1").join(file), site.path("n2").join(file)).unwrap();

@@ -8,7 +8,8 @@ use std::process::{Command, Output};
 use std::sync::Arc;
 use std::time::SystemTime;
 
-use cli::found::{self, Places};
+use cli::bootstrap;
+use cli::bootstrap::NodeLocations;
 use cluster_config::{ClusterConfig, demo, tls};
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
@@ -42,11 +43,11 @@ impl Site {
         fs::write(&file, text).unwrap();
         let config = ClusterConfig::load(&file).unwrap();
         let bundles = dir.path().join("bundles");
-        let places = Places {
-            here: &[],
+        let places = NodeLocations {
+            local_nodes: &[],
             bundles: &bundles,
         };
-        found::prepare(&config, places, None, SystemTime::now())
+        bootstrap::prepare(&config, places, None, SystemTime::now())
             .unwrap()
             .write()
             .unwrap();
@@ -61,11 +62,11 @@ impl Site {
     /// Starts a node that answers every call with this status and body. With `None` it closes the connection.
     pub(super) fn node(&mut self, number: usize, answer: Option<(u16, &str)>) {
         let answer = answer.map(|(status, body)| (status, body.to_owned()));
-        self.play(number, move |_| answer.clone());
+        self.mock_node(number, move |_| answer.clone());
     }
 
     /// Like `node`, but chooses the answer by the path of the call.
-    pub(super) fn play(
+    pub(super) fn mock_node(
         &mut self,
         number: usize,
         mut answer: impl FnMut(&str) -> Option<(u16, String)> + Send + 'static,
@@ -87,8 +88,8 @@ impl Site {
         self.ports[number].take().unwrap().local_addr().unwrap().port()
     }
 
-    pub(super) fn run(&self, arguments: &[&str]) -> Failed {
-        Failed::of(self.output(arguments))
+    pub(super) fn run(&self, arguments: &[&str]) -> ToolOutput {
+        ToolOutput::of(self.output(arguments))
     }
 
     pub(super) fn output(&self, arguments: &[&str]) -> Output {
@@ -131,12 +132,12 @@ pub(super) fn tool() -> &'static str {
 }
 
 /// The result of a run of the tool.
-pub(super) struct Failed {
+pub(super) struct ToolOutput {
     pub(super) status: i32,
     pub(super) said: String,
 }
 
-impl Failed {
+impl ToolOutput {
     pub(super) fn of(output: Output) -> Self {
         Self {
             status: output.status.code().expect("no signal"),

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use cluster_config::admin::{Call, GetInventory, GetNode};
 use cluster_config::keys::KeyEntry;
-use cluster_config::{FoundingPlan, Inventory};
+use cluster_config::{BootstrapPlan, Inventory};
 use serde_json::{Value, json};
 
 use super::site::Site;
@@ -31,7 +31,7 @@ fn status(site: &Site) -> Value {
 fn leader_after(looks: usize) -> Value {
     let (mut site, mut asked) = (Site::new(), 0);
     site.close(1);
-    site.play(0, move |path| {
+    site.mock_node(0, move |path| {
         asked += usize::from(path == GetNode::PATH);
         Some((200, report(asked > looks)))
     });
@@ -39,15 +39,15 @@ fn leader_after(looks: usize) -> Value {
 }
 
 #[test]
-fn a_hand_over_is_no_outage_unless_it_lasts() {
+fn brief_leader_transfer_is_not_reported_as_an_outage() {
     assert_eq!(leader_after(1), "n1/a");
     assert_eq!(leader_after(usize::MAX), Value::Null);
 }
 
 #[test]
-fn a_node_is_told_nothing_from_the_moment_that_the_tool_hears_of_a_later_key() {
+fn node_with_a_superseded_key_gets_no_further_requests() {
     let (mut site, calls) = (Site::new(), Arc::new(AtomicUsize::new(0)));
-    let mut inventory = Inventory::of(&FoundingPlan::load(&site.path("n1")).unwrap());
+    let mut inventory = Inventory::of(&BootstrapPlan::load(&site.path("n1")).unwrap());
     inventory.keys.push(KeyEntry {
         node: inventory.nodes[0].id,
         admission: u64::MAX / 2,
@@ -56,7 +56,7 @@ fn a_node_is_told_nothing_from_the_moment_that_the_tool_hears_of_a_later_key() {
     });
     let (inventory, counted) = (json!(inventory).to_string(), calls.clone());
     site.close(1);
-    site.play(0, move |path| {
+    site.mock_node(0, move |path| {
         counted.fetch_add(1, Ordering::Relaxed);
         // Without a leader, the same command asks again.
         Some((
@@ -69,17 +69,17 @@ fn a_node_is_told_nothing_from_the_moment_that_the_tool_hears_of_a_later_key() {
         ))
     });
     let reason = status(&site)["nodes"][0]["reason"].to_string();
-    assert!(reason.contains("a key that no longer counts"), "{reason}");
+    assert!(reason.contains("a key that is no longer valid"), "{reason}");
     site.run(&["shelf", "show", "n1/shelf1"])
-        .assert_is(1, &["a key that no longer counts"]);
+        .assert_is(1, &["a key that is no longer valid"]);
     assert_eq!(calls.load(Ordering::Relaxed), 2, "only the first two calls are sent");
 }
 
 #[test]
-fn what_waits_for_a_probation_names_the_command_that_ends_it() {
+fn probation_notes_name_the_command_that_ends_it() {
     let (mut site, mut asked) = (Site::new(), 0);
     site.close(1);
-    site.play(0, move |path| {
+    site.mock_node(0, move |path| {
         asked += usize::from(path == GetNode::PATH);
         let mut report: Value = serde_json::from_str(&report(true)).unwrap();
         report["shelves"] = json!([{"name": "a", "state": "suspect"}]);

@@ -5,8 +5,8 @@ use std::process::Output;
 use std::sync::{Arc, Mutex};
 
 use cluster_config::admin::{
-    AnnouncedRow, Call, CompareGroup, CopiesRow, Done, Failure, FailureKind, GetNode, GetUpgrade, GroupLevelRow,
-    LevelRow, MemberRow, NextLevelRow, NodeReport, RaiseLevel, ReplicaRow, RestartNode, UpgradeReport,
+    Call, CompareGroup, CopiesRow, Done, Failure, FailureKind, GetNode, GetUpgrade, GroupLevelRow, LevelRow, MemberRow,
+    NextLevelRow, NodeReport, NodeVersionRow, RaiseLevel, ReplicaRow, RestartNode, UpgradeReport,
 };
 use serde::Serialize;
 
@@ -43,7 +43,7 @@ impl MockCluster {
         let mut site = Site::new();
         for number in 0..2 {
             let played = played.clone();
-            site.play(number, move |path| Some(played.lock().unwrap().answer(number, path)));
+            site.mock_node(number, move |path| Some(played.lock().unwrap().answer(number, path)));
         }
         (site, played)
     }
@@ -132,7 +132,7 @@ impl MockCluster {
     fn directory(&self) -> UpgradeReport {
         let level = self.level;
         let next = level + 1;
-        let nodes = self.knows.iter().zip(["n1", "n2"]).map(|(knows, node)| AnnouncedRow {
+        let nodes = self.knows.iter().zip(["n1", "n2"]).map(|(knows, node)| NodeVersionRow {
             node: node.to_owned(),
             knows: Some(*knows),
             program: Some(version(*knows)),
@@ -167,7 +167,7 @@ fn ended(output: &Output, status: i32) -> (String, String) {
 }
 
 #[test]
-fn a_pipe_gets_what_runs_what_is_in_force_and_what_is_next() {
+fn piped_upgrade_status_shows_versions_active_and_next_level() {
     let (site, _) = MockCluster::begin([1, 0]);
     let (said, _) = ended(&site.output(&["upgrade", "status"]), 3);
     assert_eq!(
@@ -179,7 +179,7 @@ fn a_pipe_gets_what_runs_what_is_in_force_and_what_is_next() {
 }
 
 #[test]
-fn finish_compares_the_copies_and_raises_one_level_after_the_other_as_far_as_all_know() {
+fn finish_compares_replicas_and_raises_to_highest_common_level() {
     let (site, played) = MockCluster::begin([2, 3]);
     let (said, complained) = ended(&site.output(&["upgrade", "finish"]), 0);
     assert_eq!(
@@ -212,7 +212,7 @@ fn finish_raises_nothing_while_copies_differ() {
 }
 
 #[test]
-fn nodes_restart_one_after_the_other_and_each_is_told_when_it_serves() {
+fn rolling_restart_is_sequential_and_reports_each_node() {
     let (site, played) = MockCluster::begin([1, 0]);
     let (said, _) = ended(&site.output(&["node", "restart", "--all"]), 0);
     assert_eq!(played.lock().unwrap().done, ["restart n1", "restart n2"]);
@@ -228,7 +228,7 @@ fn nodes_restart_one_after_the_other_and_each_is_told_when_it_serves() {
 }
 
 #[test]
-fn a_node_that_nobody_would_start_again_is_left_alone_and_so_are_the_others() {
+fn rolling_restart_stops_at_a_node_without_a_service_manager() {
     let (site, played) = MockCluster::begin([0, 0]);
     played.lock().unwrap().refusal = Some("was not started by systemd: restart it as it was started");
     let refused = site.run(&["node", "restart", "n2", "n1"]);

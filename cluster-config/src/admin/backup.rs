@@ -115,13 +115,13 @@ pub struct BackupAccess(pub Password);
 /// Gets the archive that this node finds at a destination. Fails if the archive is this cluster's and the node cannot write to
 /// it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ReachArchive {
+pub struct ProbeArchive {
     /// The address of the destination.
     pub place: String,
     /// Its credential.
     pub secret: BackupAccess,
 }
-call!(ReachArchive, "backup/reach", Option<ArchiveRow>);
+call!(ProbeArchive, "backup/reach", Option<ArchiveRow>);
 
 /// The reply to [`ProbeArchive`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -139,7 +139,7 @@ pub struct ArchiveRow {
 
 /// Creates an archive at an empty destination.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MakeArchive {
+pub struct CreateArchive {
     /// The address of the destination.
     pub place: String,
     /// Its credential.
@@ -149,11 +149,11 @@ pub struct MakeArchive {
     /// That key, sealed to the cluster's CA, in base64.
     pub secret_key: Password,
 }
-call!(change MakeArchive, "backup/make", ());
+call!(change CreateArchive, "backup/make", ());
 
 /// Sets the backup destination to an existing archive and starts a run. The reply identifies the run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SetBackupPlace {
+pub struct SetBackupDestination {
     /// The address of the destination.
     pub place: String,
     /// Its credential.
@@ -163,7 +163,7 @@ pub struct SetBackupPlace {
     /// The cluster's previous destination, as known to the caller.
     pub replaces: Option<String>,
 }
-call!(change SetBackupPlace, "backup/place", u64);
+call!(change SetBackupDestination, "backup/place", u64);
 
 /// Starts a run. The reply identifies it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -92,11 +92,11 @@ pub struct RecoverGroup {
     /// Whether to perform the recovery: the administrator accepts the possible data loss.
     pub accept_data_loss: bool,
 }
-call!(change RecoverGroup, "group/recover", GroupLeft);
+call!(change RecoverGroup, "group/recover", GroupRecoveryReport);
 
 /// The reply to [`RecoverGroup`]: the surviving state of the group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GroupLeft {
+pub struct GroupRecoveryReport {
     /// The group.
     pub group: u32,
     /// The shelf of the replica that the group is recovered from, as `node/shelf`.

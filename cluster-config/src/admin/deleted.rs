@@ -61,7 +61,7 @@ pub struct DeletedReport {
     pub latest: Vec<DeletedRow>,
     /// Mail that matches but is not selected.
     #[serde(flatten)]
-    pub left_out: LeftOut,
+    pub left_out: ExcludedMail,
 }
 
 /// Mail that was deleted with a folder, or expunged from it.
@@ -100,16 +100,16 @@ pub struct DeletedRow {
 
 /// Mail that matches a filter but is excluded from the selection.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LeftOut {
+pub struct ExcludedMail {
     /// Expunged drafts.
     pub drafts: u64,
     /// The folders in which the account still has copies.
-    pub still_there: Vec<StillThereRow>,
+    pub still_there: Vec<RemainingCopiesRow>,
 }
 
 /// A folder that still has copies of deleted messages.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StillThereRow {
+pub struct RemainingCopiesRow {
     /// Its name.
     pub folder: String,
     /// The number of messages that it has a copy of.
@@ -127,7 +127,7 @@ pub struct Undelete {
     #[serde(default)]
     pub over_quota: bool,
 }
-call!(change Undelete, "mailbox/undelete", DeletedChanged);
+call!(change Undelete, "mailbox/undelete", DeletedMailOutcome);
 
 /// Permanently purges deleted mail, with every retained copy of it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -137,11 +137,11 @@ pub struct ForgetDeleted {
     /// The selection.
     pub filter: DeletedFilter,
 }
-call!(change ForgetDeleted, "mailbox/forget", DeletedChanged);
+call!(change ForgetDeleted, "mailbox/forget", DeletedMailOutcome);
 
 /// The result of one [`Undelete`] or [`ForgetDeleted`] call.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DeletedChanged {
+pub struct DeletedMailOutcome {
     /// Messages restored or purged.
     pub messages: u64,
     /// Their bytes.
@@ -154,5 +154,5 @@ pub struct DeletedChanged {
     pub trouble: Option<String>,
     /// Mail that matches but was not selected.
     #[serde(flatten)]
-    pub left_out: LeftOut,
+    pub left_out: ExcludedMail,
 }

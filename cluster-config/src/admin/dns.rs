@@ -9,12 +9,12 @@ use crate::dns::PublicNode;
 
 /// Gets the addresses at which clients reach the nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GetPublic {}
-call!(GetPublic, "dns/public", PublicReport);
+pub struct GetPublicAddresses {}
+call!(GetPublicAddresses, "dns/public", PublicAddressReport);
 
 /// The reply to [`GetPublicAddresses`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PublicReport {
+pub struct PublicAddressReport {
     /// All nodes, by name.
     pub nodes: Vec<PublicNode>,
     /// The node that should currently hold the floating addresses.
@@ -23,8 +23,8 @@ pub struct PublicReport {
 
 /// Lists this node's connections to the floating addresses. Only another node may call it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ListFloating {}
-call!(ListFloating, "floating/connections", Vec<FloatingConnection>);
+pub struct ListFloatingConnections {}
+call!(ListFloatingConnections, "floating/connections", Vec<FloatingConnection>);
 
 /// A TCP connection to a floating address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

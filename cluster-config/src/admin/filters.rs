@@ -23,7 +23,7 @@ pub struct FilterRow {
 impl FilterRow {
     /// Whether none of the hosts among `rows` answers for this filter and node.
     #[must_use]
-    pub fn is_absent(&self, rows: &[Self]) -> bool {
+    pub fn all_hosts_down(&self, rows: &[Self]) -> bool {
         let mut hosts = rows
             .iter()
             .filter(|row| row.node == self.node && row.filter == self.filter);
@@ -32,12 +32,12 @@ impl FilterRow {
 
     /// Describes this host's problem and its effect on mail. `rows` contains the other hosts.
     #[must_use]
-    pub fn note(&self, rows: &[Self]) -> Option<String> {
-        let then = match (self.is_absent(rows), self.defers) {
+    pub fn describe_problem(&self, rows: &[Self]) -> Option<String> {
+        let effect = match (self.all_hosts_down(rows), self.defers) {
             (false, _) => "another host is asked",
             (true, false) => "mail is delivered unchecked",
             (true, true) => "mail is deferred",
         };
-        Some(format!("{}; {then}", self.trouble.as_ref()?))
+        Some(format!("{}; {effect}", self.trouble.as_ref()?))
     }
 }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Done, Drained};
+use super::{Call, Done, DrainReply};
 use crate::{Inventory, NodeEntry};
 
 /// Gets the cluster's nodes and shelves.
@@ -40,7 +40,7 @@ pub struct DrainNode {
     /// Drains it even if that reduces the cluster's fault tolerance.
     pub accept_risk: bool,
 }
-call!(change DrainNode, "node/drain", Drained);
+call!(change DrainNode, "node/drain", DrainReply);
 
 /// Removes a node permanently.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -39,11 +39,11 @@ pub struct ListWithoutScram {
     /// [`WithoutScramPage::next`] of the previous page.
     pub after: Option<u64>,
 }
-call!(ListWithoutScram, "account/without-scram", WithoutScram);
+call!(ListWithoutScram, "account/without-scram", WithoutScramPage);
 
 /// The reply to [`ListWithoutScram`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WithoutScram {
+pub struct WithoutScramPage {
     /// The accounts of this page that lack keys, maybe none.
     pub rows: Vec<AccountRow>,
     /// The id of the account after which the next page begins; absent after the last page.

@@ -13,7 +13,7 @@ call!(GetPlan, "plan", PlanReport);
 /// Changes the state of the rebalance. An action that does not apply in the current state has no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "action", rename_all = "lowercase")]
-pub enum SteerPlan {
+pub enum ControlRebalance {
     /// Starts or continues the rebalance.
     Start {
         /// If absent, the current pace, or else normal.
@@ -26,7 +26,7 @@ pub enum SteerPlan {
     /// Ends the rebalance.
     Stop,
 }
-call!(change SteerPlan, "plan/steer", PlanReport);
+call!(change ControlRebalance, "plan/steer", PlanReport);
 
 /// The reply to [`GetPlan`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

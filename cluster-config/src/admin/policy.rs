@@ -84,10 +84,10 @@ pub enum PolicyChange {
 
 /// Turns subaddressing (`ann+anything` reaches `ann`) on or off for a domain.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SetDetail {
+pub struct SetSubaddressing {
     /// The domain.
     pub domain: String,
     /// The new state.
     pub enabled: bool,
 }
-call!(change SetDetail, "domain/detail", Done);
+call!(change SetSubaddressing, "domain/detail", Done);

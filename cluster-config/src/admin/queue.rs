@@ -84,12 +84,12 @@ impl QueueRow {
     /// Why it waits. Also works for a row from an older node.
     #[must_use]
     pub fn reason(&self) -> QueueReason {
-        let here = if self.is_full {
+        let local_reason = if self.is_full {
             QueueReason::Full
         } else {
             QueueReason::Group
         };
-        self.reason.unwrap_or(here)
+        self.reason.unwrap_or(local_reason)
     }
 
     /// The domain of the recipient.
@@ -178,7 +178,7 @@ impl QueueFilter {
     /// Whether the filter may select undeliverable mail. Such mail is no longer in transit, so it must be selected by id or
     /// reason.
     #[must_use]
-    pub fn asks_for_undeliverable(&self) -> bool {
+    pub fn includes_undeliverable(&self) -> bool {
         self.reason
             .map_or(!self.ids.is_empty(), |reason| reason == QueueReason::Undeliverable)
     }
@@ -187,25 +187,31 @@ impl QueueFilter {
     #[must_use]
     pub fn selects(&self, row: &QueueRow) -> bool {
         let is_id = |id: &String| id.eq_ignore_ascii_case(&row.id) || Some(id) == row.message_id.as_ref();
-        let is_from = |from: &String| row.charged_to.iter().chain([&row.sender]).any(|own| is_same(from, own));
+        let is_from = |from: &String| {
+            row.charged_to
+                .iter()
+                .chain([&row.sender])
+                .any(|own| is_same_address(from, own))
+        };
         let is_domain = |name: &String| Domain::new(name).is_ok_and(|name| name.as_str() == row.domain());
-        let has_said = |words: &String| {
+        let last_reply_contains = |needle: &String| {
             row.last
                 .iter()
-                .any(|last| last.to_lowercase().contains(&words.to_lowercase()))
+                .any(|last| last.to_lowercase().contains(&needle.to_lowercase()))
         };
         (self.ids.is_empty() || self.ids.iter().any(is_id))
             && self.reason.is_none_or(|reason| reason == row.reason())
-            && (row.reason() != QueueReason::Undeliverable || self.asks_for_undeliverable())
-            && self.recipient.iter().all(|to| is_same(to, &row.recipient))
+            && (row.reason() != QueueReason::Undeliverable || self.includes_undeliverable())
+            && self.recipient.iter().all(|to| is_same_address(to, &row.recipient))
             && self.from.iter().all(is_from)
             && self.domain.iter().all(is_domain)
-            && self.said.iter().all(has_said)
+            && self.said.iter().all(last_reply_contains)
     }
 }
 
-fn is_same(named: &str, own: &str) -> bool {
-    named.eq_ignore_ascii_case(own) || Address::new(named).is_ok_and(|named| named.quoted().eq_ignore_ascii_case(own))
+fn is_same_address(requested: &str, own: &str) -> bool {
+    requested.eq_ignore_ascii_case(own)
+        || Address::new(requested).is_ok_and(|requested| requested.quoted().eq_ignore_ascii_case(own))
 }
 
 /// Counts the queued deliveries of a mail group.
@@ -266,13 +272,13 @@ impl QueueSum {
     /// Adds it to the sum of the same name and reason.
     pub fn add_to(self, sums: &mut BTreeMap<(String, QueueReason), Self>) {
         let key = (self.name.clone(), self.reason);
-        let mut both = self;
+        let mut merged = self;
         if let Some(other) = sums.remove(&key) {
-            let deliveries = both.deliveries + other.deliveries;
-            both = std::cmp::min_by_key(other, both, |sum| sum.oldest_ms);
-            both.deliveries = deliveries;
+            let deliveries = merged.deliveries + other.deliveries;
+            merged = std::cmp::min_by_key(other, merged, |sum| sum.oldest_ms);
+            merged.deliveries = deliveries;
         }
-        sums.insert(key, both);
+        sums.insert(key, merged);
     }
 }
 
@@ -378,7 +384,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_filter_selects_what_meets_all_of_its_conditions() {
+    fn queue_filter_requires_all_conditions_to_match() {
         let row = QueueRow {
             id: "4f2a".to_owned(),
             recipient: "Bob@xn--bcher-kva.example".to_owned(),

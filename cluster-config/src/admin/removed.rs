@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{AccountMade, Call, Done, Page, Password};
+use super::{AccountCreated, Call, Done, Page, Password};
 
 /// Removes an account. Its mail is retained for `removed_mail_days` of the cluster file, and then erased.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,7 +42,7 @@ pub struct RestoreAccount {
     /// A new password; the old one was discarded.
     pub password: Password,
 }
-call!(change RestoreAccount, "account/restore", AccountMade);
+call!(change RestoreAccount, "account/restore", AccountCreated);
 
 /// Erases the mail of a removed account now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

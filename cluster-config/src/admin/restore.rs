@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Password, StillThereRow};
+use super::{Call, Password, RemainingCopiesRow};
 
 /// Gets the label of an archive. A reply shows that the node can reach the archive.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,13 +37,13 @@ pub struct StartRestore {
     pub key_password: Password,
     /// What to restore.
     #[serde(flatten)]
-    pub order: RestoreOrder,
+    pub order: RestoreSpec,
 }
 call!(change StartRestore, "backup/restore", u64);
 
 /// Selects the mail to restore, and its destination.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RestoreOrder {
+pub struct RestoreSpec {
     /// Account addresses; `None` for all accounts in the archived state.
     pub accounts: Option<Vec<String>>,
     /// These folders and their subfolders; empty for all.
@@ -107,11 +107,11 @@ pub struct RestoredAccount {
     /// The selected folders.
     pub folders: Vec<RestoredFolder>,
     /// The other folders to which selected messages have moved.
-    pub still_there: Vec<StillThereRow>,
+    pub still_there: Vec<RemainingCopiesRow>,
     /// How many messages were skipped because the backup lacks their bodies.
     pub lacking: u64,
     /// The first few of the skipped messages.
-    pub lacking_first: Vec<LackingRow>,
+    pub lacking_first: Vec<MissingBodyRow>,
     /// Bytes that the restore needs on each shelf of the account's group, at most.
     #[serde(default)]
     pub needed_bytes: Option<u64>,
@@ -147,7 +147,7 @@ pub struct RestoredFolder {
 
 /// A message whose body the backup lacks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LackingRow {
+pub struct MissingBodyRow {
     /// Its folder in the archive.
     pub folder: String,
     /// Its UID there.
@@ -160,7 +160,7 @@ pub struct LackingRow {
 
 /// The standard input of `holdfast-node --check-backup`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ReplayOrder {
+pub struct BackupCheckInput {
     /// The archive.
     pub archive: GetLabel,
     /// The backup key.
@@ -169,7 +169,7 @@ pub struct ReplayOrder {
 
 /// The standard output of `holdfast-node --check-backup`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Replayed {
+pub struct BackupCheckOutput {
     /// The accounts of the latest state.
     pub accounts: u64,
     /// Their messages.

@@ -37,11 +37,11 @@ pub struct ShelfReport {
 
 /// Triggers an immediate check of a shelf that is not in use.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LookAtShelf {
+pub struct RecheckShelf {
     /// Its name on the node.
     pub shelf: String,
 }
-call!(change LookAtShelf, "shelf/look", Done);
+call!(change RecheckShelf, "shelf/look", Done);
 
 /// Scrubs a shelf: reads all its data from disk and repairs any damage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,11 +83,11 @@ pub struct DrainShelf {
     #[serde(default)]
     pub accept_risk: bool,
 }
-call!(change DrainShelf, "shelf/drain", Drained);
+call!(change DrainShelf, "shelf/drain", DrainReply);
 
 /// The reply to [`DrainShelf`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Drained {
+pub struct DrainReply {
     /// The number of replicas currently on the shelf.
     pub copies: usize,
 }
@@ -98,11 +98,11 @@ pub struct ProbeShelf {
     /// Its name on the node.
     pub shelf: String,
 }
-call!(ProbeShelf, "shelf/probe", Probed);
+call!(ProbeShelf, "shelf/probe", ShelfProbeReport);
 
 /// The reply to [`ProbeShelf`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Probed {
+pub struct ShelfProbeReport {
     /// In order of execution.
     pub steps: Vec<ProbeRow>,
 }

@@ -49,7 +49,7 @@ call!(ListMailboxes, "mailbox/list", Vec<MailboxRow>);
 
 /// Assigns a special use (RFC 6154) to a mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ChooseUse {
+pub struct SetSpecialUse {
     /// An address of the account.
     pub address: String,
     /// The use, as in `\Sent`.
@@ -57,7 +57,7 @@ pub struct ChooseUse {
     /// The full name of the mailbox; `None` selects it by name automatically.
     pub mailbox: Option<String>,
 }
-call!(change ChooseUse, "mailbox/use", Done);
+call!(change SetSpecialUse, "mailbox/use", Done);
 
 /// One mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

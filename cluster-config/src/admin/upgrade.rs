@@ -17,7 +17,7 @@ pub struct UpgradeReport {
     /// The level that groups may adopt. Only [`RaiseLevel`] raises it, and nothing lowers it.
     pub allowed: LevelRow,
     /// Every node, with the version and level that it reported at its last start.
-    pub nodes: Vec<AnnouncedRow>,
+    pub nodes: Vec<NodeVersionRow>,
     /// Every group, the system group first.
     pub groups: Vec<GroupLevelRow>,
     /// The level after the allowed one, if the responding node supports it.
@@ -46,7 +46,7 @@ impl From<LevelMark> for LevelRow {
 
 /// The version and level that a node reported.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AnnouncedRow {
+pub struct NodeVersionRow {
     /// Name of the node.
     pub node: String,
     /// The highest level that the node supports; absent if it has not reported one.

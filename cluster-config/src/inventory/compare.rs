@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use super::{Inventory, NodeEndpoint, NodeEntry, ShelfEntry};
-use crate::{ClusterConfig, ListenAt, Listener, NodeConfig, ShelfDir};
+use crate::{ClusterConfig, Listener, ListenerBinding, NodeConfig, ShelfDir};
 
 impl Inventory {
     /// Lists the differences from a cluster file, one line each, with the fix.
@@ -12,7 +12,7 @@ impl Inventory {
         let mut lines = Vec::new();
         for node in &config.nodes {
             let name = node.name.as_str();
-            match (self.node(name), self.former(name)) {
+            match (self.node(name), self.removed_node(name)) {
                 (Some(entry), _) => lines.extend(entry.differences(node)),
                 (None, Some(former)) => {
                     let how = if former.is_refused { "refused" } else { "removed" };
@@ -35,16 +35,21 @@ impl Inventory {
     /// Returns the cluster file without removed nodes, and with the nodes and shelves that it lacks. The added ones have no
     /// paths, so the result can only be used for calling nodes.
     #[must_use]
-    pub fn complete(&self, config: &ClusterConfig) -> ClusterConfig {
+    pub fn complete_config(&self, config: &ClusterConfig) -> ClusterConfig {
         let mut config = config.clone();
-        config.nodes.retain(|node| self.former(node.name.as_str()).is_none());
+        config
+            .nodes
+            .retain(|node| self.removed_node(node.name.as_str()).is_none());
         for entry in &self.nodes {
             if config.node(&entry.name).is_none() {
                 config.nodes.extend(entry.as_config());
             }
             if let Some(node) = config.nodes.iter_mut().find(|node| node.name.as_str() == entry.name) {
-                let lacking: Vec<_> = entry.lacking_in(node).filter_map(ShelfEntry::as_config).collect();
-                node.shelves.extend(lacking);
+                let missing: Vec<_> = entry
+                    .shelves_missing_from(node)
+                    .filter_map(ShelfEntry::as_config)
+                    .collect();
+                node.shelves.extend(missing);
             }
         }
         config
@@ -55,13 +60,13 @@ impl NodeEntry {
     /// Lists the differences from the node's table in a cluster file, one line each.
     #[must_use]
     pub fn differences(&self, config: &NodeConfig) -> Vec<String> {
-        let (name, written, mut lines) = (&self.name, NodeEndpoint::of(config), Vec::new());
+        let (name, configured, mut lines) = (&self.name, NodeEndpoint::of(config), Vec::new());
         if config.id.is_some_and(|id| id != self.id) {
             lines.push(format!("node {name} has the id {} in the cluster", self.id));
         }
-        if let Some(reach) = self.reach.as_ref().filter(|reach| **reach != written) {
+        if let Some(reach) = self.reach.as_ref().filter(|reach| **reach != configured) {
             lines.push(format!(
-                "node {name} is at {reach} in the cluster, and at {written} in the file"
+                "node {name} is at {reach} in the cluster, and at {configured} in the file"
             ));
         }
         for dir in &config.shelves {
@@ -72,16 +77,16 @@ impl NodeEntry {
                 ));
                 continue;
             };
-            let mut written = ShelfEntry::of(shelf.id, dir);
+            let mut configured = ShelfEntry::of(shelf.id, dir);
             if self.reach.is_none() {
                 // A bootstrap plan has no weights. The node registers them together with its address.
-                written.weight = shelf.weight;
+                configured.weight = shelf.weight;
             }
-            if written != *shelf {
-                lines.push(format!("shelf {place} has {} in the cluster, and {} in the file: holdfast shelf add {place} takes that over", shelf.traits(), written.traits()));
+            if configured != *shelf {
+                lines.push(format!("shelf {place} has {} in the cluster, and {} in the file: holdfast shelf add {place} takes that over", shelf.describe_attributes(), configured.describe_attributes()));
             }
         }
-        for shelf in self.lacking_in(config) {
+        for shelf in self.shelves_missing_from(config) {
             lines.push(format!(
                 "shelf {name}/{} is only in the cluster: write it into the file",
                 shelf.name
@@ -90,7 +95,7 @@ impl NodeEntry {
         lines
     }
 
-    fn lacking_in(&self, config: &NodeConfig) -> impl Iterator<Item = &ShelfEntry> {
+    fn shelves_missing_from(&self, config: &NodeConfig) -> impl Iterator<Item = &ShelfEntry> {
         self.shelves
             .iter()
             .filter(|shelf| config.shelves.iter().all(|dir| dir.name.as_str() != shelf.name))
@@ -100,7 +105,7 @@ impl NodeEntry {
         let reach = self.reach.as_ref()?;
         let admin = reach
             .admin_port
-            .map(|port| (Listener::Admin, ListenAt { bind: Vec::new(), port }));
+            .map(|port| (Listener::Admin, ListenerBinding { bind: Vec::new(), port }));
         Some(NodeConfig {
             name: self.name.parse().ok()?,
             id: Some(self.id),
@@ -121,7 +126,7 @@ impl NodeEntry {
 impl ShelfEntry {
     /// Formats its weight and labels.
     #[must_use]
-    pub fn traits(&self) -> String {
+    pub fn describe_attributes(&self) -> String {
         let labels = [
             ("rack", &self.labels.rack),
             ("enclosure", &self.labels.enclosure),

@@ -20,7 +20,7 @@ use crate::keys::{KnownKeys, Lineage};
 /// Verifies a lineage, and delegates everything else to the CA's verifier.
 #[derive(Debug)]
 pub(super) struct Verifier<V: ?Sized> {
-    pub(super) known: KnownKeys,
+    pub(super) known_keys: KnownKeys,
     pub(super) authority: Arc<V>,
 }
 
@@ -36,12 +36,12 @@ impl<V: ?Sized> Verifier<V> {
         let Some(lineage) = Lineage::of(chain) else {
             return by_authority(chain.first().ok_or(Error::NoCertificatesPresented)?, now);
         };
-        let at = match self.known.has_admitted(&lineage) {
+        let at = match self.known_keys.has_admitted(&lineage) {
             true => UnixTime::since_unix_epoch(Duration::from_secs(lineage.admitted_s())),
             false => now,
         };
         let verified = by_authority(&chain[lineage.renewals() as usize], at)?;
-        if !lineage.is_unbroken() {
+        if !lineage.has_valid_signatures() {
             return Err(CertificateError::BadSignature.into());
         }
         Ok(verified)

@@ -60,9 +60,14 @@ fn domains(report: &mut Report<'_>, key: &str, list: &Option<List>) -> Vec<Domai
 }
 
 /// Validates a name, and reports it if it is already in `used_names`.
-fn new_name(report: &mut Report<'_>, key: &str, text: &Spanned<String>, taken: &mut BTreeSet<Name>) -> Option<Name> {
+fn unique_name(
+    report: &mut Report<'_>,
+    key: &str,
+    text: &Spanned<String>,
+    used_names: &mut BTreeSet<Name>,
+) -> Option<Name> {
     let name = report.name(key, text)?;
-    if !taken.insert(name.clone()) {
+    if !used_names.insert(name.clone()) {
         let what = format!("{name} is used twice");
         report.add(Some(text.span()), key, what, "give each a name of its own");
     }
@@ -70,15 +75,15 @@ fn new_name(report: &mut Report<'_>, key: &str, text: &Spanned<String>, taken: &
 }
 
 /// Reports a list that is present but empty.
-fn filled(report: &mut Report<'_>, key: &str, list: &Option<List>) {
+fn check_not_empty(report: &mut Report<'_>, key: &str, list: &Option<List>) {
     if let Some(list) = list.as_ref().filter(|list| list.get_ref().is_empty()) {
         report.add(Some(list.span()), key, "there is none", "list some, or leave this out");
     }
 }
 
-fn block_list(report: &mut Report<'_>, table: &BlockListTable, taken: &mut BTreeSet<Name>) -> Option<BlockList> {
+fn block_list(report: &mut Report<'_>, table: &BlockListTable, used_names: &mut BTreeSet<Name>) -> Option<BlockList> {
     let key = |rest: &str| format!("inbound: block_list {}: {rest}", table.name.get_ref());
-    filled(report, &key("hits"), &table.hits);
+    check_not_empty(report, &key("hits"), &table.hits);
     for text in items(&table.hits).filter(|text| !text.get_ref().starts_with("127.")) {
         let advice = "write answers of the list, as 127.0.0.2 or 127.0.0.4/30";
         report.add(
@@ -88,27 +93,27 @@ fn block_list(report: &mut Report<'_>, table: &BlockListTable, taken: &mut BTree
             advice,
         );
     }
-    let usual = Networks::new(Vec::from_iter("127.0.0.0/24".parse().ok())).unwrap_or_default();
-    let name = new_name(report, &key("name"), &table.name, taken);
+    let default_hits = Networks::new(Vec::from_iter("127.0.0.0/24".parse().ok())).unwrap_or_default();
+    let name = unique_name(report, &key("name"), &table.name, used_names);
     Some(BlockList {
-        hits: report.networks(&key("hits"), table.hits.as_ref(), usual),
-        action: given(&table.action).unwrap_or(BlockAction::Signal),
+        hits: report.networks(&key("hits"), table.hits.as_ref(), default_hits),
+        action: optional_value(&table.action).unwrap_or(BlockAction::Signal),
         zone: service_name(report, &key("zone"), &table.zone)?,
         name: name?,
     })
 }
 
-fn given<T: Copy>(value: &Option<Spanned<T>>) -> Option<T> {
+fn optional_value<T: Copy>(value: &Option<Spanned<T>>) -> Option<T> {
     value.as_ref().map(|value| *value.get_ref())
 }
 
 fn subscription(
     report: &mut Report<'_>,
     table: &SubscriptionTable,
-    taken: &mut BTreeSet<Name>,
+    used_names: &mut BTreeSet<Name>,
 ) -> Option<Subscription> {
     let key = |rest: &str| format!("inbound: subscription {}: {rest}", table.name.get_ref());
-    let name = new_name(report, &key("name"), &table.name, taken);
+    let name = unique_name(report, &key("name"), &table.name, used_names);
     let (hours, range) = (table.max_age_hours.as_ref(), 1..=LIST_AGE_HOURS_MAX);
     let hours = report.number(&key("max_age_hours"), hours, range, LIST_AGE_HOURS_DEFAULT);
     let source = match (&table.url, &table.file, &table.root) {
@@ -131,7 +136,7 @@ fn subscription(
     })
 }
 
-fn filter(report: &mut Report<'_>, table: &FilterTable, taken: &mut BTreeSet<Name>) -> Option<FilterConfig> {
+fn filter(report: &mut Report<'_>, table: &FilterTable, used_names: &mut BTreeSet<Name>) -> Option<FilterConfig> {
     let kind = *table.kind.get_ref();
     let by_kind = Spanned::new(table.kind.span(), kind.to_string());
     let name = table.name.as_ref().unwrap_or(&by_kind);
@@ -141,11 +146,11 @@ fn filter(report: &mut Report<'_>, table: &FilterTable, taken: &mut BTreeSet<Nam
         FilterKind::Spamd => (783, 783, SPAMD_BYTES_DEFAULT, WhenAbsent::Deliver),
         FilterKind::Clamd => (3_310, 3_310, CLAMD_BYTES_DEFAULT, WhenAbsent::Defer),
     };
-    for (rest, span) in foreign_keys(table) {
+    for (rest, span) in inapplicable_keys(table) {
         let what = format!("a filter of the kind {kind} does not use it");
         report.add(Some(span), &key(rest), what, "leave this out");
     }
-    filled(report, &key("domains"), &table.domains);
+    check_not_empty(report, &key("domains"), &table.domains);
     let (timeout, range) = (table.timeout_s.as_ref(), 1..=FILTER_TIMEOUT_S_MAX);
     let timeout_s = report.number(&key("timeout_s"), timeout, range, FILTER_TIMEOUT_S_DEFAULT);
     let (score, largest) = (table.refuse_score.as_ref(), table.message_bytes_max.as_ref());
@@ -154,19 +159,19 @@ fn filter(report: &mut Report<'_>, table: &FilterTable, taken: &mut BTreeSet<Nam
         kind,
         hosts: hosts(report, &key("hosts"), &table.hosts, port),
         timeout: Duration::from_secs(timeout_s.into()),
-        when_absent: given(&table.when_absent).unwrap_or(when_absent),
-        at_most: given(&table.at_most).unwrap_or(AtMost::Refuse),
+        when_absent: optional_value(&table.when_absent).unwrap_or(when_absent),
+        at_most: optional_value(&table.at_most).unwrap_or(AtMost::Refuse),
         refuse_score: score.map(|_| report.number(&key("refuse_score"), score, 1..=u32::from(u16::MAX), 1)),
         message_bytes_max: report.number(&key("message_bytes_max"), largest, 1..=MESSAGE_BYTES_MAX, bytes),
         domains: domains(report, &key("domains"), &table.domains),
         learn_hosts: learn_hosts.map_or_else(Vec::new, |list| hosts(report, &key("learn_hosts"), list, learn_port)),
         password_file: table.password_file.as_ref().map(|file| report.path(file.get_ref())),
-        name: new_name(report, &key("name"), name, taken)?,
+        name: unique_name(report, &key("name"), name, used_names)?,
     })
 }
 
 /// The keys of a filter that only apply to other kinds, with their positions.
-fn foreign_keys(table: &FilterTable) -> impl Iterator<Item = (&'static str, std::ops::Range<usize>)> {
+fn inapplicable_keys(table: &FilterTable) -> impl Iterator<Item = (&'static str, std::ops::Range<usize>)> {
     let kind = *table.kind.get_ref();
     let score = table.refuse_score.as_ref().filter(|_| kind != FilterKind::Spamd);
     let learn = table.learn_hosts.as_ref().filter(|_| kind == FilterKind::Clamd);

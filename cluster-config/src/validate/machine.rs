@@ -7,22 +7,22 @@ use std::path::{Path, PathBuf};
 use super::Report;
 use crate::config::NodeConfig;
 use crate::file::NodeTable;
-use crate::listener::{ListenAt, Listener, Transport};
+use crate::listener::{Listener, ListenerBinding, Transport};
 
 /// `nodes` are the entries of `tables` that are individually valid. Both are in file order.
 pub(super) fn check(report: &mut Report<'_>, tables: &[NodeTable], nodes: &[NodeConfig]) {
-    unique(report, tables);
+    check_unique_names_and_ids(report, tables);
     let located: Vec<Located<'_>> = nodes.iter().filter_map(|node| Located::of(tables, node)).collect();
     for (at, node) in located.iter().enumerate() {
         let before = located[..at].iter().filter(|other| other.node.host == node.node.host);
         let mut same_host: Vec<&Located<'_>> = before.collect();
-        if let Some(what) = same_host.iter().find_map(|other| copied(node, other)) {
+        if let Some(what) = same_host.iter().find_map(|other| describe_duplicate_node(node, other)) {
             let advice = "correct the host, or give each node of one machine its own base_port and directories";
             report.add(Some(node.table.host.span()), &node.key("host"), what, advice);
             same_host.clear();
         }
-        ports(report, node, &same_host);
-        paths(report, node, &same_host);
+        check_ports(report, node, &same_host);
+        check_paths(report, node, &same_host);
         if located.len() > 1 && !node.node.listeners.contains_key(&Listener::Quic) {
             let what = "a node without its QUIC listener cannot be part of a cluster of several";
             report.add(Some(node.span()), &node.key("listeners: quic"), what, "switch it on");
@@ -51,7 +51,7 @@ impl<'a> Located<'a> {
     }
 }
 
-fn unique(report: &mut Report<'_>, tables: &[NodeTable]) {
+fn check_unique_names_and_ids(report: &mut Report<'_>, tables: &[NodeTable]) {
     for (at, table) in tables.iter().enumerate() {
         let name = table.name.get_ref();
         if tables[..at].iter().any(|other| other.name.get_ref() == name) {
@@ -77,16 +77,16 @@ fn unique(report: &mut Report<'_>, tables: &[NodeTable]) {
 }
 
 /// If two nodes of one host share several ports, describes all their conflicts in one line, since these have a single cause.
-fn copied(node: &Located<'_>, other: &Located<'_>) -> Option<String> {
+fn describe_duplicate_node(node: &Located<'_>, other: &Located<'_>) -> Option<String> {
     let (ours, theirs) = (&node.node.listeners, &other.node.listeners);
     let shared = ours
         .iter()
-        .filter(|(listener, at)| theirs.get(listener).is_some_and(|taken| meet(at, taken)));
+        .filter(|(listener, at)| theirs.get(listener).is_some_and(|taken| bindings_overlap(at, taken)));
     let ports = Some(shared.count()).filter(|ports| *ports > 1)?;
     let (name, host) = (&other.node.name, &node.node.host);
     let mut what = format!("node {name} is on {host} too, and uses the same {ports} ports");
-    let taken = used(other);
-    for own in used(node) {
+    let taken = used_paths(other);
+    for own in used_paths(node) {
         if taken.iter().any(|taken| taken.path == own.path) {
             what += &format!(", {}", own.path.display());
         }
@@ -94,7 +94,7 @@ fn copied(node: &Located<'_>, other: &Located<'_>) -> Option<String> {
     Some(what)
 }
 
-fn ports(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]) {
+fn check_ports(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]) {
     for (listener, at) in &node.node.listeners {
         for other in same_host.iter().copied().chain([node]) {
             let own = std::ptr::eq(other.node, node.node);
@@ -102,7 +102,7 @@ fn ports(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]
                 // If two listeners of one node conflict, the later one is reported.
                 let earlier = !own || *candidate < listener;
                 let is_shared = |transport| candidate.uses(transport) && listener.uses(transport);
-                earlier && (is_shared(Transport::Tcp) || is_shared(Transport::Udp)) && meet(at, taken)
+                earlier && (is_shared(Transport::Tcp) || is_shared(Transport::Udp)) && bindings_overlap(at, taken)
             });
             if let Some((taken_by, _)) = clash {
                 let what = format!(
@@ -128,7 +128,7 @@ fn ports(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]
     }
 }
 
-fn meet(one: &ListenAt, other: &ListenAt) -> bool {
+fn bindings_overlap(one: &ListenerBinding, other: &ListenerBinding) -> bool {
     let overlap =
         |a: &IpAddr, b: &IpAddr| a == b || (a.is_ipv4() == b.is_ipv4() && (a.is_unspecified() || b.is_unspecified()));
     one.port == other.port && one.bind.iter().any(|a| other.bind.iter().any(|b| overlap(a, b)))
@@ -136,7 +136,7 @@ fn meet(one: &ListenAt, other: &ListenAt) -> bool {
 
 /// The purpose of a path. A shelf may be inside its node's state directory, and nothing may be inside a shelf.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Use {
+enum PathPurpose {
     State,
     Shelf,
     Socket,
@@ -144,15 +144,15 @@ enum Use {
 
 struct UsedPath {
     path: PathBuf,
-    purpose: Use,
+    purpose: PathPurpose,
     what: String,
     span: Range<usize>,
 }
 
-fn used(node: &Located<'_>) -> Vec<UsedPath> {
+fn used_paths(node: &Located<'_>) -> Vec<UsedPath> {
     let mut used = vec![UsedPath {
         path: node.node.state_dir.clone(),
-        purpose: Use::State,
+        purpose: PathPurpose::State,
         what: node.key("state_dir"),
         span: node.table.state_dir.span(),
     }];
@@ -164,7 +164,7 @@ fn used(node: &Located<'_>) -> Vec<UsedPath> {
             .find(|table| table.name.get_ref() == shelf.name.as_str());
         used.push(UsedPath {
             path: shelf.path.clone(),
-            purpose: Use::Shelf,
+            purpose: PathPurpose::Shelf,
             what: node.key(&format!("shelf {}: path", shelf.name)),
             span: table.map_or_else(|| node.span(), |table| table.path.span()),
         });
@@ -172,7 +172,7 @@ fn used(node: &Located<'_>) -> Vec<UsedPath> {
     if let (Some(socket), Some(table)) = (&node.node.lmtp_socket, &node.table.lmtp_socket) {
         used.push(UsedPath {
             path: socket.path.clone(),
-            purpose: Use::Socket,
+            purpose: PathPurpose::Socket,
             what: node.key("lmtp_socket"),
             span: table.span(),
         });
@@ -180,10 +180,10 @@ fn used(node: &Located<'_>) -> Vec<UsedPath> {
     used
 }
 
-fn paths(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]) {
-    let mut before: Vec<UsedPath> = same_host.iter().flat_map(|other| used(other)).collect();
-    for path in used(node) {
-        if path.purpose != Use::Socket && path.path.parent().is_none() {
+fn check_paths(report: &mut Report<'_>, node: &Located<'_>, same_host: &[&Located<'_>]) {
+    let mut before: Vec<UsedPath> = same_host.iter().flat_map(|other| used_paths(other)).collect();
+    for path in used_paths(node) {
+        if path.purpose != PathPurpose::Socket && path.path.parent().is_none() {
             let advice = "choose a directory of its own";
             report.add(
                 Some(path.span.clone()),
@@ -206,7 +206,8 @@ fn conflict(path: &UsedPath, other: &UsedPath) -> Option<(String, &'static str)>
         let what = format!("{} is also used by {}", path.path.display(), other.what);
         return Some((what, "give each its own"));
     }
-    let lies_in = |inner: &Path, outer: &UsedPath| outer.purpose == Use::Shelf && inner.starts_with(&outer.path);
+    let lies_in =
+        |inner: &Path, outer: &UsedPath| outer.purpose == PathPurpose::Shelf && inner.starts_with(&outer.path);
     if lies_in(&path.path, other) {
         let what = format!("{} lies inside {}", path.path.display(), other.what);
         return Some((what, "choose directories beside each other"));

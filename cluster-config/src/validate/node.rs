@@ -13,7 +13,7 @@ use crate::file::{ListenerTable, NodeTable};
 use crate::limits::{
     GROUP_NAME_BYTES_MAX, SHELF_WEIGHT_DEFAULT, SHELF_WEIGHT_MAX, SHELVES_PER_NODE_MAX, SOCKET_PATH_BYTES_MAX,
 };
-use crate::listener::{ListenAt, Listener};
+use crate::listener::{Listener, ListenerBinding};
 use crate::tls::RESERVED_SUFFIX;
 
 pub(super) fn check(report: &mut Report<'_>, table: &NodeTable, service: &ServiceConfig) -> Option<NodeConfig> {
@@ -86,7 +86,12 @@ fn host(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> Option<St
     let host = text.get_ref();
     match host.parse::<IpAddr>() {
         Ok(address) if address.is_unspecified() => {
-            report.add(Some(text.span()), &key, format!("{address} is not a reachable address"), advice);
+            report.add(
+                Some(text.span()),
+                &key,
+                format!("{address} is not a reachable address"),
+                advice,
+            );
             None
         }
         Ok(address) => Some(address.to_string()),
@@ -112,7 +117,7 @@ fn listeners(
     key: &str,
     table: &NodeTable,
     service: &ServiceConfig,
-) -> BTreeMap<Listener, ListenAt> {
+) -> BTreeMap<Listener, ListenerBinding> {
     for (name, given) in &table.listeners {
         if !Listener::ALL.iter().any(|listener| listener.name() == name) {
             let known = Listener::ALL.map(Listener::name).join(", ");
@@ -125,14 +130,14 @@ fn listeners(
             );
         }
     }
-    let everywhere = addresses(report, &format!("{key}: bind"), table.bind.as_ref());
-    let everywhere = everywhere.unwrap_or_else(|| vec![IpAddr::V4(Ipv4Addr::UNSPECIFIED)]);
+    let default_bind = addresses(report, &format!("{key}: bind"), table.bind.as_ref());
+    let default_bind = default_bind.unwrap_or_else(|| vec![IpAddr::V4(Ipv4Addr::UNSPECIFIED)]);
     let on = Listener::ALL.into_iter().filter_map(|listener| {
         let given = table.listeners.get(listener.name());
         if listener.is_web() && !service.web && given.is_none() {
             return None;
         }
-        listen_at(report, key, table, listener, given, &everywhere).map(|at| (listener, at))
+        listen_at(report, key, table, listener, given, &default_bind).map(|at| (listener, at))
     });
     on.collect()
 }
@@ -143,8 +148,8 @@ fn listen_at(
     table: &NodeTable,
     listener: Listener,
     given: Option<&Spanned<ListenerTable>>,
-    everywhere: &[IpAddr],
-) -> Option<ListenAt> {
+    default_bind: &[IpAddr],
+) -> Option<ListenerBinding> {
     let node = key;
     let key = format!("{node}: listeners: {}", listener.name());
     let span = given.map_or_else(|| table.name.span(), Spanned::span);
@@ -162,7 +167,7 @@ fn listen_at(
         if listener.is_local() {
             local()
         } else {
-            everywhere.to_vec()
+            default_bind.to_vec()
         }
     });
     let base_port = base_port(table);
@@ -188,7 +193,7 @@ fn listen_at(
             }
         },
     };
-    Some(ListenAt { bind, port })
+    Some(ListenerBinding { bind, port })
 }
 
 fn base_port(table: &NodeTable) -> u16 {

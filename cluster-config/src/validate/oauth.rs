@@ -31,11 +31,11 @@ pub(super) fn check(report: &mut Report<'_>, table: &OauthTable) -> OauthConfig 
         report.add(Some(required.span()), "oauth: require_verified_email", what, advice);
     }
     OauthConfig {
-        issuer: word(report, "oauth: issuer", &table.issuer),
-        audience: word(report, "oauth: audience", &table.audience),
+        issuer: exact_value(report, "oauth: issuer", &table.issuer),
+        audience: exact_value(report, "oauth: audience", &table.audience),
         account_claim: claim.map_or_else(
             || "email".to_owned(),
-            |claim| word(report, "oauth: account_claim", claim),
+            |claim| exact_value(report, "oauth: account_claim", claim),
         ),
         require_verified_email: required.map(|required| *required.get_ref()),
         scope: table.scope.as_ref().map(|text| scope(report, text)),
@@ -45,7 +45,7 @@ pub(super) fn check(report: &mut Report<'_>, table: &OauthTable) -> OauthConfig 
 }
 
 fn scope(report: &mut Report<'_>, text: &Spanned<String>) -> String {
-    let scope = word(report, "oauth: scope", text);
+    let scope = exact_value(report, "oauth: scope", text);
     if scope.trim().contains(' ') {
         let what = format!("{scope:?} is more than one scope");
         report.add(Some(text.span()), "oauth: scope", what, "write one");
@@ -54,7 +54,7 @@ fn scope(report: &mut Report<'_>, text: &Spanned<String>) -> String {
 }
 
 /// Validates a value that tokens must match exactly.
-fn word(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> String {
+fn exact_value(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> String {
     let word = text.get_ref();
     if word.is_empty() || word.trim() != word {
         let what = format!("{word:?} is empty, or has a blank at an end");

@@ -30,7 +30,12 @@ pub(super) fn check(
         for (name, sender) in senders {
             let key = format!("node {}: sender", name.get_ref());
             let advice = "add the table [outbound], or leave this out";
-            report.add(Some(sender.helo.span()), &key, "outbound mail is not configured", advice);
+            report.add(
+                Some(sender.helo.span()),
+                &key,
+                "outbound mail is not configured",
+                advice,
+            );
         }
         return None;
     };
@@ -38,7 +43,7 @@ pub(super) fn check(
         let advice = "add an [[outbound.smarthost]] without domains, or give a node a sender";
         report.add(None, "outbound", "outbound mail has no route", advice);
     }
-    let mut allowance = |key: &str, given: &Option<Spanned<u32>>, default| {
+    let mut rate_limit = |key: &str, given: &Option<Spanned<u32>>, default| {
         report.number(
             &format!("outbound: {key}"),
             given.as_ref(),
@@ -46,13 +51,13 @@ pub(super) fn check(
             default,
         )
     };
-    let per_hour = allowance(
+    let per_hour = rate_limit(
         "recipients_per_hour",
         &table.recipients_per_hour,
         RECIPIENTS_PER_HOUR_DEFAULT,
     );
     let per_day = RECIPIENTS_PER_DAY_DEFAULT.max(per_hour);
-    let per_day = allowance("recipients_per_day", &table.recipients_per_day, per_day);
+    let per_day = rate_limit("recipients_per_day", &table.recipients_per_day, per_day);
     let signatures = table.dkim.as_ref().map(|given| *given.get_ref()).unwrap_or_default();
     let skipped = items(&table.dkim_skip_name_servers);
     let skipped = skipped.filter_map(|text| service_name(report, "outbound: dkim_skip_name_servers", text));

@@ -7,7 +7,7 @@ use toml::Spanned;
 
 use super::{Report, service_name};
 use crate::config::{NodeConfig, ServiceConfig};
-use crate::dns::is_inside;
+use crate::dns::is_within_zone;
 use crate::file::{NodeTable, ServiceTable};
 use crate::limits::{PUBLIC_ADDRESSES_MAX, ZONE_BYTES_MAX};
 use crate::listener::Listener;
@@ -59,7 +59,7 @@ pub(super) fn addresses(
 pub(super) fn check(report: &mut Report<'_>, service: &ServiceConfig, table: &NodeTable, node: &mut NodeConfig) {
     let key = |rest: &str| format!("node {}: {rest}", table.name.get_ref());
     match &service.zone {
-        Some(zone) if is_inside(&node.host, zone) => {
+        Some(zone) if is_within_zone(&node.host, zone) => {
             let what =
                 format!("it is inside the zone {zone}, which answers only after the nodes have found each other");
             let advice = "use a name outside that zone, or an address";
@@ -86,8 +86,9 @@ pub(super) fn check(report: &mut Report<'_>, service: &ServiceConfig, table: &No
         }
         let covers = |bound: &IpAddr| bound.is_unspecified() && bound.is_ipv4() == floating.is_ipv4();
         let mut listeners = node.listeners.iter();
-        let deaf = listeners.find(|(listener, at)| MailRole::of(**listener).is_some() && !at.bind.iter().any(covers));
-        if let Some((listener, _)) = deaf {
+        let not_listening =
+            listeners.find(|(listener, at)| MailRole::of(**listener).is_some() && !at.bind.iter().any(covers));
+        if let Some((listener, _)) = not_listening {
             let what = format!(
                 "{} would not listen at the floating address {floating}",
                 listener.name()

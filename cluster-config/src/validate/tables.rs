@@ -12,14 +12,14 @@ use super::Report;
 use crate::file::ClusterFile;
 use crate::limits::WRONG_KEYS_MAX;
 use crate::settings::line_of;
-use crate::text::lookalike;
+use crate::text::describe_lookalike;
 
 type Span = Range<usize>;
 
 /// Returns the tables, or `None` if a problem was reported.
 pub(super) fn read(report: &mut Report<'_>) -> Option<ClusterFile> {
     let parsed = DeTable::parse(report.text);
-    let mut root = parsed.inspect_err(|error| syntax(report, error)).ok()?;
+    let mut root = parsed.inspect_err(|error| report_syntax_error(report, error)).ok()?;
     // Tables that an entry was removed from. A key missing from them was misspelled or invalid, and has been reported.
     let mut reduced = Vec::new();
     for _ in 0..WRONG_KEYS_MAX {
@@ -28,35 +28,37 @@ pub(super) fn read(report: &mut Report<'_>) -> Option<ClusterFile> {
             Err(error) => error,
         };
         let whole = root.span();
-        let wrong = error.span().unwrap_or(whole.clone());
-        if !(reduced.contains(&wrong) && error.message().starts_with("missing field")) {
-            add(report, &error);
+        let invalid = error.span().unwrap_or(whole.clone());
+        if !(reduced.contains(&invalid) && error.message().starts_with("missing field")) {
+            report_parse_error(report, &error);
         }
-        reduced.push(take_from_table(root.get_mut(), whole, &wrong)?);
+        reduced.push(remove_from_table(root.get_mut(), whole, &invalid)?);
     }
     None
 }
 
 /// Removes the innermost key or value at the span `invalid`. Returns the span of the table or array that contained it.
-fn take_from_table(table: &mut DeTable<'_>, own: Span, wrong: &Span) -> Option<Span> {
-    let inner = table.iter_mut().find_map(|(_, value)| take_from_value(value, wrong));
+fn remove_from_table(table: &mut DeTable<'_>, own: Span, invalid: &Span) -> Option<Span> {
+    let inner = table
+        .iter_mut()
+        .find_map(|(_, value)| remove_from_value(value, invalid));
     inner.or_else(|| {
         let mut entries = table.iter();
-        let (key, _) = entries.find(|(key, value)| key.span() == *wrong || value.span() == *wrong)?;
+        let (key, _) = entries.find(|(key, value)| key.span() == *invalid || value.span() == *invalid)?;
         let key = key.clone();
         table.remove(&key).map(|_| own)
     })
 }
 
-fn take_from_value(value: &mut Spanned<DeValue<'_>>, wrong: &Span) -> Option<Span> {
+fn remove_from_value(value: &mut Spanned<DeValue<'_>>, invalid: &Span) -> Option<Span> {
     let own = value.span();
     match value.get_mut() {
-        DeValue::Table(table) => take_from_table(table, own, wrong),
+        DeValue::Table(table) => remove_from_table(table, own, invalid),
         DeValue::Array(items) => {
-            let inner = items.iter_mut().find_map(|item| take_from_value(item, wrong));
+            let inner = items.iter_mut().find_map(|item| remove_from_value(item, invalid));
             inner.or_else(|| {
                 let before = items.len();
-                *items = items.iter().filter(|item| item.span() != *wrong).cloned().collect();
+                *items = items.iter().filter(|item| item.span() != *invalid).cloned().collect();
                 (items.len() < before).then_some(own)
             })
         }
@@ -65,13 +67,13 @@ fn take_from_value(value: &mut Spanned<DeValue<'_>>, wrong: &Span) -> Option<Spa
 }
 
 /// Reports a TOML syntax error. If a word processor or a web page has replaced characters, names that as the cause.
-fn syntax(report: &mut Report<'_>, error: &Error) {
+fn report_syntax_error(report: &mut Report<'_>, error: &Error) {
     let at = error.span().map(|span| line_of(report.text, span.start));
     let lines = report.text.lines().zip(1..);
-    let odd = lines.filter_map(|(line, number)| Some((number, lookalike(line.split('#').next()?)?)));
-    let (here, others): (Vec<_>, Vec<_>) = odd.partition(|(number, _)| Some(*number) == at);
+    let lookalikes = lines.filter_map(|(line, number)| Some((number, describe_lookalike(line.split('#').next()?)?)));
+    let (here, others): (Vec<_>, Vec<_>) = lookalikes.partition(|(number, _)| Some(*number) == at);
     let Some((_, name)) = here.first() else {
-        return add(report, error);
+        return report_parse_error(report, error);
     };
     let mut advice = "type it again with plain spaces, hyphens and quotation marks (\")".to_owned();
     if !others.is_empty() {
@@ -81,13 +83,13 @@ fn syntax(report: &mut Report<'_>, error: &Error) {
     report.add(error.span(), "", format!("this line has {name}"), advice);
 }
 
-fn add(report: &mut Report<'_>, error: &Error) {
+fn report_parse_error(report: &mut Report<'_>, error: &Error) {
     let advice = format!("{} has every key", crate::page("docs/admin/cluster-file.md"));
     let key = error
         .span()
         .map(|span| key_at(report.text, span.start))
         .unwrap_or_default();
-    report.add(error.span(), &key, in_words(error.message().trim_end()), advice);
+    report.add(error.span(), &key, simplify_message(error.message().trim_end()), advice);
 }
 
 /// Finds the table and key at a byte offset of a file that cannot be parsed.
@@ -113,13 +115,13 @@ fn key_at(text: &str, byte: usize) -> String {
 }
 
 /// Rewrites the TOML parser's message without the names of our types.
-fn in_words(message: &str) -> String {
+fn simplify_message(message: &str) -> String {
     let numbers = ["expected u16", "expected u32", "expected u64", "expected usize"];
-    let words = numbers.iter().fold(message.to_owned(), |text, number| {
+    let simplified = numbers.iter().fold(message.to_owned(), |text, number| {
         text.replace(number, "expected a whole number")
     });
-    let words = words.replace("expected struct ", "expected the table ");
+    let simplified = simplified.replace("expected struct ", "expected the table ");
     ["Table", "File"]
         .iter()
-        .fold(words, |text, ours| text.replace(ours, ""))
+        .fold(simplified, |text, ours| text.replace(ours, ""))
 }

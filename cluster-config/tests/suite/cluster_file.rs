@@ -56,7 +56,7 @@ pub(crate) fn problems(text: &str) -> Vec<Problem> {
 }
 
 #[test]
-fn a_right_file_means_what_it_says() {
+fn valid_file_is_parsed_with_expected_values() {
     let config = parse(TWO_NODES).unwrap();
     assert_eq!((config.groups, config.replication), (GROUPS_DEFAULT, 3));
     assert_eq!(config.limits.message_bytes_max, MESSAGE_BYTES_DEFAULT);
@@ -111,7 +111,7 @@ fn a_right_file_means_what_it_says() {
 }
 
 #[test]
-fn a_role_is_announced_under_its_own_name_or_else_under_the_first() {
+fn role_name_falls_back_to_the_first_service_name() {
     let with = |lines: &str| TWO_NODES.replacen("[service]", &format!("[service]\n{lines}"), 1);
     let roles = "smtp_names = [\"SMTP.example.org.\", \"old.example.org\"]\npop_names = [\"old.example.org\"]";
     let service = parse(&with(roles)).unwrap().service;
@@ -133,7 +133,7 @@ fn a_role_is_announced_under_its_own_name_or_else_under_the_first() {
 }
 
 #[test]
-fn only_a_zone_opens_the_port_of_the_dns() {
+fn dns_listener_requires_a_zone() {
     let port = |text: &str| {
         parse(text).unwrap().nodes[0]
             .listeners
@@ -148,7 +148,7 @@ fn only_a_zone_opens_the_port_of_the_dns() {
 }
 
 #[test]
-fn a_zone_or_an_address_that_cannot_work_is_refused() {
+fn invalid_zones_and_public_addresses_are_rejected() {
     let cases = [
         ("[service]", "zone = \"org\"", "org cannot be delegated"),
         (
@@ -177,7 +177,11 @@ fn a_zone_or_an_address_that_cannot_work_is_refused() {
             "floating_addresses = [\"192.0.2.9/24\"]",
             "invalid IP address",
         ),
-        ("[[node]]", "public_addresses = [\"::\"]", "nobody can connect to ::"),
+        (
+            "[[node]]",
+            "public_addresses = [\"::\"]",
+            "clients cannot connect to ::",
+        ),
         (
             "[[node]]",
             "public_addresses = [\"192.0.2.1\", \"::ffff:192.0.2.1\"]",
@@ -194,7 +198,7 @@ fn a_zone_or_an_address_that_cannot_work_is_refused() {
 }
 
 #[test]
-fn the_largest_message_that_may_be_allowed_is_the_largest_that_can_be_stored() {
+fn message_size_limit_is_capped_at_the_storage_maximum() {
     let allow = |bytes: u64| parse(&format!("{TWO_NODES}\n[limits]\nmessage_bytes_max = {bytes}\n"));
     let config = allow(MESSAGE_BYTES_MAX).unwrap();
     assert_eq!(config.limits.message_bytes_max, MESSAGE_BYTES_MAX);
@@ -205,7 +209,7 @@ fn the_largest_message_that_may_be_allowed_is_the_largest_that_can_be_stored() {
 }
 
 #[test]
-fn every_mistake_is_found_where_it_is() {
+fn each_error_is_reported_at_its_line() {
     // (original text, replacement, line, part of the message)
     let cases: &[(&str, &str, usize, &str)] = &[
         (
@@ -292,13 +296,13 @@ fn every_mistake_is_found_where_it_is() {
             "names =",
             "lmtp_from = [\"0.0.0.0/0\"]\nnames =",
             5,
-            "match everyone; name the networks that you mean",
+            "match everyone; list only the networks that need access",
         ),
         (
             "names =",
             "proxy_from = [\"0.0.0.0/0\"]\nnames =",
             5,
-            "match everyone; name the networks that you mean",
+            "match everyone; list only the networks that need access",
         ),
         (
             "names =",
@@ -360,7 +364,7 @@ fn every_mistake_is_found_where_it_is() {
             "host = \"n1.example.org\"",
             "host = \"0.0.0.0\"",
             9,
-            "nobody can reach 0.0.0.0",
+            "0.0.0.0 is not a reachable address",
         ),
         (
             "host = \"n1.example.org\"",
@@ -396,7 +400,7 @@ fn every_mistake_is_found_where_it_is() {
             "pop3 =",
             "pop4 =",
             29,
-            "there is no listener pop4; known are smtp, lmtp",
+            "there is no listener pop4; valid listeners are smtp, lmtp",
         ),
         (
             "{ port = 2525 }",
@@ -516,7 +520,7 @@ fn long_socket() -> String {
 }
 
 #[test]
-fn a_shelf_may_lie_in_the_state_directory_and_machines_may_look_alike() {
+fn shelf_in_state_dir_and_same_layout_on_other_hosts_are_valid() {
     let inside = TWO_NODES
         .replace("../shelves/./a", "state/shelf1")
         .replace("state_dir = \"state\"", "state_dir = \"/var/lib/holdfast\"");
@@ -524,7 +528,7 @@ fn a_shelf_may_lie_in_the_state_directory_and_machines_may_look_alike() {
 }
 
 #[test]
-fn nodes_on_one_host_share_neither_ports_nor_paths_nor_ids() {
+fn nodes_on_one_host_must_not_share_ports_paths_or_ids() {
     let id = "id = \"00112233-4455-6677-8899-aabbccddeeff\"\nhost = \"192.0.2.2\"";
     let same = TWO_NODES.replace("host = \"n1.example.org\"", id).replace(
         "host = \"192.0.2.2\"\nstate_dir = \"state\"",
@@ -550,7 +554,7 @@ fn nodes_on_one_host_share_neither_ports_nor_paths_nor_ids() {
 }
 
 #[test]
-fn all_wrong_keys_are_told_in_one_run_and_each_once() {
+fn all_invalid_keys_are_reported_once_in_one_run() {
     let text = TWO_NODES
         .replace("name = \"example\"", "name = 7")
         .replace("host =", "hots =")
@@ -563,7 +567,7 @@ fn all_wrong_keys_are_told_in_one_run_and_each_once() {
 }
 
 #[test]
-fn characters_of_word_processors_are_named_where_they_break_the_file() {
+fn syntax_errors_identify_typographic_characters() {
     for (plain, pasted, line, name) in [
         ("\"n1\"", "\u{201c}n1\u{201d}", 8, "a curly quotation mark (U+201C)"),
         ("host = ", "host\u{a0}= ", 9, "a no-break space (U+00A0)"),
@@ -576,7 +580,7 @@ fn characters_of_word_processors_are_named_where_they_break_the_file() {
 }
 
 #[test]
-fn all_problems_are_told_at_once_in_the_order_of_the_file() {
+fn all_problems_are_reported_in_file_order() {
     let text = TWO_NODES
         .replace("\"example\"", "\"\"")
         .replace("n1.example.org", "")
@@ -601,7 +605,7 @@ fn all_problems_are_told_at_once_in_the_order_of_the_file() {
 }
 
 #[test]
-fn a_cluster_without_nodes_or_shelves_is_none() {
+fn cluster_without_nodes_or_shelves_is_rejected() {
     let (head, _) = TWO_NODES.split_once("[[node]]").unwrap();
     assert!(
         problems(head)[0]
@@ -625,7 +629,7 @@ fn a_cluster_without_nodes_or_shelves_is_none() {
 }
 
 #[test]
-fn a_file_that_cannot_be_read_is_named() {
+fn read_error_names_the_file() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("cluster.toml");
     let error = ClusterConfig::load(&file).unwrap_err();

@@ -1,6 +1,6 @@
 //! Integration tests of the cluster file, the bootstrap plan and the placement of replicas.
 
+mod bootstrap_plan;
 mod cluster_file;
-mod founding_plan;
 mod mta_sts;
 mod other_servers;

@@ -23,7 +23,7 @@ fn listed(names: Vec<Domain>) -> String {
 }
 
 #[test]
-fn without_the_table_there_is_no_policy_and_no_further_name() {
+fn no_table_means_no_policy_and_no_extra_certificate_names() {
     let text = TWO_NODES.replacen("[service]", "[service]\nzone = 'mail.example.org'", 1);
     let service = parse(&text).unwrap().service;
     assert_eq!(service.certificate_names(), service.all_names());
@@ -31,7 +31,7 @@ fn without_the_table_there_is_no_policy_and_no_further_name() {
 }
 
 #[test]
-fn by_default_the_policy_is_tested_and_names_only_hosts_that_the_certificate_covers() {
+fn default_policy_is_testing_mode_with_only_certified_hosts() {
     let service = service("zone = 'mail.example.org'", "");
     assert_eq!(
         service.mta_sts.as_ref().unwrap().text(),
@@ -46,7 +46,7 @@ fn by_default_the_policy_is_tested_and_names_only_hosts_that_the_certificate_cov
 }
 
 #[test]
-fn a_policy_for_a_gateway_allows_only_that() {
+fn gateway_policy_allows_only_the_gateway() {
     let service = service("zone = 'mail.example.org'", "mx = ['*.Gateway.example.']");
     assert_eq!(service.certificate_names(), service.all_names());
     let allows = |host| service.mta_sts.as_ref().unwrap().allows(host);
@@ -60,7 +60,7 @@ fn a_policy_for_a_gateway_allows_only_that() {
 }
 
 #[test]
-fn the_id_changes_exactly_when_the_policy_does() {
+fn policy_id_changes_exactly_when_the_policy_changes() {
     let id = |table| service("", table).mta_sts.unwrap().id();
     assert_eq!(id(""), id("mode = 'testing'"));
     assert!(id("").len() == 16 && id("").bytes().all(|byte| byte.is_ascii_alphanumeric()));
@@ -70,7 +70,7 @@ fn the_id_changes_exactly_when_the_policy_does() {
 }
 
 #[test]
-fn a_policy_that_cannot_work_is_refused() {
+fn invalid_policy_is_rejected() {
     for (service, table, expected) in [
         ("", "domains = ['a.org']", "no node has the listener https"),
         ("web = true", "", "missing field `domains`"),

@@ -8,7 +8,7 @@ use mail_model::{Domain, Host};
 use crate::cluster_file::{TWO_NODES, parse, problems};
 
 #[test]
-fn certificates_are_ordered_only_from_a_ca_that_the_file_names_and_that_can_check_them() {
+fn acme_requires_a_directory_and_a_way_to_validate_names() {
     assert_eq!(parse(TWO_NODES).unwrap().acme, None);
     let with = |table: &str| TWO_NODES.replacen("[[node]]", &format!("{table}\n[[node]]"), 1);
     let right =
@@ -25,7 +25,7 @@ fn certificates_are_ordered_only_from_a_ca_that_the_file_names_and_that_can_chec
 }
 
 #[test]
-fn an_account_binding_has_a_key_id_and_a_file_with_a_key() {
+fn account_binding_requires_key_id_and_key_file() {
     let with = |lines: &str| {
         let table = format!("web = true\n[acme]\ndirectory = 'https://ca.test/'\n{lines}\n[[node]]");
         TWO_NODES.replacen("[[node]]", &table, 1)
@@ -51,7 +51,7 @@ fn an_account_binding_has_a_key_id_and_a_file_with_a_key() {
 }
 
 #[test]
-fn an_issuer_of_tokens_needs_an_audience_and_one_safe_source_of_keys() {
+fn oauth_requires_an_audience_and_one_secure_key_source() {
     let with = |lines: &str| format!("{TWO_NODES}[oauth]\n{lines}");
     let right = parse(&with("issuer = 'https://id.test/a/'\naudience = 'mail'")).unwrap();
     let oauth = right.oauth.unwrap();
@@ -70,7 +70,7 @@ fn an_issuer_of_tokens_needs_an_audience_and_one_safe_source_of_keys() {
         assert_eq!(config.unwrap().oauth.unwrap().warning(), None, "{decided}");
     }
     let missing = parse(&with("issuer = 'id'\naudience = 'mail'\nkeys_file = 'no.json'")).unwrap();
-    let missing = missing.check_named_files().unwrap_err().to_string();
+    let missing = missing.check_referenced_files().unwrap_err().to_string();
     assert!(missing.contains("/etc/holdfast/no.json"), "{missing}");
     for (lines, key) in [
         ("issuer = 'http://id.test'\naudience = 'a'", "oauth: issuer"),
@@ -107,7 +107,7 @@ const OAUTH: &str = "oauth = { token_url = 'https://id.example.net/token', clien
 const SMARTHOST: &str = "[[outbound.smarthost]]\nhost = 'relay.example.net'\n";
 
 #[test]
-fn mail_for_a_domain_goes_to_the_smarthosts_that_name_it_then_to_those_for_all_then_by_mx() {
+fn routing_prefers_domain_smarthost_then_default_smarthost_then_mx() {
     let routes = |text: &str, domain: &str| {
         let outbound = parse(text).unwrap().outbound.unwrap();
         let host = Host::Domain(Domain::new(domain).unwrap());
@@ -126,7 +126,7 @@ fn mail_for_a_domain_goes_to_the_smarthosts_that_name_it_then_to_those_for_all_t
 }
 
 #[test]
-fn a_filter_has_the_port_and_the_policy_of_its_kind() {
+fn filter_port_and_policy_default_by_kind() {
     let tables = "[outbound]\nresolvers = ['127.0.0.1']\n[[inbound.filter]]\nkind = 'clamd'\n\
                   hosts = ['/run/clamd', '::1', 'Scan.example.org.', 'scan.example.org:7']";
     let inbound = parse(&sending(SENDER, tables)).unwrap().inbound.unwrap();
@@ -145,7 +145,7 @@ fn a_filter_has_the_port_and_the_policy_of_its_kind() {
 }
 
 #[test]
-fn each_mistake_in_the_keys_for_screening_is_named() {
+fn each_invalid_inbound_key_is_reported() {
     let filter = |lines: &str| format!("[[inbound.filter]]\nkind = 'rspamd'\n{lines}\n");
     let list = |lines: &str| format!("[[inbound.subscription]]\nname = 's'\nkind = 'allow'\n{lines}");
     let zone = |lines: &str| format!("[[inbound.block_list]]\nname = 'b'\nzone = 'bl.example.net'\n{lines}");
@@ -167,14 +167,17 @@ fn each_mistake_in_the_keys_for_screening_is_named() {
 }
 
 #[test]
-fn each_mistake_in_the_keys_for_sending_is_named() {
+fn each_invalid_outbound_key_is_reported() {
     let sender = |addresses: &str, helo: &str| format!("sender = {{ addresses = [{addresses}], helo = '{helo}' }}");
     let of_smarthost = |lines: &str| sending("", &format!("{SMARTHOST}{lines}"));
     let of_outbound = |lines: &str| sending(SENDER, &format!("[outbound]\n{lines}"));
     let of_sender = |line: String| sending(&line, "[outbound]");
     for (text, said) in [
-        (sending("", "[outbound]"), "outbound: mail has no way out"),
-        (of_smarthost("domains = ['a.example']"), "outbound: mail has no way out"),
+        (sending("", "[outbound]"), "outbound: outbound mail has no route"),
+        (
+            of_smarthost("domains = ['a.example']"),
+            "outbound: outbound mail has no route",
+        ),
         (sending(SENDER, ""), "node n1: sender: no mail leaves"),
         (
             of_outbound("relay_from = ['0.0.0.0/1', '128.0.0.0/1']"),
@@ -202,7 +205,7 @@ fn each_mistake_in_the_keys_for_sending_is_named() {
         ),
         (
             of_smarthost(&format!("user = 'u'\n{}", OAUTH.replace("client_secret_file", "scope"))),
-            "nothing to get a token with",
+            "no credential to request a token with",
         ),
         (of_smarthost("password = 'x'"), "unknown field `password`"),
         (of_smarthost("tls = 'none'"), "expected one of `starttls`"),
@@ -211,10 +214,7 @@ fn each_mistake_in_the_keys_for_sending_is_named() {
             "could read the password",
         ),
         (of_sender(sender("", "out.example.org")), "there are 0"),
-        (
-            of_sender(sender("'0.0.0.0'", "out.example.org")),
-            "nobody can send from",
-        ),
+        (of_sender(sender("'0.0.0.0'", "out.example.org")), "cannot send from"),
         (
             of_sender(sender("'192.0.2.7'", "out")),
             "not a fully qualified host name",
@@ -229,11 +229,11 @@ fn each_mistake_in_the_keys_for_sending_is_named() {
 }
 
 #[test]
-fn the_password_of_a_smarthost_is_read_from_its_file_and_never_shown() {
+fn smarthost_password_is_read_from_file_and_never_shown() {
     let dir = tempfile::tempdir().unwrap();
     let text = sending("", &format!("{SMARTHOST}user = 'site'\npassword_file = 'password'"));
     let load = || ClusterConfig::parse(&dir.path().join("cluster.toml"), &text).unwrap();
-    let missing = load().check_named_files().unwrap_err().to_string();
+    let missing = load().check_referenced_files().unwrap_err().to_string();
     assert!(
         missing.contains("smarthost relay.example.net: password_file: read /"),
         "{missing}"
@@ -241,7 +241,7 @@ fn the_password_of_a_smarthost_is_read_from_its_file_and_never_shown() {
 
     std::fs::write(dir.path().join("password"), "tr0ub4dor \r\n").unwrap();
     let config = load();
-    config.check_named_files().unwrap();
+    config.check_referenced_files().unwrap();
     assert!(!format!("{config:?}").contains("tr0ub4dor"));
     let smarthost = config.outbound.unwrap().smarthosts.remove(0);
     assert_eq!(
@@ -251,12 +251,12 @@ fn the_password_of_a_smarthost_is_read_from_its_file_and_never_shown() {
 
     let text = sending("", &format!("{SMARTHOST}user = 'site'\n{OAUTH}"));
     let config = ClusterConfig::parse(&dir.path().join("cluster.toml"), &text).unwrap();
-    let missing = config.check_named_files().unwrap_err().to_string();
+    let missing = config.check_referenced_files().unwrap_err().to_string();
     assert!(missing.contains("oauth: client_secret_file: read /"), "{missing}");
 }
 
 #[test]
-fn the_cluster_makes_the_signatures_that_any_way_out_wants() {
+fn dkim_signatures_are_the_union_over_all_routes() {
     let some = format!("{SMARTHOST}domains = ['a.example']\n");
     for (tables, of_smarthost, made) in [
         (SMARTHOST.to_owned(), Signatures::Both, Signatures::Both),

@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use anyhow::anyhow;
 use cluster_config::{Listener, Role, tls};
-use cluster_directory::{Directory, FirstPolicy, Found, NewNode, NewReplica, NewShelf, Read};
+use cluster_directory::{BootstrapCluster, Directory, InitialPolicy, NewNode, NewReplica, NewShelf, Read};
 use mail_model::LevelMark;
 use membership::machines::PeerAddresses;
 use node_base::clock::now_ms;
 use node_base::replicator::NodeReplicator;
 use node_base::worker::{Supervisor, Worker};
 use replication::limits::LOG_KEEP_BYTES;
-use replication::quic::{QuicConfig, QuicTransport, Waits};
+use replication::quic::{QuicConfig, QuicTimeouts, QuicTransport};
 use replication::{Incarnation, Replicator, ReplicatorConfig, SystemClock};
 use rustls::pki_types::PrivateKeyDer;
 use tokio::time::{sleep, timeout};
@@ -35,9 +35,9 @@ pub(crate) fn replicator(setup: &Setup) -> NodeReplicator {
         groups: setup.groups(),
         shelves: setup.shelves().iter().map(|shelf| shelf.id).collect(),
         clock: Arc::new(SystemClock),
-        knows: setup.knows,
+        max_level: setup.supported_level,
     });
-    replicator.set_nodes(setup.machines.now().nodes.iter().map(|node| node.id).collect());
+    replicator.set_nodes(setup.machines.current().nodes.iter().map(|node| node.id).collect());
     replicator
 }
 
@@ -52,9 +52,9 @@ pub(crate) async fn connect(
     };
     let addresses = PeerAddresses {
         machines: setup.machines.clone(),
-        written: setup.config.peers_of(&setup.node.name).collect(),
+        configured: setup.config.peers_of(&setup.node.name).collect(),
     };
-    if timeout(PEERS_WITHIN, addresses.find_all()).await.is_err() {
+    if timeout(PEERS_WITHIN, addresses.resolve_all()).await.is_err() {
         tracing::warn!("the addresses of some nodes are still being looked up");
     }
     let mut server = tls::node_server_config(&setup.credentials)?;
@@ -68,7 +68,7 @@ pub(crate) async fn connect(
         server,
         client,
         reset_key: reset_key(setup)?,
-        waits: Waits::default(),
+        timeouts: QuicTimeouts::default(),
     };
     let transport = Arc::new(QuicTransport::bind(config, Arc::new(replicator.clone()))?);
     replicator.connect(transport.clone());
@@ -86,7 +86,12 @@ fn reset_key(setup: &Setup) -> anyhow::Result<[u8; 32]> {
 }
 
 /// Starts the background maintenance of the groups, and bootstraps the directory.
-pub(crate) fn tend(setup: &Arc<Setup>, replicator: &NodeReplicator, directory: &Directory, workers: &Supervisor) {
+pub(crate) fn start_maintenance(
+    setup: &Arc<Setup>,
+    replicator: &NodeReplicator,
+    directory: &Directory,
+    workers: &Supervisor,
+) {
     replicator.watch_peers();
     replicator.start_log_retention(LOG_KEEP_BYTES);
     workers.start(Bootstrapper(setup.clone(), directory.clone()));
@@ -105,7 +110,7 @@ impl Worker for Bootstrapper {
             let outcome = match directory.topology(Read::Local).await {
                 Ok(Some(_)) => return,
                 Ok(None) => directory
-                    .change(founding(setup))
+                    .change(bootstrap_command(setup))
                     .await
                     .map(drop)
                     .map_err(|error| anyhow!(error)),
@@ -120,7 +125,7 @@ impl Worker for Bootstrapper {
     }
 }
 
-pub(super) fn founding(setup: &Setup) -> Found {
+pub(super) fn bootstrap_command(setup: &Setup) -> BootstrapCluster {
     let plan = &setup.plan;
     let node = |node: &cluster_config::NodePlan| NewNode {
         id: node.id,
@@ -141,7 +146,7 @@ pub(super) fn founding(setup: &Setup) -> Found {
             learner: replica.role == Role::Learner,
         })
     });
-    Found {
+    BootstrapCluster {
         cluster: plan.cluster,
         version: CLUSTER_VERSION,
         nodes: plan.nodes.iter().map(node).collect(),
@@ -149,8 +154,8 @@ pub(super) fn founding(setup: &Setup) -> Found {
         groups: plan.groups.iter().map(|group| group.id).collect(),
         replicas: replicas.collect(),
         sealed_authority_key: Some(plan.sealed_authority_key.clone()),
-        level: LevelMark::of(setup.knows),
-        policy: plan.policy.clone().map(|policy| FirstPolicy {
+        level: LevelMark::of(setup.supported_level),
+        policy: plan.policy.clone().map(|policy| InitialPolicy {
             default_quota_bytes: policy.default_quota_bytes,
             time_zone: policy.time_zone,
             refuses_foreign_from: true,

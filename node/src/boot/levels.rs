@@ -14,24 +14,27 @@ use crate::limits::SHELVES_SAY_WITHIN;
 ///
 /// # Errors
 /// A shelf may hold a level that this version does not support. The error names the release that does.
-pub(super) async fn ensure_shelves_are_known(setup: &Setup) -> anyhow::Result<()> {
+pub(super) async fn ensure_shelf_levels_supported(setup: &Setup) -> anyhow::Result<()> {
     let read = setup.shelves().into_iter().map(|shelf| async move {
         let (name, dir) = (shelf.config.name, shelf.config.dir);
         let label = ShelfLabel::new(&name, 0);
         let reading = spawn_blocking(move || read_level(&label, &dir));
         // Other shelf errors are left to the shelf's own worker.
         let mark = timeout(SHELVES_SAY_WITHIN, reading).await.ok()?.ok()?.ok()?;
-        (mark.level > setup.knows).then_some((name, mark))
+        (mark.level > setup.supported_level).then_some((name, mark))
     });
     if let Some((name, mark)) = join_all(read).await.into_iter().flatten().next() {
         let what = format!("{name} of node {}", setup.node.name);
-        bail!("{}. Nothing was changed", too_old(&what, &mark, setup.knows));
+        bail!(
+            "{}. Nothing was changed",
+            unsupported_level_message(&what, &mark, setup.supported_level)
+        );
     }
     Ok(())
 }
 
 /// The error message for an unsupported level, with the release that supports it.
-pub(super) fn too_old(what: &str, mark: &LevelMark, knows: Level) -> String {
+pub(super) fn unsupported_level_message(what: &str, mark: &LevelMark, knows: Level) -> String {
     let version = env!("CARGO_PKG_VERSION");
     format!("{what} is at {mark}: this is holdfast {version}, which knows levels up to {knows}")
 }

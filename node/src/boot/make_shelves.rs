@@ -12,7 +12,7 @@ use std::os::unix::fs::DirBuilderExt;
 use anyhow::{Context, bail};
 use cluster_config::{PLAN_FILE, ShelfDir};
 use membership::limits::{NEW_SHELVES_CACHE_BYTES, SHELF_END_WITHIN};
-use shelf::{ErrorClass, Opened, ReplicaStore, SharedPool, Shelf, ShelfIdentity, ShelfLabel};
+use shelf::{ErrorClass, OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfIdentity, ShelfLabel};
 
 use super::setup::Setup;
 use super::state_dir::StateDir;
@@ -44,7 +44,7 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
     let pool = SharedPool::new(setup.node.shelves.len(), NEW_SHELVES_CACHE_BYTES)?;
     let failed = |dir: &ShelfDir| format!("make shelf {} in {}", dir.name, dir.path.display());
     for dir in &setup.node.shelves {
-        make(setup, dir, &pool).with_context(|| failed(dir))?;
+        create_shelf(setup, dir, &pool).with_context(|| failed(dir))?;
     }
     // A shelf also stores its marks on the other shelves, so all must exist before the first is opened.
     let (mut shelves, mut stores) = (Vec::new(), Vec::new());
@@ -53,8 +53,8 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
         stores.extend(add_replicas(setup, &shelf, identity(setup, dir)?).with_context(|| failed(dir))?);
         shelves.push((dir, shelf));
     }
-    let filled = match &setup.plan.restored {
-        Some(restored) => super::restored::fill(setup, restored, stores),
+    let seeded = match &setup.plan.restored {
+        Some(restored) => super::restored::seed_replicas(setup, restored, stores),
         None => {
             drop(stores);
             Ok(())
@@ -62,15 +62,15 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
     };
     for (dir, shelf) in shelves {
         let within = SHELF_END_WITHIN.as_secs();
-        if !shelf.close(SHELF_END_WITHIN) && filled.is_ok() {
+        if !shelf.close(SHELF_END_WITHIN) && seeded.is_ok() {
             bail!("{}: the shelf did not close within {within} s", failed(dir));
         }
-        if filled.is_ok() {
+        if seeded.is_ok() {
             tracing::info!(shelf = %dir.name, path = %dir.path.display(), "shelf made");
         }
     }
-    filled?;
-    state.note_shelves()
+    seeded?;
+    state.mark_shelves_created()
 }
 
 /// The identity of a shelf according to the plan.
@@ -88,7 +88,7 @@ fn identity(setup: &Setup, dir: &ShelfDir) -> anyhow::Result<ShelfIdentity> {
 }
 
 /// Creates the shelf without replicas.
-fn make(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<()> {
+fn create_shelf(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<()> {
     let identity = identity(setup, dir)?;
     if !dir.path.exists() {
         DirBuilder::new().recursive(true).mode(0o700).create(&dir.path)?;
@@ -105,8 +105,8 @@ fn make(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<()> 
 
 fn open(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<Shelf> {
     match shelf::open(&setup.shelf_config(dir), pool)? {
-        Opened::Sound(shelf, _) => Ok(shelf),
-        Opened::Doubtful(_) => bail!(
+        OpenOutcome::Trusted(shelf, _) => Ok(shelf),
+        OpenOutcome::Doubtful(_) => bail!(
             "an earlier attempt was cut off in the middle of this shelf: remove {} and try again",
             dir.path.display()
         ),
@@ -115,8 +115,8 @@ fn open(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<Shel
 
 /// Creates the shelf's initial replicas.
 fn add_replicas(setup: &Setup, shelf: &Shelf, identity: ShelfIdentity) -> anyhow::Result<Vec<ReplicaStore>> {
-    let there = shelf.replicas()?;
-    let store = |(replica, group)| match there.iter().any(|info| info.id == replica) {
+    let existing = shelf.replicas()?;
+    let store = |(replica, group)| match existing.iter().any(|info| info.id == replica) {
         true => shelf.replica(replica),
         false => shelf.create_replica(replica, group),
     };

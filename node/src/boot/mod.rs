@@ -10,8 +10,8 @@
 mod groups;
 mod levels;
 mod make_shelves;
-mod others;
 mod own_shelves;
+mod peer_watch;
 mod reload;
 mod restored;
 mod setup;
@@ -23,9 +23,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use admin::{AdminApi, Held};
+use admin::{AdminApi, HeldMail};
 use anyhow::{anyhow, bail};
-use cluster_config::{NodeConfig, certificate_end, tls};
+use cluster_config::{NodeConfig, certificate_file_expiry, tls};
 use cluster_directory::{Directory, Subject};
 use delivery::DeliveryContext;
 use ingress::acme::Acme;
@@ -72,19 +72,19 @@ use crate::status::NodeStatus;
 /// # Errors
 /// If the shelves were already created, or something prevents their creation.
 pub fn make_shelves(file: &Path, name: &str) -> anyhow::Result<()> {
-    make_shelves::make_shelves(&Setup::load(file, name, Level::KNOWN)?)
+    make_shelves::make_shelves(&Setup::load(file, name, Level::MAX_SUPPORTED)?)
 }
 
 /// Why a node shut down cleanly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ending {
+pub enum ExitReason {
     /// A stop was requested.
     Stop,
     /// A restart was requested, with the version that is installed by then.
     Restart,
 }
 
-impl Ending {
+impl ExitReason {
     /// The exit status. A restart must look like a failure, because the service manager restarts the process only then.
     #[must_use]
     pub fn status(self) -> u8 {
@@ -104,13 +104,13 @@ pub enum Removed {
         "node {0} was removed from the cluster. Its data is not deleted. To use this machine again, empty its state \
          directory and shelves, and run holdfast node add"
     )]
-    Certainly(String),
+    Confirmed(String),
     /// Only a peer reports it, and that peer may be compromised.
     #[error(
         "node {name} was removed from the cluster, says node {peer}, and no other node answers it. Its data is not \
          deleted. If no administrator has removed, replaced or refused {name}, start it again"
     )]
-    Reportedly {
+    ReportedByPeer {
         /// This node.
         name: String,
         /// That peer.
@@ -139,12 +139,12 @@ impl Removed {
     fn new(node: &NodeConfig, peer: Option<(String, Refusal)>) -> Self {
         let name = node.name.to_string();
         match peer {
-            Some((peer, Refusal::Removed)) => Self::Reportedly { name, peer },
+            Some((peer, Refusal::Removed)) => Self::ReportedByPeer { name, peer },
             Some((peer, Refusal::FormerKey)) => {
-                let remedy = keys::remedy(&name, &node.state_dir);
+                let remedy = keys::reissue_instructions(&name, &node.state_dir);
                 Self::FormerKey { name, peer, remedy }
             }
-            None => Self::Certainly(name),
+            None => Self::Confirmed(name),
         }
     }
 }
@@ -154,7 +154,7 @@ impl Removed {
 ///
 /// # Errors
 /// If the node cannot start, is [`Removed`], or encounters a level that it does not support.
-pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> anyhow::Result<Ending> {
+pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> anyhow::Result<ExitReason> {
     // Install this first: without a handler, SIGHUP terminates the process.
     let hangup = signal(SignalKind::hangup())?;
     let setup = Arc::new(Setup::load(file, name, knows)?);
@@ -164,7 +164,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         state.has_shelves(),
         "the shelves of node {name} were never made: run this once with --init-shelves"
     );
-    levels::ensure_shelves_are_known(&setup).await?;
+    levels::ensure_shelf_levels_supported(&setup).await?;
     own_shelves::ensure_not_foreign(&setup).await?;
     raise_descriptors(setup.config.limits.connections_max);
     let mut stop_signals = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
@@ -182,7 +182,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     let mut mail_tls = certificate.tls()?;
     let tickets = Tickets::new(mail_tls.ticketer);
     mail_tls.ticketer = tickets.clone();
-    let node_certificate_end = certificate_end(&setup.node.node_certificate())?;
+    let node_certificate_end = certificate_file_expiry(&setup.node.node_certificate())?;
     let mut admin_tls = tls::admin_server_config(&setup.credentials)?;
     admin_tls.cert_resolver = setup.key.clone();
 
@@ -192,12 +192,12 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     replicator.hold_all_logs();
     // Before its replicas run, a node asks the others what they saw from them.
     let transport = groups::connect(&setup, &replicator, &supervisor).await?;
-    let shelves = keep_shelves(&setup, &pool, &replicator, &journal).await?;
+    let shelves = start_shelves(&setup, &pool, &replicator, &journal).await?;
 
     let (stop, stopping) = watch::channel(false);
     let wiring = Wiring::new(&setup, &replicator, stopping.clone())?;
     let (delivery, directory) = (&wiring.delivery, &wiring.delivery.directory);
-    groups::tend(&setup, &replicator, directory, &supervisor);
+    groups::start_maintenance(&setup, &replicator, directory, &supervisor);
     let local = Arc::new(NodeContext {
         plan: setup.plan.clone(),
         id: setup.id(),
@@ -211,26 +211,26 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         key: setup.key.clone(),
         replicator: replicator.clone(),
         journal: journal.clone(),
-        knows,
-        allowed: AllowedLevel::default(),
-        known: watch::Sender::default(),
-        filled: watch::Sender::default(),
+        max_known_level: knows,
+        allowed_level: AllowedLevel::default(),
+        directory_view: watch::Sender::default(),
+        nearly_full_shelves: watch::Sender::default(),
         stopping,
     });
     let status = Arc::new(NodeStatus {
         local: local.clone(),
         certificate,
-        node_certificate_end,
+        node_certificate_expiry: node_certificate_end,
         acme: Acme::default(),
         dkim: delivery.dkim.clone(),
         screening: delivery.screening.clone(),
         fitness: Fitness::default(),
-        held: Held::default(),
+        held: HeldMail::default(),
         undeliverable: watch::Sender::default(),
         backup: watch::Sender::default(),
         workers: supervisor,
     });
-    let way_out = delivery.way_out.clone();
+    let way_out = delivery.relay_policy.clone();
     let srs_keys = Box::new(move |secret: &[u8], made_ms| way_out.set_srs_keys(secret, made_ms));
     let keys = KeyRotator::new(local.clone(), directory.clone(), srs_keys, tickets, key_ahead)?;
     let mut background = workers::start(&wiring, &status, &metrics, &setup.node.state_dir, hangup, keys);
@@ -262,7 +262,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     )?;
     let version = env!("CARGO_PKG_VERSION");
     let this = Subject::Node(setup.id());
-    journal.note(
+    journal.record(
         EventKind::NodeStarted,
         this,
         format!("node {name} serves, version {version}"),
@@ -270,18 +270,18 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     systemd::notify_ready(name);
 
     let ending = tokio::select! {
-        _ = stop_signals.0.recv() => Ok(Ending::Stop),
-        _ = stop_signals.1.recv() => Ok(Ending::Stop),
-        () = restart.notified() => Ok(Ending::Restart),
-        mark = replicator.met_newer_level() => Err(anyhow!(levels::too_old("the cluster", &mark, knows))),
-        peer = setup.machines.removed(|node| replicator.health().dead.contains(&node)) => Err(anyhow!(Removed::new(&setup.node, peer))),
+        _ = stop_signals.0.recv() => Ok(ExitReason::Stop),
+        _ = stop_signals.1.recv() => Ok(ExitReason::Stop),
+        () = restart.notified() => Ok(ExitReason::Restart),
+        mark = replicator.wait_for_unsupported_level() => Err(anyhow!(levels::unsupported_level_message("the cluster", &mark, knows))),
+        peer = setup.machines.wait_until_removed(|node| replicator.health().dead.contains(&node)) => Err(anyhow!(Removed::new(&setup.node, peer))),
     };
     let text = match &ending {
-        Ok(Ending::Stop) => format!("node {name} was told to stop"),
-        Ok(Ending::Restart) => format!("node {name} was told to restart"),
+        Ok(ExitReason::Stop) => format!("node {name} was told to stop"),
+        Ok(ExitReason::Restart) => format!("node {name} was told to restart"),
         Err(reason) => format!("node {name} stops: {reason}"),
     };
-    journal.note(EventKind::NodeStops, this, text);
+    journal.record(EventKind::NodeStops, this, text);
     systemd::notify_stopping();
     start_exit_deadline();
     stop.send_replace(true);
@@ -301,14 +301,14 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
 }
 
 /// Starts managing the shelves, and waits a while for them to come into use. A node without any serves data from the other nodes.
-async fn keep_shelves(
+async fn start_shelves(
     setup: &Setup,
     pool: &SharedPool,
     replicator: &NodeReplicator,
     journal: &Journal,
 ) -> anyhow::Result<Arc<Shelves>> {
     let directory = Directory::new(Arc::new(replicator.clone()));
-    let retire: shelves::Retire = Arc::new(move |shelf| {
+    let retire: shelves::RetireFn = Arc::new(move |shelf| {
         let directory = directory.clone();
         Box::pin(async move { retire_shelf(&directory, shelf).await.map_err(|error| error.to_string()) })
     });
@@ -323,15 +323,18 @@ async fn keep_shelves(
         probation: Duration::from_secs(setup.config.limits.shelf_probation_s.into()),
         copies: setup.copies()?,
     };
-    let kept = Arc::new(Shelves::new(common));
-    setup.shelves().into_iter().for_each(|shelf| kept.keep(shelf));
-    shelves::await_first_open(&kept, SHELVES_AWAITED).await;
-    let is_alone = setup.machines.now().nodes.len() == 1;
+    let managed = Arc::new(Shelves::new(common));
+    setup.shelves().into_iter().for_each(|shelf| managed.add(shelf));
+    shelves::await_first_open(&managed, SHELVES_AWAITED).await;
+    let is_alone = setup.machines.current().nodes.len() == 1;
     // After a transient read error, the next attempt to open succeeds.
-    if is_alone && kept.iter().all(|shelf| shelf.is_out_of_use()) && !shelves::any_opens(&kept, SHELVES_AWAITED).await {
-        let reasons = kept
+    if is_alone
+        && managed.iter().all(|shelf| shelf.is_out_of_use())
+        && !shelves::wait_for_any_in_use(&managed, SHELVES_AWAITED).await
+    {
+        let reasons = managed
             .iter()
-            .map(|shelf| format!("\n  {}: {}", shelf.name, shelf.picture().reason));
+            .map(|shelf| format!("\n  {}: {}", shelf.name, shelf.snapshot().reason));
         let reasons: String = reasons.collect();
         let advice = "if a file is damaged, see \"The only shelf is damaged\" in troubleshoot.md: repair or put back that file, \
                       or run holdfast backup restore --cluster";
@@ -340,7 +343,7 @@ async fn keep_shelves(
             setup.node.name
         );
     }
-    Ok(kept)
+    Ok(managed)
 }
 
 /// Shuts all layers down from the top, each with its own timeout.
@@ -369,13 +372,13 @@ async fn shut_down(
         DELIVERIES_END_WITHIN,
         delivery.screening.lists().rules.report_hits(&delivery.directory),
     );
-    let (closed, _) = tokio::join!(timeout(DELIVERIES_END_WITHIN, closer.turn()), hits);
+    let (closed, _) = tokio::join!(timeout(DELIVERIES_END_WITHIN, closer.run_once()), hits);
     if closed.is_err() {
         tracing::warn!("timed out closing deliveries, some stay open");
     }
     delivery.delivery_log.flush().await;
     // Any remaining events are submitted at the next start.
-    let _ = timeout(EVENTS_END_WITHIN, journal.told()).await;
+    let _ = timeout(EVENTS_END_WITHIN, journal.flushed()).await;
     if timeout(GROUPS_END_WITHIN, replicator.stop()).await.is_err() {
         tracing::warn!("timed out stopping some groups");
     }
@@ -408,7 +411,11 @@ fn raise_descriptors(connections_max: u32) {
     });
     match raised {
         Ok(limit) if limit < needed => {
-            tracing::warn!(limit, wanted = needed, "the open file limit is too low; raise LimitNOFILE");
+            tracing::warn!(
+                limit,
+                wanted = needed,
+                "the open file limit is too low; raise LimitNOFILE"
+            );
         }
         Ok(_) => {}
         Err(error) => tracing::warn!(%error, "failed to raise the open file limit"),

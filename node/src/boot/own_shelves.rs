@@ -30,7 +30,7 @@ pub(super) async fn ensure_not_foreign(setup: &Setup) -> anyhow::Result<()> {
         }
     }
     let Some((shelf, found)) = foreign else { return Ok(()) };
-    let (name, path, inventory) = (&setup.node.name, shelf.path.display(), setup.machines.now());
+    let (name, path, inventory) = (&setup.node.name, shelf.path.display(), setup.machines.current());
     let owner = inventory.nodes.iter().find(|node| node.id == found.node);
     match owner.filter(|_| found.cluster == setup.plan.cluster) {
         Some(owner) => bail!(

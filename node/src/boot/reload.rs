@@ -42,7 +42,7 @@ impl Worker for Reload {
                     format!("node {node} keeps its old certificate: {error:#}"),
                 ),
             };
-            journal.note(kind, Subject::Node(*id), text);
+            journal.record(kind, Subject::Node(*id), text);
         }
     }
 }

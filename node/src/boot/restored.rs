@@ -9,28 +9,32 @@ use std::path::Path;
 
 use anyhow::{Context, anyhow};
 use backup::Seeder;
-use cluster_config::restored::{BackupSource, Restored, SOURCE_FILE};
-use replication::Seeding;
+use cluster_config::restored::{BackupSource, RestorePlan, SOURCE_FILE};
+use replication::Seeder;
 use shelf::ReplicaStore;
 
-use super::groups::founding;
+use super::groups::bootstrap_command;
 use super::setup::Setup;
 
 /// Where the rows of one group are replayed, in the state directory.
 const SCRATCH_DIR: &str = "restoring";
 
 /// Fills the replicas, and then deletes the keys to the backup. Blocks.
-pub(super) fn fill(setup: &Setup, restored: &Restored, mut stores: Vec<ReplicaStore>) -> anyhow::Result<()> {
+pub(super) fn seed_replicas(
+    setup: &Setup,
+    restored: &RestorePlan,
+    mut stores: Vec<ReplicaStore>,
+) -> anyhow::Result<()> {
     let dir = &setup.node.state_dir;
     let (file, scratch) = (dir.join(SOURCE_FILE), dir.join(SCRATCH_DIR));
-    let remove_scratch = || gone(&scratch, fs::remove_dir_all(&scratch));
+    let remove_scratch = || ignore_not_found(&scratch, fs::remove_dir_all(&scratch));
     remove_scratch()?;
-    stores.retain(|store| !Seeding::is_done(store));
+    stores.retain(|store| !Seeder::is_done(store));
     if !stores.is_empty() {
         let source = BackupSource::load(dir).map_err(|error| anyhow!(error))?;
         fs::create_dir(&scratch).with_context(|| format!("make {}", scratch.display()))?;
         let seed = async {
-            let seeder = Seeder::open(&source, (restored, founding(setup)), &scratch).await?;
+            let seeder = Seeder::open(&source, (restored, bootstrap_command(setup)), &scratch).await?;
             for members in setup.groups() {
                 let group = members.group;
                 let here = Vec::from_iter(stores.extract_if(.., |store| store.group() == group));
@@ -52,10 +56,10 @@ pub(super) fn fill(setup: &Setup, restored: &Restored, mut stores: Vec<ReplicaSt
         };
         outcome.with_context(advice)?;
     }
-    gone(&file, fs::remove_file(&file))
+    ignore_not_found(&file, fs::remove_file(&file))
 }
 
-fn gone(path: &Path, removed: std::io::Result<()>) -> anyhow::Result<()> {
+fn ignore_not_found(path: &Path, removed: std::io::Result<()>) -> anyhow::Result<()> {
     match removed {
         Err(error) if error.kind() != ErrorKind::NotFound => {
             Err(error).with_context(|| format!("remove {}", path.display()))

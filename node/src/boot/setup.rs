@@ -7,7 +7,8 @@ use std::sync::Arc;
 
 use anyhow::{Context, anyhow, bail};
 use cluster_config::{
-    ClusterConfig, FoundingPlan, Inventory, ListenAt, NodeConfig, NodeEntry, PLAN_FILE, Role, ShelfDir, ShelfEntry, tls,
+    BootstrapPlan, ClusterConfig, Inventory, ListenerBinding, NodeConfig, NodeEntry, PLAN_FILE, Role, ShelfDir,
+    ShelfEntry, tls,
 };
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use membership::keys::OwnKey;
@@ -23,15 +24,15 @@ use super::Removed;
 pub(crate) struct Setup {
     pub(crate) config: ClusterConfig,
     pub(crate) node: NodeConfig,
-    pub(crate) plan: FoundingPlan,
+    pub(crate) plan: BootstrapPlan,
     /// This node in the inventory, at the start.
-    planned: NodeEntry,
+    inventory_entry: NodeEntry,
     pub(crate) credentials: tls::Credentials,
     /// The key that the node presents instead of the certificate in `credentials`.
     pub(crate) key: Arc<OwnKey>,
     pub(crate) machines: Arc<Machines>,
     /// The highest level that this binary supports.
-    pub(crate) knows: Level,
+    pub(crate) supported_level: Level,
 }
 
 impl Setup {
@@ -42,7 +43,7 @@ impl Setup {
             let known: Vec<_> = config.nodes.iter().map(|node| node.name.as_str()).collect();
             bail!("{} has no node {name}, it has {}", file.display(), known.join(", "));
         };
-        let plan = FoundingPlan::load(&node.state_dir)
+        let plan = BootstrapPlan::load(&node.state_dir)
             .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;
         let inventory = Inventory::load_or(&node.state_dir, &plan)?;
         for line in plan.differences(&config) {
@@ -52,7 +53,7 @@ impl Setup {
             .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;
         let certified = credentials.node()?;
         if inventory.has_removed(certified) {
-            bail!(Removed::Certainly(name.to_owned()));
+            bail!(Removed::Confirmed(name.to_owned()));
         }
         // After a recovery of the directory, another node may have the same name.
         let own = inventory
@@ -74,22 +75,22 @@ impl Setup {
             config,
             node,
             plan,
-            planned,
+            inventory_entry: planned,
             credentials,
             key,
             machines,
-            knows,
+            supported_level: knows,
         })
     }
 
     /// This node.
     pub(crate) fn id(&self) -> NodeId {
-        self.planned.id
+        self.inventory_entry.id
     }
 
     /// A shelf of this node in the inventory.
     pub(crate) fn shelf(&self, name: &str) -> Option<&ShelfEntry> {
-        self.planned.shelf(name)
+        self.inventory_entry.shelf(name)
     }
 
     /// How a shelf of this node is to be opened.
@@ -112,13 +113,13 @@ impl Setup {
 
     /// The shelves to manage: those in both the inventory and the cluster file.
     pub(crate) fn shelves(&self) -> Vec<ShelfSpec> {
-        let to_keep = |dir: &ShelfDir| {
+        let to_spec = |dir: &ShelfDir| {
             Some(ShelfSpec {
                 id: self.shelf(dir.name.as_str())?.id,
                 config: self.shelf_config(dir),
             })
         };
-        self.node.shelves.iter().filter_map(to_keep).collect()
+        self.node.shelves.iter().filter_map(to_spec).collect()
     }
 
     /// The initial replicas of a shelf.
@@ -131,7 +132,7 @@ impl Setup {
 
     /// The groups in the form that `replication` expects.
     pub(crate) fn groups(&self) -> Vec<GroupPlan> {
-        let of_role = |group: &cluster_config::FoundedGroup, role| {
+        let of_role = |group: &cluster_config::BootstrapGroup, role| {
             let replicas = group.replicas.iter().filter(|replica| replica.role == role);
             let place = |replica: &cluster_config::ReplicaPlan| ReplicaPlace {
                 node: replica.node,
@@ -139,7 +140,7 @@ impl Setup {
             };
             replicas.map(|replica| (replica.id, place(replica))).collect()
         };
-        let plan = |group: &cluster_config::FoundedGroup| GroupPlan {
+        let plan = |group: &cluster_config::BootstrapGroup| GroupPlan {
             group: group.id,
             voters: of_role(group, Role::Voter),
             learners: of_role(group, Role::Learner),
@@ -177,7 +178,7 @@ fn user() -> String {
 
 /// The bind address of the node transport, which uses one socket for incoming and outgoing traffic. With several addresses it
 /// binds the dual-stack wildcard, or the IPv4 wildcard if all of them are IPv4.
-pub(crate) fn node_socket(at: &ListenAt) -> SocketAddr {
+pub(crate) fn node_socket(at: &ListenerBinding) -> SocketAddr {
     let address = match at.bind.as_slice() {
         [only] => *only,
         several if several.iter().all(IpAddr::is_ipv4) => Ipv4Addr::UNSPECIFIED.into(),
@@ -193,10 +194,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_socket_between_nodes_covers_every_address_that_was_asked_for() {
+    fn node_socket_covers_every_configured_address() {
         let socket = |bind: &[&str]| {
             let bind = bind.iter().map(|text| text.parse().unwrap()).collect();
-            node_socket(&ListenAt { bind, port: 900 }).to_string()
+            node_socket(&ListenerBinding { bind, port: 900 }).to_string()
         };
         assert_eq!(socket(&["192.0.2.1"]), "192.0.2.1:900");
         assert_eq!(socket(&["192.0.2.1", "192.0.2.2"]), "0.0.0.0:900");
@@ -205,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bundle_that_was_left_behind_and_a_forgotten_chown_have_each_its_remedy_and_no_second_founding() {
+    fn missing_bundle_and_wrong_owner_get_advice_without_rebootstrap() {
         let dir = tempfile::tempdir().unwrap();
         let shape = demo::DemoShape {
             nodes: 3,
@@ -215,7 +216,10 @@ mod tests {
         };
         let file = dir.path().join("cluster.toml");
         std::fs::write(&file, demo::cluster_file(&shape).unwrap()).unwrap();
-        let error = Setup::load(&file, "n2", Level::KNOWN).err().unwrap().to_string();
+        let error = Setup::load(&file, "n2", Level::MAX_SUPPORTED)
+            .err()
+            .unwrap()
+            .to_string();
         for part in [
             "n2/founding.toml: No such file",
             "bundles/n2",

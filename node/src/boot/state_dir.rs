@@ -11,7 +11,7 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
-use cluster_config::{LOCK_FILE, PID_FILE, SHELVES_MADE_FILE, SHELVES_MADE_NOTE};
+use cluster_config::{LOCK_FILE, PID_FILE, SHELVES_CREATED_FILE, SHELVES_CREATED_NOTE};
 use nix::errno::Errno;
 use nix::fcntl::{Flock, FlockArg};
 
@@ -63,15 +63,15 @@ impl StateDir {
 
     /// Whether the shelves of this node were made.
     pub(crate) fn has_shelves(&self) -> bool {
-        self.dir.join(SHELVES_MADE_FILE).exists()
+        self.dir.join(SHELVES_CREATED_FILE).exists()
     }
 
     /// Durably records that the shelves were created.
-    pub(crate) fn note_shelves(&self) -> anyhow::Result<()> {
-        let path = self.dir.join(SHELVES_MADE_FILE);
+    pub(crate) fn mark_shelves_created(&self) -> anyhow::Result<()> {
+        let path = self.dir.join(SHELVES_CREATED_FILE);
         let write = || {
             let mut file = OpenOptions::new().write(true).create_new(true).mode(MODE).open(&path)?;
-            file.write_all(SHELVES_MADE_NOTE.as_bytes())?;
+            file.write_all(SHELVES_CREATED_NOTE.as_bytes())?;
             file.sync_all()?;
             File::open(&self.dir)?.sync_all()
         };
@@ -93,7 +93,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_second_process_of_a_node_is_refused_and_told_of_the_first() {
+    fn second_process_is_refused_with_the_pid_of_the_first() {
         let dir = tempfile::tempdir().unwrap();
         let mut first = StateDir::lock(dir.path()).unwrap();
         first.write_pid();
@@ -105,11 +105,11 @@ mod tests {
     }
 
     #[test]
-    fn shelves_are_noted_once() {
+    fn shelves_marker_is_written_once() {
         let dir = tempfile::tempdir().unwrap();
         let state = StateDir::lock(dir.path()).unwrap();
         assert!(!state.has_shelves());
-        state.note_shelves().unwrap();
-        assert!(state.has_shelves() && state.note_shelves().is_err());
+        state.mark_shelves_created().unwrap();
+        assert!(state.has_shelves() && state.mark_shelves_created().is_err());
     }
 }

@@ -1,6 +1,5 @@
 //! Builds the context of each service that clients reach.
 
-use mailbox::MailLayer;
 use std::sync::Arc;
 
 use admin::AdminContext;
@@ -13,6 +12,7 @@ use delivery::{DeliveryContext, RelayPolicy};
 use dkim::Dkim;
 use imap_server::ImapContext;
 use mail_session::SessionContext;
+use mailbox::MailLayer;
 use mailstore::Mailstore;
 use net::budget::Budgets;
 use node_base::replicator::NodeReplicator;
@@ -63,7 +63,7 @@ impl Wiring {
         let senders = inbound.as_ref().map(|it| Senders::new(it, settings.host.clone()));
         let delivery_log = DeliveryLog::open(&setup.node.state_dir, limits.delivery_log_days);
         let mut auth = Authenticator::new(directory.clone())?;
-        auth.trust(setup.config.oauth.clone());
+        auth.set_issuer(setup.config.oauth.clone());
         let session = SessionContext {
             auth: Arc::new(auth),
             access: Access::new(directory.clone()),
@@ -77,8 +77,8 @@ impl Wiring {
                 .config
                 .outbound
                 .as_ref()
-                .map_or_else(Dkim::default, |_| Dkim::awaited()),
-            way_out: RelayPolicy::new(
+                .map_or_else(Dkim::default, |_| Dkim::pending()),
+            relay_policy: RelayPolicy::new(
                 setup.config.outbound.clone(),
                 service.proxy_from.clone(),
                 setup.id(),

@@ -1,30 +1,29 @@
 //! Starts the background work of a node that serves.
 
-use delivery::CloseWorker;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use accounts::{DeletedKeeper, Eraser};
-use admin::HeldWatch;
-use auth::{IssuerWatch, LoginNotes, ScramWatch};
-use backup::{BackupKeeper, BackupScheduler};
+use accounts::{DeletedMailWorker, Eraser};
+use admin::HeldMailMonitor;
+use auth::{IssuerWatch, LoginRecorder, ScramWatch};
+use backup::{BackupScheduler, BackupWorker};
 use cluster_config::NodeConfig;
 use cluster_directory::Directory;
 use delivery::undeliverable::UndeliverableExpiry;
-use delivery::{DeliveryContext, QueueWorker};
-use dkim::{DkimFollower, DkimKeeper};
+use delivery::{CloseWorker, DeliveryContext, QueueWorker};
+use dkim::{DkimFollower, DkimRotator};
 use ingress::acme::{CertificateFollower, Orderer};
 use ingress::dns::Publisher;
 use mailstore::front::Sweeper;
 use membership::key_rotation::KeyRotator;
-use membership::machines::{Follower, Introducer};
+use membership::machines::{InventoryFollower, NodeRegistrar};
 use membership::upkeep::Upkeep;
 use net::resolver::Resolver;
 use node_base::events::Journal;
 use node_base::time_zone::ZoneFollower;
 use node_base::worker::Worker;
-use outbound::courier::SmtpClient;
+use outbound::smtp_client::SmtpClient;
 use outbound::{SenderCheck, dispatcher};
 use screening::filters::FilterWatch;
 use screening::learning::FilterTrainer;
@@ -33,7 +32,7 @@ use tokio::signal::unix::Signal;
 use tokio::task::AbortHandle;
 use tokio_util::task::TaskTracker;
 
-use super::others::PeerWatch;
+use super::peer_watch::PeerWatch;
 use super::reload::Reload;
 use super::wiring::Wiring;
 use crate::disk_watch::DiskWatch;
@@ -57,20 +56,20 @@ pub(super) fn start(
         ..
     } = &**delivery;
     let (workers, limits) = (&status.workers, &local.config.limits);
-    workers.start(Reporter(local.journal.clone(), directory.clone()));
+    workers.start(JournalWorker(local.journal.clone(), directory.clone()));
     workers.start(metrics.gauges(status.clone()));
     let upkeep = Upkeep {
         node: local.id,
-        knows: local.knows,
+        supported_level: local.max_known_level,
         names: local.names.clone(),
         machines: local.machines.clone(),
         directory: directory.clone(),
         replicator: local.replicator.clone(),
         shelves: local.shelves.clone(),
         journal: local.journal.clone(),
-        known: local.known.clone(),
-        filled: local.filled.clone(),
-        allowed: local.allowed.clone(),
+        view: local.directory_view.clone(),
+        nearly_full: local.nearly_full_shelves.clone(),
+        allowed_level: local.allowed_level.clone(),
         replace_after: Duration::from_secs(limits.replace_after_s.into()),
     };
     let mut started = vec![
@@ -81,15 +80,15 @@ pub(super) fn start(
             hangup: hangup.into(),
         }),
         workers.start(PeerWatch(local.clone())),
-        workers.start(Introducer(local.machines.clone(), directory.clone())),
+        workers.start(NodeRegistrar(local.machines.clone(), directory.clone())),
         workers.start(Publisher(local.clone(), directory.clone())),
         workers.start(keys),
-        workers.start(Follower {
+        workers.start(InventoryFollower {
             machines: local.machines.clone(),
             shelves: local.shelves.clone(),
             file: local.config.file.clone(),
         }),
-        workers.start(LoginNotes::open(
+        workers.start(LoginRecorder::open(
             auth.clone(),
             local.journal.clone(),
             local.id,
@@ -99,7 +98,7 @@ pub(super) fn start(
         workers.start(wiring.session.access.clone()),
         workers.start(ScramWatch(auth.clone(), directory.clone())),
         workers.start(QueueWorker::new(delivery)),
-        workers.start(HeldWatch {
+        workers.start(HeldMailMonitor {
             context: delivery.clone(),
             journal: local.journal.clone(),
             held: status.held.clone(),
@@ -122,15 +121,15 @@ pub(super) fn start(
             directory.clone(),
             local.replicator.clone(),
         )),
-        workers.start(Sweep(Sweeper::new(store.clone()))),
-        workers.start(BackupKeeper(local.clone(), directory.clone(), status.backup.clone())),
+        workers.start(SweepWorker(Sweeper::new(store.clone()))),
+        workers.start(BackupWorker(local.clone(), directory.clone(), status.backup.clone())),
         workers.start(BackupScheduler {
             local: local.clone(),
             directory: directory.clone(),
             zone: delivery.zone.clone(),
             status: status.backup.clone(),
         }),
-        workers.start(DeletedKeeper {
+        workers.start(DeletedMailWorker {
             store: store.clone(),
             directory: directory.clone(),
             local: local.clone(),
@@ -138,7 +137,7 @@ pub(super) fn start(
         workers.start(Eraser::new(
             store.clone(),
             directory.clone(),
-            limits.removed_mail_kept(),
+            limits.removed_mail_retention(),
         )),
     ];
     if local.config.inbound.iter().any(|inbound| !inbound.filters.is_empty()) {
@@ -198,18 +197,18 @@ pub(super) fn start_sending(
         return Vec::new();
     };
     let (workers, directory, resolver) = (&status.workers, &delivery.directory, Resolver::new(&outbound.resolvers));
-    if let Some(courier) = SmtpClient::new(&local.config, node, resolver.clone(), status.fitness.clone()) {
-        workers.start(courier.clone());
+    if let Some(smtp_client) = SmtpClient::new(&local.config, node, resolver.clone(), status.fitness.clone()) {
+        workers.start(smtp_client.clone());
         workers.start(dispatcher(
             delivery,
             local.clone(),
-            (courier, status.fitness.clone()),
+            (smtp_client, status.fitness.clone()),
             sessions.token(),
         ));
     }
     vec![
         workers.start(DkimFollower(local.clone(), directory.clone(), delivery.dkim.clone())),
-        workers.start(DkimKeeper {
+        workers.start(DkimRotator {
             dkim: delivery.dkim.clone(),
             local: local.clone(),
             directory: directory.clone(),
@@ -224,9 +223,9 @@ pub(super) fn start_sending(
 }
 
 /// Writes the events of this node into the directory.
-struct Reporter(Journal, Directory);
+struct JournalWorker(Journal, Directory);
 
-impl Worker for Reporter {
+impl Worker for JournalWorker {
     const NAME: &'static str = "journal";
 
     async fn work(&self) {
@@ -236,9 +235,9 @@ impl Worker for Reporter {
 }
 
 /// Runs a [`Sweeper`].
-struct Sweep(Sweeper);
+struct SweepWorker(Sweeper);
 
-impl Worker for Sweep {
+impl Worker for SweepWorker {
     const NAME: &'static str = "sweeper";
 
     async fn work(&self) {

@@ -4,8 +4,8 @@ use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use cluster_config::{ListenAt, Listener};
-use ingress::dns::Datagrams;
+use cluster_config::{Listener, ListenerBinding};
+use ingress::dns::DnsUdpSocket;
 use net::limits::BACKLOG;
 use nix::sys::socket::{setsockopt, sockopt};
 use tokio::net::{TcpListener, TcpSocket};
@@ -39,7 +39,7 @@ fn advice(error: &io::Error) -> &'static str {
 
 impl Bound {
     /// Binds a port.
-    pub(crate) fn take(listener: Listener, address: SocketAddr) -> Result<Self, BindError> {
+    pub(crate) fn bind(listener: Listener, address: SocketAddr) -> Result<Self, BindError> {
         let failed = |error| BindError {
             listener,
             address,
@@ -70,9 +70,9 @@ impl Bound {
 }
 
 /// Binds the UDP ports of the listener `dns`.
-pub(super) fn datagrams(at: &ListenAt) -> Result<Vec<Datagrams>, BindError> {
+pub(super) fn datagrams(at: &ListenerBinding) -> Result<Vec<DnsUdpSocket>, BindError> {
     let take = |address| {
-        Datagrams::bind(address).map_err(|error| BindError {
+        DnsUdpSocket::bind(address).map_err(|error| BindError {
             listener: Listener::Dns,
             address,
             error,
@@ -114,18 +114,18 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_port_that_is_taken_is_told_with_its_listener() {
+    async fn port_in_use_error_names_the_listener() {
         let other = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let address = other.local_addr().unwrap();
-        let error = Bound::take(Listener::Imap, address).and_then(|bound| bound.listen().map(drop));
+        let error = Bound::bind(Listener::Imap, address).and_then(|bound| bound.listen().map(drop));
         let text = error.unwrap_err().to_string();
         assert!(text.starts_with(&format!("take the imap port {address}: ")), "{text}");
         assert!(text.contains("another port"), "{text}");
     }
 
     #[tokio::test]
-    async fn a_port_that_is_taken_only_is_not_open() {
-        let bound = Bound::take(Listener::Imap, "127.0.0.1:0".parse().unwrap()).unwrap();
+    async fn bound_port_accepts_no_connections_before_listen() {
+        let bound = Bound::bind(Listener::Imap, "127.0.0.1:0".parse().unwrap()).unwrap();
         let address = bound.socket.local_addr().unwrap();
         assert!(tokio::net::TcpStream::connect(address).await.is_err());
         let open = bound.listen().unwrap();

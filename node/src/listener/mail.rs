@@ -4,7 +4,6 @@
 //! - A panic ends only its own session, and its ticket is released as usual.
 //! - Behind a load balancer, all limits and checks see the client address from the PROXY header, never the balancer's.
 
-use net::peer::Peer;
 use std::sync::Arc;
 
 use mail_session::SessionContext;
@@ -12,6 +11,7 @@ use net::accept::{Acceptor, Stream};
 use net::admission::{Admission, Ticket};
 use net::connection::Connection;
 use net::limits::HANDSHAKE_WITHIN;
+use net::peer::Peer;
 use net::proxy::{self, ProxyError};
 use net::refusals::Refused;
 use tokio::time::timeout;
@@ -20,7 +20,7 @@ use tokio_util::task::TaskTracker;
 use super::service::MailService;
 use super::{MailServers, MailTls};
 
-const NOT_FOR_YOU: &str = "421 4.7.0 this service is not for your network\r\n";
+const NETWORK_NOT_ALLOWED_REPLY: &str = "421 4.7.0 this service is not for your network\r\n";
 
 /// What all ports for mail share.
 pub(crate) struct MailPorts {
@@ -59,12 +59,12 @@ impl MailPorts {
         }
         while let Some((stream, peer)) = acceptor.next().await {
             if self.is_balancer(peer) {
-                match self.admission.admit_unnamed() {
+                match self.admission.admit_unassigned() {
                     Some(ticket) => drop(self.sessions.spawn(self.clone().proxied(port, stream, peer, ticket))),
                     None => self.refuse_at_limit(port, stream, peer),
                 }
             } else if !self.is_allowed(service, peer) {
-                stream.reject_with(NOT_FOR_YOU);
+                stream.reject_with(NETWORK_NOT_ALLOWED_REPLY);
             } else {
                 match self.admission.admit(peer) {
                     Some(ticket) => drop(self.sessions.spawn(self.clone().session(port, stream, peer, ticket))),
@@ -79,7 +79,7 @@ impl MailPorts {
         if let Some(untold) = self.context.refusals.count(Refused::Connection, peer.ip()) {
             tracing::warn!(client = %peer.ip(), listener = port.name, untold, "no room for a connection");
         }
-        port.reject_with(stream, port.service.busy());
+        port.reject_with(stream, port.service.busy_reply());
     }
 
     fn is_balancer(&self, peer: Peer) -> bool {
@@ -88,7 +88,7 @@ impl MailPorts {
 
     fn is_allowed(&self, service: MailService, peer: Peer) -> bool {
         match peer {
-            Peer::Ip(ip) if service.is_for_named_networks() => self.context.settings.lmtp_from.contains(ip),
+            Peer::Ip(ip) if service.is_network_restricted() => self.context.settings.lmtp_from.contains(ip),
             Peer::Ip(_) | Peer::Local => true,
         }
     }
@@ -96,7 +96,7 @@ impl MailPorts {
     /// Handles a connection from a load balancer. After the PROXY header, it counts as the client's.
     async fn proxied(self: Arc<Self>, port: Port, mut stream: Stream, balancer: Peer, ticket: Ticket) {
         let found = match &mut stream {
-            Stream::Tcp(stream) => proxy::client(stream, balancer.ip()).await,
+            Stream::Tcp(stream) => proxy::read_client_address(stream, balancer.ip()).await,
             Stream::Unix(_) => Ok(balancer.ip()),
         };
         let client = match found {
@@ -105,13 +105,13 @@ impl MailPorts {
             Err(error) => {
                 metrics::counter!("holdfast_proxy_headers_refused_total", "listener" => port.name).increment(1);
                 tracing::warn!(listener = port.name, balancer = %balancer.ip(), %error, "rejected a connection: invalid PROXY header");
-                return port.reject_with(stream, port.service.wants_header());
+                return port.reject_with(stream, port.service.missing_header_reply());
             }
         };
         if !self.is_allowed(port.service, client) {
-            return stream.reject_with(NOT_FOR_YOU);
+            return stream.reject_with(NETWORK_NOT_ALLOWED_REPLY);
         }
-        if !ticket.name(client) {
+        if !ticket.try_assign_client(client) {
             return self.refuse_at_limit(port, stream, client);
         }
         Box::pin(self.session(port, stream, client, ticket)).await;
@@ -126,8 +126,8 @@ impl MailPorts {
         let open = metrics::gauge!("holdfast_connections", "listener" => listener);
         open.increment(1.0);
         let _closed = OnDrop(move || open.decrement(1.0));
-        if service.is_for_named_networks() {
-            ticket.vouch();
+        if service.is_network_restricted() {
+            ticket.mark_authenticated();
         }
         let connection = match stream {
             Stream::Unix(stream) => Connection::plain(stream, peer, None),
@@ -189,7 +189,7 @@ with smtplib.LMTP(sys.argv[1]) as client:
     assert list(refused) == ["nobody@demo.test"] and refused["nobody@demo.test"][0] == 550, refused
 "#;
     /// Expects a greeting over TLS.
-    const BE_GREETED: &str = r#"
+    const EXPECT_GREETING: &str = r#"
 import socket, ssl, sys
 context = ssl._create_unverified_context()
 with context.wrap_socket(socket.create_connection(("127.0.0.1", int(sys.argv[1])))) as client:
@@ -285,7 +285,7 @@ for one in [user] + newcomers:
     run(one, b"NOOP")
 "#;
     /// Timeout for a script, and for the socket file to be removed.
-    const PATIENCE: Duration = Duration::from_secs(60);
+    const SCRIPT_TIMEOUT: Duration = Duration::from_secs(60);
 
     fn ports(node: &TestNode) -> Arc<MailPorts> {
         ports_for(node, Admission::new(AdmissionLimits::total(200)))
@@ -326,13 +326,13 @@ for one in [user] + newcomers:
     async fn python(script: &str, arguments: &[String]) {
         let mut python = Command::new("python3");
         python.args(["-c", script]).args(arguments).kill_on_drop(true);
-        let output = timeout(PATIENCE, python.output()).await.expect("ends in time");
+        let output = timeout(SCRIPT_TIMEOUT, python.output()).await.expect("ends in time");
         let output = output.expect("python3 is there, as .ci/packages wants it");
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     }
 
     #[tokio::test]
-    async fn pythons_smtplib_delivers_over_the_unix_socket_which_goes_with_the_node() {
+    async fn smtplib_delivers_over_unix_socket_which_is_removed_on_stop() {
         let node = node_with_accounts(1).await;
         let dir = tempfile::tempdir().expect("a directory");
         let path = dir.path().join("lmtp");
@@ -340,7 +340,7 @@ for one in [user] + newcomers:
             path: path.clone(),
             group: None,
         };
-        let open = BoundUnix::take(&socket).and_then(BoundUnix::listen).expect("opens");
+        let open = BoundUnix::bind(&socket).and_then(BoundUnix::listen).expect("opens");
         let acceptor = Acceptor::unix("lmtp", open, node.services.session.stopping.clone());
         let serving = tokio::spawn(ports(&node).run(MailService::LMTP, acceptor));
         python(DELIVER, &[path.display().to_string()]).await;
@@ -355,7 +355,7 @@ for one in [user] + newcomers:
         let quota = account.quota(Freshness::Latest).await.expect("reads");
         assert_eq!(quota.messages, 1);
         node.stop.send_replace(true);
-        timeout(PATIENCE, serving)
+        timeout(SCRIPT_TIMEOUT, serving)
             .await
             .expect("ends in time")
             .expect("does not panic");
@@ -363,7 +363,7 @@ for one in [user] + newcomers:
     }
 
     #[tokio::test]
-    async fn clients_that_begin_tls_and_say_no_more_hold_up_no_other_one() {
+    async fn stalled_tls_handshakes_do_not_block_other_clients() {
         let node = node_with_accounts(1).await;
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let port = listener.local_addr().expect("it is bound").port();
@@ -376,28 +376,28 @@ for one in [user] + newcomers:
             client.write_all(b"\x16\x03\x01").await.expect("it is taken");
             silent.push(client);
         }
-        python(BE_GREETED, &[port.to_string()]).await;
+        python(EXPECT_GREETING, &[port.to_string()]).await;
         // Check that the stalled clients were not simply dropped earlier.
         for client in &silent {
             let read = client.try_read(&mut [0]).map_err(|error| error.kind());
             assert_eq!(read, Err(std::io::ErrorKind::WouldBlock));
         }
         node.stop.send_replace(true);
-        timeout(PATIENCE, serving)
+        timeout(SCRIPT_TIMEOUT, serving)
             .await
             .expect("ends in time")
             .expect("does not panic");
     }
 
     #[tokio::test]
-    async fn a_full_node_hangs_up_on_strangers_and_keeps_who_has_logged_in() {
+    async fn full_node_drops_unauthenticated_clients_and_keeps_logged_in() {
         let node = node_with_accounts(1).await;
         let ports = ports_for(&node, Admission::new(AdmissionLimits::total(3)));
         python(DISPLACE, &open(&ports, &[Listener::Imap, Listener::Imaps]).await).await;
     }
 
     #[tokio::test]
-    async fn behind_a_balancer_the_client_is_who_the_header_says_and_nobody_else_may_say_so() {
+    async fn proxy_header_sets_the_client_only_from_a_configured_balancer() {
         let mut node = node_with_accounts(1).await;
         let balancer = Networks::new(vec!["127.0.0.1".parse().expect("a network")]).expect("leaves others out");
         let services = Arc::get_mut(&mut node.services).expect("nobody else has them yet");

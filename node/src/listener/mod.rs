@@ -18,7 +18,7 @@ use ::web::WebServer;
 use admin::AdminApi;
 use cluster_config::{Listener, NodeConfig, Transport};
 use ingress::dns::limits::{DNS_CONNECTIONS_MAX, DNS_CONNECTIONS_PER_CLIENT_MAX};
-use ingress::dns::{Datagrams, NameServer};
+use ingress::dns::{DnsUdpSocket, NameServer};
 use mail_session::SessionContext;
 use net::accept::Acceptor;
 use net::admission::{Admission, AdmissionLimits};
@@ -49,7 +49,7 @@ impl MailTls {
 pub(crate) struct Listeners {
     bound: Vec<Bound>,
     /// The UDP ports of the listener `dns`.
-    datagrams: Vec<Datagrams>,
+    datagrams: Vec<DnsUdpSocket>,
     lmtp_socket: Option<BoundUnix>,
 }
 
@@ -63,7 +63,7 @@ impl Listeners {
         let mut bound = Vec::new();
         for (listener, at) in over_tcp {
             for address in &at.bind {
-                bound.push(Bound::take(*listener, (*address, at.port).into())?);
+                bound.push(Bound::bind(*listener, (*address, at.port).into())?);
             }
         }
         Ok(Self {
@@ -72,7 +72,7 @@ impl Listeners {
                 .listeners
                 .get(&Listener::Dns)
                 .map_or(Ok(Vec::new()), bind::datagrams)?,
-            lmtp_socket: node.lmtp_socket.as_ref().map(BoundUnix::take).transpose()?,
+            lmtp_socket: node.lmtp_socket.as_ref().map(BoundUnix::bind).transpose()?,
         })
     }
 

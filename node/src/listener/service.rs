@@ -27,9 +27,9 @@ pub(crate) struct MailService {
 
 impl MailService {
     /// LMTP, as served on a Unix socket.
-    pub(crate) const LMTP: Self = Self::clear(Protocol::Smtp(Profile::Lmtp));
+    pub(crate) const LMTP: Self = Self::plaintext(Protocol::Smtp(Profile::Lmtp));
 
-    const fn clear(protocol: Protocol) -> Self {
+    const fn plaintext(protocol: Protocol) -> Self {
         let is_secure = false;
         Self { protocol, is_secure }
     }
@@ -42,13 +42,13 @@ impl MailService {
     /// The service of a mail listener, or `None` for other listeners.
     pub(crate) fn of(listener: Listener) -> Option<Self> {
         Some(match listener {
-            Listener::Smtp => Self::clear(Protocol::Smtp(Profile::Smtp)),
+            Listener::Smtp => Self::plaintext(Protocol::Smtp(Profile::Smtp)),
             Listener::Lmtp => Self::LMTP,
-            Listener::Submission => Self::clear(Protocol::Smtp(Profile::Submission)),
+            Listener::Submission => Self::plaintext(Protocol::Smtp(Profile::Submission)),
             Listener::Submissions => Self::secure(Protocol::Smtp(Profile::Submission)),
-            Listener::Imap => Self::clear(Protocol::Imap),
+            Listener::Imap => Self::plaintext(Protocol::Imap),
             Listener::Imaps => Self::secure(Protocol::Imap),
-            Listener::Pop3 => Self::clear(Protocol::Pop3),
+            Listener::Pop3 => Self::plaintext(Protocol::Pop3),
             Listener::Pop3s => Self::secure(Protocol::Pop3),
             Listener::Http | Listener::Https => return None,
             Listener::Dns | Listener::Quic | Listener::Admin | Listener::Metrics => return None,
@@ -56,12 +56,12 @@ impl MailService {
     }
 
     /// Whether only clients from configured networks may connect.
-    pub(crate) fn is_for_named_networks(self) -> bool {
+    pub(crate) fn is_network_restricted(self) -> bool {
         self.protocol == Protocol::Smtp(Profile::Lmtp)
     }
 
     /// The plaintext reply when the connection limit is reached.
-    pub(crate) fn busy(self) -> &'static str {
+    pub(crate) fn busy_reply(self) -> &'static str {
         match self.protocol {
             Protocol::Smtp(_) => "421 4.3.2 too many connections, try again later\r\n",
             Protocol::Imap => "* BYE [UNAVAILABLE] too many connections, try again later\r\n",
@@ -70,7 +70,7 @@ impl MailService {
     }
 
     /// The plaintext reply to a load balancer that sends no valid PROXY header.
-    pub(crate) fn wants_header(self) -> &'static str {
+    pub(crate) fn missing_header_reply(self) -> &'static str {
         match self.protocol {
             Protocol::Smtp(_) => "421 4.7.0 this network has to send a PROXY header of version 2\r\n",
             Protocol::Imap => "* BYE this network has to send a PROXY header of version 2\r\n",

@@ -1,11 +1,11 @@
 //! The HTTP and HTTPS ports: admission, the PROXY protocol, and one task per connection.
 
-use net::peer::Peer;
 use std::sync::Arc;
 
 use cluster_config::{ClusterConfig, Listener, Networks};
 use net::accept::{Acceptor, Stream};
 use net::admission::{Admission, AdmissionLimits, Ticket};
+use net::peer::Peer;
 use net::proxy::{self, ProxyError};
 use tokio::net::TcpStream;
 use web::WebServer;
@@ -22,7 +22,7 @@ impl WebPorts {
     /// Accepts connections until the node stops.
     pub(super) async fn run(self: Arc<Self>, listener: Listener, mut acceptor: Acceptor) {
         while let Some((Stream::Tcp(stream), peer)) = acceptor.next().await {
-            match self.admission.admit_unnamed() {
+            match self.admission.admit_unassigned() {
                 Some(ticket) => drop(tokio::spawn(self.clone().connection(listener, stream, peer, ticket))),
                 None => count("holdfast_connections_refused_total", listener),
             }
@@ -32,7 +32,7 @@ impl WebPorts {
     async fn connection(self: Arc<Self>, listener: Listener, mut stream: TcpStream, peer: Peer, ticket: Ticket) {
         let mut client = peer.ip();
         if self.balancers.contains(client) {
-            client = match proxy::client(&mut stream, client).await {
+            client = match proxy::read_client_address(&mut stream, client).await {
                 Ok(named) => named,
                 Err(ProxyError::Nothing) => return,
                 Err(error) => {
@@ -41,7 +41,7 @@ impl WebPorts {
                 }
             };
         }
-        if !ticket.name(Peer::Ip(client)) {
+        if !ticket.try_assign_client(Peer::Ip(client)) {
             return count("holdfast_connections_refused_total", listener);
         }
         count("holdfast_connections_total", listener);
@@ -57,7 +57,7 @@ fn count(counter: &'static str, listener: Listener) {
 /// The connection limits of the web ports.
 pub(super) fn admission_limits(config: &ClusterConfig) -> AdmissionLimits {
     AdmissionLimits {
-        client_every: WEB_CONNECTION_EVERY,
+        client_interval: WEB_CONNECTION_EVERY,
         trusted: config.service.trusted_from.clone(),
         ..AdmissionLimits::total(WEB_CONNECTIONS_MAX).with_client_max(WEB_CONNECTIONS_PER_CLIENT_MAX)
     }

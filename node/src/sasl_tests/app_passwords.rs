@@ -3,10 +3,10 @@
 use cluster_directory::{AddAppPassword, Read, RemoveAppPasswords};
 use node_testing::{PASSWORD, TestServices, node_with_scram};
 
-use super::{PROTOCOLS, Protocol, Talk, WRONG, change, record};
+use super::{PROTOCOLS, Protocol, SaslClient, WRONG, change, record};
 
 /// Creates an app password for `user1`.
-async fn make(services: &TestServices, name: &str) -> String {
+async fn create_app_password(services: &TestServices, name: &str) -> String {
     let account = record(services, "user1").await.account;
     let known = services.directory.account(account, Read::Fresh).await.unwrap().unwrap();
     let (password, credentials) = services.auth.make_app_password(&known).await.unwrap();
@@ -21,36 +21,42 @@ async fn make(services: &TestServices, name: &str) -> String {
 }
 
 #[tokio::test]
-async fn an_app_password_works_by_every_password_mechanism_for_its_account_alone() {
+async fn app_password_works_with_every_mechanism_for_its_account_only() {
     let node = node_with_scram(2).await;
     let services = &node.services;
-    make(services, "unused").await;
-    let phone = make(services, "phone").await;
+    create_app_password(services, "unused").await;
+    let phone = create_app_password(services, "phone").await;
     for protocol in PROTOCOLS {
-        let mut talk = Talk::open(protocol, services).await;
+        let mut talk = SaslClient::open(protocol, services).await;
         assert_eq!(talk.plain("user2", &phone).await, talk.denial(WRONG));
         assert_eq!(talk.plain("user1", &phone).await, "OK");
         talk.quit().await;
-        let mut talk = Talk::open(protocol, services).await;
+        let mut talk = SaslClient::open(protocol, services).await;
         assert_eq!(talk.begin("LOGIN", Some("user1")).await, "+Password:");
         assert_eq!(talk.respond(&phone).await, "OK");
         talk.quit().await;
-        assert_eq!(Talk::open(protocol, services).await.scram("user1", &phone).await, "OK");
+        assert_eq!(
+            SaslClient::open(protocol, services).await.scram("user1", &phone).await,
+            "OK"
+        );
     }
-    services.auth.errands_done().await;
+    services.auth.wait_for_post_login_writes().await;
     let all = record(services, "user1").await.app_passwords;
     assert!(all.iter().map(|app| app.used_ms.is_some()).eq([false, true]));
     assert!(all[1].credentials.iter().all(|kept| !kept.value.contains(&phone)));
 }
 
 #[tokio::test]
-async fn taking_one_back_ends_its_sessions_and_no_others() {
+async fn revoking_an_app_password_ends_only_its_sessions() {
     let node = node_with_scram(1).await;
     let services = &node.services;
-    let (phone, laptop) = (make(services, "phone").await, make(services, "laptop").await);
+    let (phone, laptop) = (
+        create_app_password(services, "phone").await,
+        create_app_password(services, "laptop").await,
+    );
     let mut talks = Vec::new();
     for (password, is_by_scram) in [(&*phone, false), (&phone, true), (&laptop, true), (PASSWORD, false)] {
-        let mut talk = Talk::open(Protocol::Imap, services).await;
+        let mut talk = SaslClient::open(Protocol::Imap, services).await;
         let said = match is_by_scram {
             true => talk.scram("user1", password).await,
             false => talk.plain("user1", password).await,
@@ -67,7 +73,7 @@ async fn taking_one_back_ends_its_sessions_and_no_others() {
     for talk in &mut talks[2..] {
         assert_eq!(talk.line("a NOOP").await, "OK");
     }
-    let mut talk = Talk::open(Protocol::Imap, services).await;
+    let mut talk = SaslClient::open(Protocol::Imap, services).await;
     assert_eq!(talk.plain("user1", &phone).await, talk.denial(WRONG));
     assert_eq!(talk.scram("user1", &phone).await, talk.denial(WRONG));
 }

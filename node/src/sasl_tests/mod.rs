@@ -32,12 +32,12 @@ impl Protocol {
 }
 
 /// A test client. Its methods return `OK`, or `+` and a decoded challenge, or the rejection line.
-struct Talk {
+struct SaslClient {
     protocol: Protocol,
     client: Client,
 }
 
-impl Talk {
+impl SaslClient {
     /// Connects from a network that may send passwords in cleartext.
     async fn open(protocol: Protocol, services: &TestServices) -> Self {
         let mut talk = Self::greeted(protocol, services, Peer::Local, None).await;
@@ -46,7 +46,7 @@ impl Talk {
     }
 
     /// Connects from an untrusted network. The client can start TLS.
-    async fn foreign(protocol: Protocol, services: &TestServices, tls: &TestTls) -> Self {
+    async fn open_untrusted(protocol: Protocol, services: &TestServices, tls: &TestTls) -> Self {
         Self::greeted(protocol, services, Peer::Ip([192, 0, 2, 7].into()), Some(tls)).await
     }
 

@@ -13,7 +13,7 @@ use mail_model::Secret;
 use node_testing::transcript::TestTls;
 use node_testing::{OtherNode, PASSWORD, TestServices, node_with_lists, node_with_scram};
 
-use super::{PROTOCOLS, Protocol, SCRAM, Talk, WRONG, change, record};
+use super::{PROTOCOLS, Protocol, SCRAM, SaslClient, WRONG, change, record};
 
 const UNBOUND: &str = "the channel binding does not fit this connection";
 
@@ -26,10 +26,10 @@ async fn set_password(services: &TestServices, name: &str, password: &str, has_k
 }
 
 #[tokio::test]
-async fn rfc_5802_5_the_right_password_logs_in_and_an_unknown_name_fails_like_a_wrong_one() {
+async fn rfc_5802_5_valid_login_works_and_unknown_name_fails_like_bad_password() {
     let node = node_with_scram(2).await;
     for protocol in PROTOCOLS {
-        let mut talk = Talk::open(protocol, &node.services).await;
+        let mut talk = SaslClient::open(protocol, &node.services).await;
         assert_eq!(talk.scram("user1", "wrong").await, talk.denial(WRONG));
         assert_eq!(talk.scram("nobody", PASSWORD).await, talk.denial(WRONG));
         assert_eq!(
@@ -38,7 +38,7 @@ async fn rfc_5802_5_the_right_password_logs_in_and_an_unknown_name_fails_like_a_
         );
         talk.quit().await;
     }
-    let mut talk = Talk::open(Protocol::Imap, &node.services).await;
+    let mut talk = SaslClient::open(Protocol::Imap, &node.services).await;
     assert_eq!(
         talk.scram_with("n,a=user2,", &[], "user1", PASSWORD).await,
         talk.denial(WRONG)
@@ -49,10 +49,10 @@ async fn rfc_5802_5_the_right_password_logs_in_and_an_unknown_name_fails_like_a_
 }
 
 #[tokio::test]
-async fn rfc_5802_7_a_malformed_or_cancelled_exchange_logs_nobody_in() {
+async fn rfc_5802_7_malformed_or_cancelled_exchange_does_not_authenticate() {
     let node = node_with_scram(1).await;
     for protocol in PROTOCOLS {
-        let mut talk = Talk::open(protocol, &node.services).await;
+        let mut talk = SaslClient::open(protocol, &node.services).await;
         let malformed = protocol.pick([
             "a NO [AUTHENTICATIONFAILED] ",
             "-ERR the response does not",
@@ -85,9 +85,9 @@ async fn rfc_5802_7_a_malformed_or_cancelled_exchange_logs_nobody_in() {
 }
 
 #[tokio::test]
-async fn an_account_that_is_disabled_before_the_last_response_stays_out() {
+async fn account_disabled_mid_exchange_is_rejected() {
     let node = node_with_scram(1).await;
-    let mut talk = Talk::open(Protocol::Smtp, &node.services).await;
+    let mut talk = SaslClient::open(Protocol::Smtp, &node.services).await;
     talk.prove("n,,", &[], "user1", PASSWORD).await.unwrap();
     let account = record(&node.services, "user1").await.account;
     change(&node.services, DisableAccount { account }).await;
@@ -96,9 +96,9 @@ async fn an_account_that_is_disabled_before_the_last_response_stays_out() {
 }
 
 #[tokio::test]
-async fn rfc_9266_2_and_rfc_5802_6_a_binding_has_to_be_that_of_this_session() {
+async fn rfc_9266_2_and_rfc_5802_6_channel_binding_must_match_the_session() {
     let (node, tls) = (node_with_scram(1).await, TestTls::new());
-    let mut talk = Talk::foreign(Protocol::Imap, &node.services, &tls).await;
+    let mut talk = SaslClient::open_untrusted(Protocol::Imap, &node.services, &tls).await;
     assert_eq!(talk.offered().await, "", "i32: nothing in clear");
     assert!(talk.scram("user1", PASSWORD).await.contains("over TLS only"));
     let (mut talk, exporter, _) = talk.start_tls(&tls).await;
@@ -115,7 +115,7 @@ async fn rfc_9266_2_and_rfc_5802_6_a_binding_has_to_be_that_of_this_session() {
     );
     talk.quit().await;
 
-    let talk = Talk::foreign(Protocol::Imap, &node.services, &tls).await;
+    let talk = SaslClient::open_untrusted(Protocol::Imap, &node.services, &tls).await;
     let (mut talk, exporter, certificate) = talk.start_tls(&tls).await;
     for (header, binding) in [
         ("p=tls-unique,,", &exporter[..]),
@@ -144,7 +144,7 @@ async fn i20_no_binding_is_offered_under_tls_1_2_behind_a_balancer_or_outside_im
     behind
         .services
         .auth
-        .look_for_scram(&behind.services.directory, &mut None)
+        .refresh_scram_offer(&behind.services.directory, &mut None)
         .await;
     let old = TestTls::for_clients_of(&[&rustls::version::TLS12]);
     for (protocol, services, tls) in [
@@ -153,21 +153,27 @@ async fn i20_no_binding_is_offered_under_tls_1_2_behind_a_balancer_or_outside_im
         (Protocol::Smtp, &node.services, TestTls::new()),
         (Protocol::Pop3, &node.services, TestTls::new()),
     ] {
-        let (mut talk, ..) = Talk::foreign(protocol, services, &tls).await.start_tls(&tls).await;
+        let (mut talk, ..) = SaslClient::open_untrusted(protocol, services, &tls)
+            .await
+            .start_tls(&tls)
+            .await;
         assert_eq!(talk.offered().await, "PLAIN LOGIN SCRAM-SHA-256");
         assert_eq!(talk.scram_with("y,,", &[], "user1", PASSWORD).await, "OK");
     }
 }
 
 #[tokio::test]
-async fn i20_scram_waits_for_the_keys_of_every_active_account_which_a_log_in_brings() {
+async fn i20_scram_is_offered_once_logins_give_every_active_account_keys() {
     let node = node_with_scram(2).await;
     let services = &node.services;
     set_password(services, "user2", "pencil", false).await;
     let (account, mut lacking) = (record(services, "user2").await.account, None);
     let mut is_offered = async || {
-        services.auth.look_for_scram(&services.directory, &mut lacking).await;
-        Talk::open(Protocol::Pop3, services)
+        services
+            .auth
+            .refresh_scram_offer(&services.directory, &mut lacking)
+            .await;
+        SaslClient::open(Protocol::Pop3, services)
             .await
             .offered()
             .await
@@ -180,11 +186,11 @@ async fn i20_scram_waits_for_the_keys_of_every_active_account_which_a_log_in_bri
     assert!(is_offered().await);
     change(services, EnableAccount { account }).await;
     assert!(!is_offered().await);
-    let mut talk = Talk::open(Protocol::Imap, services).await;
+    let mut talk = SaslClient::open(Protocol::Imap, services).await;
     assert!(talk.scram("user1", PASSWORD).await.starts_with("a NO [CANNOT]"));
     let before = record(services, "user2").await.credential_version;
     assert_eq!(talk.plain("user2", "pencil").await, "OK");
-    services.auth.errands_done().await;
+    services.auth.wait_for_post_login_writes().await;
     assert!(is_offered().await);
     assert_eq!(
         record(services, "user2").await.credential_version,
@@ -192,7 +198,7 @@ async fn i20_scram_waits_for_the_keys_of_every_active_account_which_a_log_in_bri
         "no session ends"
     );
     assert_eq!(
-        Talk::open(Protocol::Imap, services)
+        SaslClient::open(Protocol::Imap, services)
             .await
             .scram("user2", "pencil")
             .await,
@@ -203,22 +209,22 @@ async fn i20_scram_waits_for_the_keys_of_every_active_account_which_a_log_in_bri
     older
         .services
         .auth
-        .look_for_scram(&older.services.directory, &mut None)
+        .refresh_scram_offer(&older.services.directory, &mut None)
         .await;
     assert_eq!(
-        Talk::open(Protocol::Smtp, &older.services).await.offered().await,
+        SaslClient::open(Protocol::Smtp, &older.services).await.offered().await,
         "PLAIN LOGIN"
     );
 }
 
 #[tokio::test]
-async fn an_unknown_name_has_one_salt_at_every_node_as_an_account_has() {
+async fn unknown_name_gets_the_same_salt_at_every_node() {
     let node = node_with_scram(1).await;
     let other = OtherNode::of(&node);
     other
         .services
         .auth
-        .look_for_scram(&other.services.directory, &mut None)
+        .refresh_scram_offer(&other.services.directory, &mut None)
         .await;
     let mut salts = Vec::new();
     for name in ["user1", "nobody", "somebody"] {
@@ -232,7 +238,7 @@ async fn an_unknown_name_has_one_salt_at_every_node_as_an_account_has() {
 }
 
 #[tokio::test]
-async fn wrong_proofs_are_throttled_with_wrong_passwords_and_an_old_salt_is_a_temporary_no() {
+async fn wrong_proofs_share_the_throttle_and_stale_salt_fails_temporarily() {
     let cluster = auth::testing::Cluster::with_ann("old").await;
     let (auth, peer) = (&cluster.authenticator, [192, 0, 2, 1].into());
     tokio::time::pause();

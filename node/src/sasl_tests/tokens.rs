@@ -9,7 +9,7 @@ use node_testing::transcript::TestTls;
 use node_testing::{TestNode, node_with_accounts};
 use serde_json::json;
 
-use super::{PROTOCOLS, Protocol, Talk, change, record};
+use super::{PROTOCOLS, Protocol, SaslClient, change, record};
 
 const ISSUER: &str = "https://id.demo.test";
 const ERROR: &str = r#"+{"status":"invalid_token"}"#;
@@ -21,7 +21,7 @@ async fn node_that_trusts(signer: &Signer) -> (TestNode, tempfile::NamedTempFile
     std::fs::write(&file, json!({ "keys": [signer.jwk()] }).to_string()).unwrap();
     let services = Arc::get_mut(&mut node.services).unwrap();
     let mut auth = auth::Authenticator::new(services.directory.clone()).unwrap();
-    auth.trust(Some(OauthConfig {
+    auth.set_issuer(Some(OauthConfig {
         issuer: ISSUER.to_owned(),
         audience: "mail".to_owned(),
         account_claim: "email".to_owned(),
@@ -52,25 +52,25 @@ async fn rfc_7628_4_1_a_valid_token_logs_in_where_a_password_would() {
     let (node, _file) = node_that_trusts(&signer).await;
     let token = token(&signer, "user1@demo.test");
     for protocol in PROTOCOLS {
-        let mut talk = Talk::open(protocol, &node.services).await;
+        let mut talk = SaslClient::open(protocol, &node.services).await;
         assert_eq!(talk.offered().await, "OAUTHBEARER XOAUTH2 PLAIN LOGIN");
         assert_eq!(talk.begin("OAUTHBEARER", Some(&oauthbearer("n,,", &token))).await, "OK");
         talk.quit().await;
-        let mut talk = Talk::open(protocol, &node.services).await;
+        let mut talk = SaslClient::open(protocol, &node.services).await;
         assert_eq!(talk.begin("XOAUTH2", None).await, "+");
         assert_eq!(
             talk.respond(&format!("user=user1\x01auth=bearer {token}\x01\x01"))
                 .await,
             "OK"
         );
-        let mut talk = Talk::foreign(protocol, &node.services, &tls).await;
+        let mut talk = SaslClient::open_untrusted(protocol, &node.services, &tls).await;
         assert_eq!(talk.offered().await, "");
         assert!(talk.begin("OAUTHBEARER", None).await.contains("over TLS only"), "i32");
     }
 }
 
 #[tokio::test]
-async fn rfc_7628_4_3_another_token_gets_an_error_challenge_and_then_a_no() {
+async fn rfc_7628_4_3_invalid_token_gets_error_challenge_then_rejection() {
     let signer = Signer::new("one");
     let (node, _file) = node_that_trusts(&signer).await;
     let (of_user1, of_nobody) = (token(&signer, "user1@demo.test"), token(&signer, "nobody@demo.test"));
@@ -85,7 +85,7 @@ async fn rfc_7628_4_3_another_token_gets_an_error_challenge_and_then_a_no() {
             ),
             ("XOAUTH2", format!("user=user2\x01auth=Bearer {of_user1}\x01\x01"), ""),
         ] {
-            let mut talk = Talk::open(protocol, &node.services).await;
+            let mut talk = SaslClient::open(protocol, &node.services).await;
             assert_eq!(talk.begin(mechanism, Some(&first)).await, ERROR);
             assert_eq!(talk.respond(second).await, talk.denial(INVALID));
         }
@@ -93,27 +93,27 @@ async fn rfc_7628_4_3_another_token_gets_an_error_challenge_and_then_a_no() {
 }
 
 #[tokio::test]
-async fn a_token_is_no_way_around_a_disabled_account() {
+async fn token_is_rejected_for_a_disabled_account() {
     let signer = Signer::new("one");
     let (node, _file) = node_that_trusts(&signer).await;
     let message = oauthbearer("n,,", &token(&signer, "user1@demo.test"));
-    let mut talk = Talk::open(Protocol::Imap, &node.services).await;
+    let mut talk = SaslClient::open(Protocol::Imap, &node.services).await;
     assert_eq!(talk.begin("OAUTHBEARER", Some(&message)).await, "OK");
     let account = record(&node.services, "user1").await.account;
     change(&node.services, DisableAccount { account }).await;
     talk.client.run("S: * BYE …\nS!").await;
-    let mut talk = Talk::open(Protocol::Imap, &node.services).await;
+    let mut talk = SaslClient::open(Protocol::Imap, &node.services).await;
     let said = talk.begin("OAUTHBEARER", Some(&message)).await;
     assert_eq!(said, "a NO [CONTACTADMIN] the account is disabled");
 }
 
 #[tokio::test]
-async fn without_the_issuers_keys_the_no_is_temporary() {
+async fn missing_issuer_keys_cause_a_temporary_failure() {
     let signer = Signer::new("one");
     let (node, _) = node_that_trusts(&signer).await;
     let message = oauthbearer("n,,", &token(&signer, "user1@demo.test"));
     for protocol in PROTOCOLS {
-        let said = Talk::open(protocol, &node.services)
+        let said = SaslClient::open(protocol, &node.services)
             .await
             .begin("OAUTHBEARER", Some(&message))
             .await;

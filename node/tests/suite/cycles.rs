@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::tidy::{none, sources};
+use crate::tidy::{assert_no_findings, sources};
 
 /// The top-level modules that each top-level module imports from.
 type Imports = BTreeMap<String, BTreeSet<String>>;
@@ -10,7 +10,10 @@ type Imports = BTreeMap<String, BTreeSet<String>>;
 /// The paths of the `use` declarations above a file's unit tests, without white space.
 fn use_paths(text: &str) -> impl Iterator<Item = String> {
     let (production, _) = text.split_once("#[cfg(test)]\nmod tests {").unwrap_or((text, ""));
-    let declarations = production.split("\nuse ").skip(1).chain(production.split("\npub use ").skip(1));
+    let declarations = production
+        .split("\nuse ")
+        .skip(1)
+        .chain(production.split("\npub use ").skip(1));
     declarations.filter_map(|rest| Some(rest.split_once(';')?.0.split_whitespace().collect()))
 }
 
@@ -32,8 +35,15 @@ fn imports(files: &BTreeMap<String, String>) -> Imports {
         }
     }
     let mut imports = Imports::new();
-    for (file, text) in files.iter().filter(|(file, _)| *file != "lib.rs" && !file.contains("tests")) {
-        let segments: Vec<_> = file.trim_end_matches(".rs").trim_end_matches("/mod").split('/').collect();
+    for (file, text) in files
+        .iter()
+        .filter(|(file, _)| *file != "lib.rs" && !file.contains("tests"))
+    {
+        let segments: Vec<_> = file
+            .trim_end_matches(".rs")
+            .trim_end_matches("/mod")
+            .split('/')
+            .collect();
         let to_root = "super::".repeat(segments.len());
         let imported = imports.entry(segments[0].to_owned()).or_default();
         for path in use_paths(text) {
@@ -62,8 +72,14 @@ fn modules_in_cycles(imports: &Imports) -> Vec<&str> {
 fn no_service_has_a_cycle_among_its_top_modules() {
     let mut services: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
     for (path, text) in sources() {
-        if let Some((service, file)) = path.strip_prefix("node/services/").and_then(|path| path.split_once("/src/")) {
-            services.entry(service.to_owned()).or_default().insert(file.to_owned(), text);
+        if let Some((service, file)) = path
+            .strip_prefix("node/services/")
+            .and_then(|path| path.split_once("/src/"))
+        {
+            services
+                .entry(service.to_owned())
+                .or_default()
+                .insert(file.to_owned(), text);
         }
     }
     assert!(services.contains_key("imap-server"));
@@ -71,7 +87,7 @@ fn no_service_has_a_cycle_among_its_top_modules() {
         let cycle = modules_in_cycles(&imports(files)).join(", ");
         (!cycle.is_empty()).then(|| format!("{service}: {cycle}"))
     });
-    none("modules that import each other", findings.collect());
+    assert_no_findings("modules that import each other", findings.collect());
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Integration tests: three nodes in one process, the systemd unit file, and the repository's conventions.
 
-mod three_nodes;
 mod cycles;
+mod three_nodes;
 mod tidy;
 mod unit_file;

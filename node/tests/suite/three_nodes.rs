@@ -11,7 +11,7 @@ use mail_model::{AccountId, ClusterId, GroupId, InternalDate, Level, MailboxName
 use mailstore::front::{Account, DeliverRecipient, Delivery, SelectMode};
 use mailstore::{DeliveryId, MailMachine, Mailstore};
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair};
-use replication::quic::{PeerTable, QuicConfig, QuicTransport, Waits, server_name};
+use replication::quic::{PeerTable, QuicConfig, QuicTimeouts, QuicTransport, server_name};
 use replication::{
     GroupClient, GroupPlan, Handler, Incarnation, ReplicaPlace, Replicator, ReplicatorConfig, StateMachine,
     SystemClock, TokioTypes, limits,
@@ -20,11 +20,11 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
 use rustls::version::TLS13;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
-use shelf::{Opened, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
+use shelf::{OpenOutcome, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
 
 const CLUSTER: ClusterId = ClusterId([9; 16]);
 const MAIL: GroupId = GroupId(1);
-const READY: Duration = Duration::from_secs(120);
+const READY_TIMEOUT: Duration = Duration::from_secs(120);
 
 fn node_id(number: u8) -> NodeId {
     NodeId([number; 16])
@@ -130,7 +130,7 @@ impl Cluster {
                 let (replica, _) = plan.voters[usize::from(number) - 1];
                 shelf.create_replica(replica, plan.group).expect("creates");
             }
-            assert!(shelf.close(READY));
+            assert!(shelf.close(READY_TIMEOUT));
         }
         cluster
     }
@@ -145,14 +145,14 @@ impl Cluster {
             state_dir: at("state"),
             siblings: Vec::new(),
             epoch,
-            knows: mail_model::Level::KNOWN,
+            max_level: mail_model::Level::MAX_SUPPORTED,
         }
     }
 
     fn open_shelf(&self, number: u8, epoch: u64) -> Shelf {
         match shelf::open(&self.shelf_config(number, epoch), &self.pool).expect("opens") {
-            Opened::Sound(shelf, _) => shelf,
-            Opened::Doubtful(doubtful) => panic!("it lost something: {:?}", doubtful.verdict()),
+            OpenOutcome::Trusted(shelf, _) => shelf,
+            OpenOutcome::Doubtful(doubtful) => panic!("it lost something: {:?}", doubtful.verdict()),
         }
     }
 
@@ -167,7 +167,7 @@ impl Cluster {
             groups: groups(),
             shelves: std::collections::BTreeSet::new(),
             clock: Arc::new(SystemClock),
-            knows: Level::KNOWN,
+            max_level: Level::MAX_SUPPORTED,
         });
         let (server, client) = self.authority.tls(node);
         let config = QuicConfig {
@@ -177,7 +177,7 @@ impl Cluster {
             server,
             client,
             reset_key: [number; 32],
-            waits: Waits::default(),
+            timeouts: QuicTimeouts::default(),
         };
         let handler: Arc<dyn Handler> = Arc::new(replicator.clone());
         let transport = Arc::new(QuicTransport::bind(config, handler).expect("binds"));
@@ -194,7 +194,7 @@ impl Cluster {
         }
         replicator.watch_peers();
         replicator.start_log_retention(limits::LOG_KEEP_BYTES);
-        replicator.found().await.expect("founds");
+        replicator.bootstrap().await.expect("founds");
         let client: Arc<dyn GroupClient> = Arc::new(replicator.clone());
         Node {
             replicator,
@@ -209,7 +209,7 @@ impl Cluster {
         node.transport.close(Duration::ZERO).await;
         node.replicator.stop().await;
         drop((node.store, node.replicator, node.transport));
-        assert!(node.shelf.close(READY), "nothing holds the shelf any more");
+        assert!(node.shelf.close(READY_TIMEOUT), "nothing holds the shelf any more");
     }
 }
 
@@ -244,11 +244,11 @@ async fn deliver(node: &Node, account: &Account, number: usize) {
         group: MAIL,
         prefix: b"Return-Path: <a@demo.test>\r\n".to_vec(),
         path: String::new(),
-        has_room: true,
-        asked: None,
+        has_free_quota: true,
+        requested_dsn: None,
         is_junk: false,
     };
-    let answers = node.store.deliver(body, &delivery, &[recipient]).await.answers;
+    let answers = node.store.deliver(body, &delivery, &[recipient]).await.results;
     answers.into_iter().next().expect("one answer").expect("delivered");
 }
 
@@ -281,14 +281,14 @@ async fn read_all(node: &Node, account: AccountId) -> Vec<Vec<u8>> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn mail_delivered_at_one_node_is_read_at_another_while_a_third_comes_and_goes() {
+async fn mail_is_readable_at_another_node_while_a_third_restarts() {
     let cluster = Cluster::new();
     let (one, two, three) = (
         cluster.start(1, 1).await,
         cluster.start(2, 1).await,
         cluster.start(3, 1).await,
     );
-    one.replicator.read_index(MAIL, READY).await.expect("leads");
+    one.replicator.read_index(MAIL, READY_TIMEOUT).await.expect("leads");
     let account = one.store.account(AccountId(1), MAIL);
     account.ensure(None).await.expect("makes");
     for number in 0..10 {

@@ -9,7 +9,7 @@ use std::process::Command;
 use serde_json::Value;
 
 /// The workspace crates that each crate may depend on. Unlisted crates are above all others and may depend on any.
-const ARROWS: &[(&str, &[&str])] = &[
+const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("mail-model", &[]),
     ("mail-message", &["mail-model"]),
     ("line-wire", &["mail-model"]),
@@ -41,7 +41,7 @@ const ARROWS: &[(&str, &[&str])] = &[
 ];
 
 /// The services and protocol grammars that each service may depend on. It may depend on any other crate below the services.
-const SERVICE_ARROWS: &[(&str, &[&str])] = &[
+const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("node-base", &[]),
     ("net", &["node-base"]),
     ("membership", &["node-base"]),
@@ -73,14 +73,7 @@ const SERVICE_ARROWS: &[(&str, &[&str])] = &[
     ),
     (
         "imap-server",
-        &[
-            "auth",
-            "imap-wire",
-            "mail-session",
-            "mailbox",
-            "net",
-            "node-base",
-        ],
+        &["auth", "imap-wire", "mail-session", "mailbox", "net", "node-base"],
     ),
     ("pop3-server", &["auth", "mail-session", "net", "pop3-wire"]),
     (
@@ -117,7 +110,7 @@ const SERVICE_ARROWS: &[(&str, &[&str])] = &[
 ];
 
 /// Dependencies that are reserved for certain crates, with those crates.
-const KEPT: &[(&str, &[&str])] = &[
+const RESERVED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("openraft", &["replication"]),
     ("openraft-rt-sim", &["replication", "chaos-tests"]),
     ("quinn", &["replication"]),
@@ -128,7 +121,7 @@ const KEPT: &[(&str, &[&str])] = &[
 ];
 
 /// Modules, each with what its sources must not name outside of tests. `replication/src/lib.rs` draws the modules of that crate.
-const ROOMS: &[(&str, &[&str])] = &[
+const MODULE_RESTRICTIONS: &[(&str, &[&str])] = &[
     ("node/src/", &["crate::boot"]),
     (
         "node/services/membership/src/shelves/",
@@ -195,7 +188,7 @@ const PURE: &[&str] = &[
 const IMPURE: &[&str] = &["tokio", "tokio-rustls", "tokio-util", "futures", "axum", "nix", "rand"];
 
 /// Dependencies of which a second version would mean a second C build or incompatible types.
-const SINGLE: &[&str] = &[
+const SINGLE_VERSION: &[&str] = &[
     "aws-lc-rs",
     "aws-lc-sys",
     "bytes",
@@ -330,20 +323,20 @@ pub(crate) fn sources() -> impl Iterator<Item = (String, String)> {
 }
 
 /// Fails with all findings at once.
-pub(crate) fn none(rule: &str, findings: Vec<String>) {
+pub(crate) fn assert_no_findings(rule: &str, findings: Vec<String>) {
     assert!(findings.is_empty(), "{rule}:\n  {}", findings.join("\n  "));
 }
 
 #[test]
-fn arrows_between_crates_point_down() {
+fn crate_dependencies_follow_the_layering() {
     let members = members();
     let ours: BTreeSet<&String> = members.iter().map(|member| &member.name).collect();
     let mut findings = Vec::new();
-    for (name, _) in ARROWS {
+    for (name, _) in CRATE_DEPENDENCIES {
         assert!(ours.contains(&(*name).to_owned()), "there is no crate {name}");
     }
     for member in &members {
-        let Some((_, may)) = ARROWS.iter().find(|(name, _)| *name == member.name) else {
+        let Some((_, may)) = CRATE_DEPENDENCIES.iter().find(|(name, _)| *name == member.name) else {
             continue;
         };
         let named = member
@@ -352,17 +345,17 @@ fn arrows_between_crates_point_down() {
             .filter(|name| ours.contains(name) && !may.contains(&name.as_str()));
         findings.extend(named.map(|name| format!("{} -> {name}", member.name)));
     }
-    none("these crates name what they must not know", findings);
+    assert_no_findings("these crates name what they must not know", findings);
 }
 
 #[test]
-fn arrows_between_services_point_down() {
+fn service_dependencies_follow_the_layering() {
     let members = members();
     let is_service = |name: &str| root().join("node/services").join(name).exists();
     let is_guarded = |name: &str| is_service(name) || ["node", "imap-wire", "pop3-wire", "smtp-wire"].contains(&name);
     let mut findings = Vec::new();
     for member in members.iter().filter(|member| is_service(&member.name)) {
-        let listed = SERVICE_ARROWS.iter().find(|(name, _)| *name == member.name);
+        let listed = SERVICE_DEPENDENCIES.iter().find(|(name, _)| *name == member.name);
         let (_, may) = listed.unwrap_or_else(|| panic!("SERVICE_ARROWS lacks {}", member.name));
         let named = member
             .uses
@@ -370,7 +363,7 @@ fn arrows_between_services_point_down() {
             .filter(|name| is_guarded(name) && !may.contains(&name.as_str()));
         findings.extend(named.map(|name| format!("{} -> {name}", member.name)));
     }
-    none("these services name what they must not know", findings);
+    assert_no_findings("these services name what they must not know", findings);
     let smtp = members.iter().find(|member| member.name == "smtp-server").unwrap();
     assert!(
         !smtp.uses.contains("mailstore"),
@@ -379,13 +372,13 @@ fn arrows_between_services_point_down() {
 }
 
 #[test]
-fn arrows_between_rooms_point_down() {
-    for (room, names) in ROOMS {
+fn module_dependencies_follow_the_layering() {
+    for (room, names) in MODULE_RESTRICTIONS {
         let of_room = |(path, _): &(String, String)| path.starts_with(room) && !path.contains("tests");
         let files: Vec<_> = sources().filter(of_room).collect();
         assert!(!files.is_empty(), "there is no room {room}");
         let names: Vec<_> = names.iter().map(|name| (*name).to_owned()).collect();
-        none(
+        assert_no_findings(
             "these lines name what their room must not know",
             lines_with(files.into_iter(), &names),
         );
@@ -393,10 +386,10 @@ fn arrows_between_rooms_point_down() {
 }
 
 #[test]
-fn dependencies_stay_where_they_belong() {
+fn reserved_dependencies_are_used_only_by_their_crates() {
     let mut findings = Vec::new();
     for member in members() {
-        for (dependency, crates) in KEPT {
+        for (dependency, crates) in RESERVED_DEPENDENCIES {
             if member.uses.contains(*dependency) && !crates.contains(&member.name.as_str()) {
                 findings.push(format!(
                     "{} uses {dependency}, which belongs to {}",
@@ -410,36 +403,45 @@ fn dependencies_stay_where_they_belong() {
             findings.extend(impure.map(|dependency| format!("{} does no I/O, but uses {dependency}", member.name)));
         }
     }
-    none("dependencies out of place", findings);
+    assert_no_findings("dependencies out of place", findings);
 }
 
 #[test]
 fn the_shipped_programs_have_no_features_for_tests() {
-    let tree = cargo(&["tree", "-p", "node", "-p", "cli", "--edges", "normal", "--prefix", "none", "--format", "{p}|{f}"]);
+    let tree = cargo(&[
+        "tree", "-p", "node", "-p", "cli", "--edges", "normal", "--prefix", "none", "--format", "{p}|{f}",
+    ]);
     assert!(tree.contains("\nmailstore "), "{tree}");
     let has_test_feature = |line: &&str| {
         let (_, features) = line.trim_end_matches(" (*)").split_once('|').unwrap_or_default();
-        features.split(',').any(|feature| ["testing", "simulation", "test-util", "fuzzing"].contains(&feature))
+        features
+            .split(',')
+            .any(|feature| ["testing", "simulation", "test-util", "fuzzing"].contains(&feature))
     };
-    none("crates with features for tests", tree.lines().filter(has_test_feature).map(str::to_owned).collect());
+    assert_no_findings(
+        "crates with features for tests",
+        tree.lines().filter(has_test_feature).map(str::to_owned).collect(),
+    );
 }
 
 #[test]
-fn every_dependency_has_a_licence_that_fits() {
+fn every_dependency_has_an_allowed_licence() {
     let deny = fs::read_to_string(root().join("deny.toml")).unwrap();
     let (_, list) = deny.split_once("allow = [").unwrap();
     let (list, _) = list.split_once(']').unwrap();
     let allowed: BTreeSet<&str> = list.split('"').skip(1).step_by(2).collect();
     assert!(allowed.contains("MIT") && !allowed.contains("GPL-3.0-only"));
-    let unfit = built().into_iter().filter(|(_, _, licence)| !fits(licence, &allowed));
-    none(
+    let unfit = built()
+        .into_iter()
+        .filter(|(_, _, licence)| !satisfies_licence(licence, &allowed));
+    assert_no_findings(
         "licences that deny.toml does not allow",
         unfit.map(|(name, _, licence)| format!("{name}: {licence}")).collect(),
     );
 }
 
 /// Whether `allowed` satisfies an SPDX expression. A slash is the legacy spelling of OR. An unparsable expression fails.
-fn fits(expression: &str, allowed: &BTreeSet<&str>) -> bool {
+fn satisfies_licence(expression: &str, allowed: &BTreeSet<&str>) -> bool {
     let spaced = expression.replace('/', " OR ").replace('(', " ( ").replace(')', " ) ");
     let words: Vec<&str> = spaced.split_whitespace().collect();
     let mut at = 0;
@@ -481,7 +483,7 @@ fn one(words: &[&str], at: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool>
 }
 
 #[test]
-fn licence_expressions_mean_what_they_say() {
+fn spdx_expressions_are_evaluated_correctly() {
     let allowed = BTreeSet::from(["MIT", "ISC", "Apache-2.0 WITH LLVM-exception"]);
     for fit in [
         "MIT",
@@ -491,7 +493,7 @@ fn licence_expressions_mean_what_they_say() {
         "(GPL OR MIT) AND ISC",
         "Apache-2.0 WITH LLVM-exception OR GPL",
     ] {
-        assert!(fits(fit, &allowed), "{fit}");
+        assert!(satisfies_licence(fit, &allowed), "{fit}");
     }
     for unfit in [
         "",
@@ -504,18 +506,18 @@ fn licence_expressions_mean_what_they_say() {
         "(MIT ISC",
         "MIT MIT",
     ] {
-        assert!(!fits(unfit, &allowed), "{unfit}");
+        assert!(!satisfies_licence(unfit, &allowed), "{unfit}");
     }
 }
 
 #[test]
-fn what_must_be_single_is_and_what_is_banned_is_not_there() {
+fn no_duplicate_versions_or_banned_dependencies() {
     let mut versions: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for (name, version, _) in built() {
         versions.entry(name).or_default().insert(version);
     }
     assert!(versions.contains_key("rustls") && versions.contains_key("rocksdb"));
-    let many = SINGLE.iter().filter_map(|name| {
+    let many = SINGLE_VERSION.iter().filter_map(|name| {
         versions
             .get(*name)
             .filter(|found| found.len() > 1)
@@ -531,11 +533,11 @@ fn what_must_be_single_is_and_what_is_banned_is_not_there() {
     let deny = fs::read_to_string(root().join("deny.toml")).unwrap();
     let unsaid = BANNED.iter().filter(|name| !deny.contains(&format!("\"{name}\"")));
     findings.extend(unsaid.map(|name| format!("deny.toml does not ban {name}")));
-    none("dependencies", findings);
+    assert_no_findings("dependencies", findings);
 }
 
 /// The public constants of a `limits.rs`, and those that its table lists.
-fn bounds_of(text: &str) -> (BTreeSet<&str>, BTreeSet<&str>) {
+fn limits_of(text: &str) -> (BTreeSet<&str>, BTreeSet<&str>) {
     let declared = text.lines().filter(|line| line.starts_with("pub"));
     let declared = declared.filter_map(|line| Some(line.split_once("const ")?.1.split_once(':')?.0));
     let table = text.rsplit_once("limits_table!(").map_or("", |(_, table)| table);
@@ -548,7 +550,7 @@ fn bounds_of(text: &str) -> (BTreeSet<&str>, BTreeSet<&str>) {
 }
 
 #[test]
-fn every_bound_is_shown_to_the_administrator() {
+fn every_limit_is_shown_to_the_administrator() {
     let all = node::every_limit();
     let mut findings = Vec::new();
     let mut files = 0;
@@ -559,7 +561,7 @@ fn every_bound_is_shown_to_the_administrator() {
             continue;
         }
         files += 1;
-        let (declared, named) = bounds_of(&text);
+        let (declared, named) = limits_of(&text);
         let missing = declared.symmetric_difference(&named);
         findings
             .extend(missing.map(|name| format!("{path}: {name} stands above or in limits_table!, and not in both")));
@@ -573,14 +575,14 @@ fn every_bound_is_shown_to_the_administrator() {
     assert!(files >= 16, "{files} files");
     let silent = all.iter().filter(|limit| limit.protects.is_empty());
     findings.extend(silent.map(|limit| format!("{} {}: nothing says what it is for", limit.part, limit.name)));
-    none("bounds that no administrator sees", findings);
+    assert_no_findings("bounds that no administrator sees", findings);
 }
 
 #[test]
-fn a_bound_that_its_table_leaves_out_is_found() {
+fn limit_missing_from_its_table_is_detected() {
     let text = "pub const A: u8 = 1;\npub(crate) const B: u8 = 2;\nconst C: u8 = 3;\npub const fn d() {}\n\
                 mail_model::limits_table!(\"x: y\": A,\n    E);\n";
-    let (declared, named) = bounds_of(text);
+    let (declared, named) = limits_of(text);
     assert_eq!(
         (declared, named),
         (BTreeSet::from(["A", "B"]), BTreeSet::from(["A", "E"]))
@@ -588,13 +590,13 @@ fn a_bound_that_its_table_leaves_out_is_found() {
 }
 
 /// Words that mark a constant's name as a limit.
-const BOUND_WORDS: &[&str] = &[
+const LIMIT_WORDS: &[&str] = &[
     "AFTER", "BYTES", "EVERY", "KEPT", "MAX", "MIN", "ONCE", "PER", "ROWS", "TRIED", "WITHIN",
 ];
 /// Constants that are named like limits but are fixed by formats, units or other constants.
-const NO_BOUNDS: &[(&str, &[&str])] = &[
-    ("cli/src/found/pki.rs", &["BACKDATED", "DAY"]),
-    ("cli/src/found/recovery.rs", &["KEY_BYTES"]),
+const NOT_LIMITS: &[(&str, &[&str])] = &[
+    ("cli/src/bootstrap/pki.rs", &["BACKDATED", "DAY"]),
+    ("cli/src/bootstrap/recovery.rs", &["KEY_BYTES"]),
     ("node/crates/imap-wire/src/syntax/date.rs", &["SECONDS_PER_DAY"]),
     ("node/crates/mail-model/src/calendar.rs", &["SECONDS_PER_DAY"]),
     ("node/crates/mail-message/src/reader.rs", &["DEFAULT_TYPE_BYTES"]),
@@ -609,7 +611,7 @@ const NO_BOUNDS: &[(&str, &[&str])] = &[
         &["HOT_ROW_BYTES_MAX", "HOT_ROW_BYTES_MIN"],
     ),
     ("node/crates/replication/src/record.rs", &["ROW_BYTES"]),
-    ("node/crates/replication/src/raft/snapshot/gather.rs", &["VALUE_BYTES"]),
+    ("node/crates/replication/src/raft/snapshot/receive.rs", &["VALUE_BYTES"]),
     ("node/crates/shelf/src/encode.rs", &["OP_BYTES"]),
     ("node/crates/shelf/src/engine.rs", &["OP_OVERHEAD_BYTES"]),
     ("node/crates/shelf/src/high_water.rs", &["CHECKED_BYTES", "SLOT_BYTES"]),
@@ -630,7 +632,7 @@ const NO_BOUNDS: &[(&str, &[&str])] = &[
 ];
 
 /// Constants that are limits by their type or name, above the tests of a file.
-fn stray_bounds(text: &str) -> BTreeSet<&str> {
+fn stray_limits(text: &str) -> BTreeSet<&str> {
     let (production, _) = text.split_once("#[cfg(test)]\nmod tests").unwrap_or((text, ""));
     let constants = production
         .lines()
@@ -639,14 +641,14 @@ fn stray_bounds(text: &str) -> BTreeSet<&str> {
         let is_number = ["u16", "u32", "u64", "usize", "i32", "i64"]
             .iter()
             .any(|kind| rest.starts_with(kind));
-        let has_word = name.split('_').any(|word| BOUND_WORDS.contains(&word));
+        let has_word = name.split('_').any(|word| LIMIT_WORDS.contains(&word));
         rest.starts_with("Duration") || is_number && has_word
     };
     constants.filter(is_bound).map(|(name, _)| name).collect()
 }
 
 #[test]
-fn bounds_stand_with_the_other_bounds() {
+fn limits_are_defined_in_limits_files() {
     let mut findings = Vec::new();
     for (path, text) in sources() {
         let is_of_tests = path.contains("tests") || path.ends_with("/testing.rs") || path.ends_with("/transcript.rs");
@@ -656,9 +658,9 @@ fn bounds_stand_with_the_other_bounds() {
         if path.ends_with("limits.rs") || is_of_tests || !is_of_product {
             continue;
         }
-        let known = NO_BOUNDS.iter().find(|(file, _)| *file == path);
+        let known = NOT_LIMITS.iter().find(|(file, _)| *file == path);
         let known: BTreeSet<&str> = known.into_iter().flat_map(|(_, names)| *names).copied().collect();
-        let found = stray_bounds(&text);
+        let found = stray_limits(&text);
         findings.extend(
             found
                 .difference(&known)
@@ -670,34 +672,34 @@ fn bounds_stand_with_the_other_bounds() {
                 .map(|name| format!("{path}: there is no {name} any more")),
         );
     }
-    none("bounds that no administrator sees", findings);
+    assert_no_findings("bounds that no administrator sees", findings);
 }
 
 #[test]
-fn a_bound_is_known_by_its_type_and_name() {
+fn limit_is_recognized_by_type_and_name() {
     let text = "const GRACE: Duration = Duration::ZERO;\npub(crate) const ROWS_MAX: usize = 1;\nconst KIND: u8 = 1;\n\
                 const TEXT_MAX: &str = \"\";\nconst fn a(b: u8) {}\n#[cfg(test)]\nmod tests {\nconst TESTS_MAX: u64 = 1;\n";
-    assert_eq!(stray_bounds(text), BTreeSet::from(["GRACE", "ROWS_MAX"]));
+    assert_eq!(stray_limits(text), BTreeSet::from(["GRACE", "ROWS_MAX"]));
 }
 
 #[test]
-fn every_source_file_says_first_what_it_is_for() {
+fn every_source_file_starts_with_a_module_doc() {
     let silent = sources().filter(|(_, text)| !text.starts_with("//! ") && !text.starts_with("#!["));
-    none(
+    assert_no_findings(
         "files that do not begin with //!",
         silent.map(|(path, _)| path).collect(),
     );
 }
 
 #[test]
-fn no_source_file_is_longer_than_a_reader_can_hold() {
+fn no_source_file_exceeds_the_line_limit() {
     let lines = |text: &str| {
         text.lines()
             .take_while(|line| !line.starts_with("#[cfg(test)]"))
             .count()
     };
     let long = sources().filter(|(path, text)| path.contains("src/") && lines(text) > PRODUCTION_LINES_MAX);
-    none(
+    assert_no_findings(
         "files with more than 800 lines above their tests",
         long.map(|(path, _)| path).collect(),
     );
@@ -721,7 +723,7 @@ fn lines_with(files: impl Iterator<Item = (String, String)>, needles: &[String])
 }
 
 #[test]
-fn nothing_is_left_undone_and_no_test_is_skipped() {
+fn no_unfinished_markers_or_skipped_tests() {
     let undone = needles(&[
         ("todo", "!("),
         ("unimplemented", "!("),
@@ -729,7 +731,7 @@ fn nothing_is_left_undone_and_no_test_is_skipped() {
         ("TO", "DO"),
         ("FIX", "ME"),
     ]);
-    none("unfinished", lines_with(sources(), &undone));
+    assert_no_findings("unfinished", lines_with(sources(), &undone));
 }
 
 #[test]
@@ -745,7 +747,7 @@ fn no_file_names_a_machine_of_ours_or_a_registry() {
     ]);
     // Cargo writes there where each package is from.
     let written = texts().filter(|(path, _)| !path.ends_with("Cargo.lock"));
-    none("places that only one machine has", lines_with(written, &places));
+    assert_no_findings("places that only one machine has", lines_with(written, &places));
 }
 
 /// The points that a text names, as in "DESIGN P1, D2".
@@ -762,14 +764,14 @@ fn points_in(text: &str) -> impl Iterator<Item = &str> {
 }
 
 #[test]
-fn what_comments_cite_can_be_looked_up() {
+fn every_cited_design_point_exists() {
     assert!(points_in("(DESIGN P1, D12) DESIGN M3: P4").eq(["P1", "D12", "M3", "P4"]));
     let design = fs::read_to_string(root().join("docs/developer/promises.md")).unwrap();
     let unknown = texts().flat_map(|(path, text)| {
         let unknown = points_in(&text).filter(|point| !design.contains(&format!("\n| {point} |")));
         unknown.map(|point| format!("{path}: {point}")).collect::<Vec<_>>()
     });
-    none(
+    assert_no_findings(
         "points that docs/developer/promises.md does not have",
         unknown.collect(),
     );
@@ -787,7 +789,7 @@ fn every_cited_incident_can_be_looked_up() {
         let unknown = numbers.filter(|number| !page.contains(&format!("\n| i{number:02} |")));
         findings.extend(unknown.map(|number| format!("{path}: i{number:02}")));
     }
-    none("incidents that docs/developer/testing.md does not have", findings);
+    assert_no_findings("incidents that docs/developer/testing.md does not have", findings);
 }
 
 fn pages() -> BTreeMap<String, String> {
@@ -830,7 +832,7 @@ fn headings_of(page: &str) -> BTreeSet<String> {
 }
 
 /// The path that `link` means on the page `from`.
-fn linked(from: &str, link: &str) -> String {
+fn resolve_link(from: &str, link: &str) -> String {
     if link.is_empty() {
         return from.to_owned();
     }
@@ -847,12 +849,12 @@ fn linked(from: &str, link: &str) -> String {
 }
 
 #[test]
-fn every_link_between_pages_leads_somewhere() {
+fn every_link_between_pages_resolves() {
     let pages = pages();
     let mut findings = Vec::new();
     for (path, page) in &pages {
         for (link, heading) in links_in(page) {
-            let target = linked(path, link);
+            let target = resolve_link(path, link);
             let is_there = match (pages.get(&target), heading) {
                 (Some(page), Some(heading)) => headings_of(page).contains(heading),
                 (found, None) => found.is_some() || root().join(&target).exists(),
@@ -863,7 +865,7 @@ fn every_link_between_pages_leads_somewhere() {
             }
         }
     }
-    none("links that lead nowhere", findings);
+    assert_no_findings("links that lead nowhere", findings);
 }
 
 #[test]
@@ -874,9 +876,9 @@ fn links_and_headings_are_found_as_a_browser_finds_them() {
         headings_of(page),
         BTreeSet::from(["a-b-c-ds".to_owned(), "1-u".to_owned()])
     );
-    assert_eq!(linked("docs/admin/a.md", "../../README.md"), "README.md");
-    assert_eq!(linked("docs/a.md", "b.md"), "docs/b.md");
-    assert_eq!(linked("docs/a.md", ""), "docs/a.md");
+    assert_eq!(resolve_link("docs/admin/a.md", "../../README.md"), "README.md");
+    assert_eq!(resolve_link("docs/a.md", "b.md"), "docs/b.md");
+    assert_eq!(resolve_link("docs/a.md", ""), "docs/a.md");
 }
 
 #[test]
@@ -886,11 +888,11 @@ fn the_readme_names_every_page() {
     let missing = pages
         .keys()
         .filter(|page| page.starts_with("docs/") && !named.contains(page.as_str()));
-    none("pages that README.md does not have", missing.cloned().collect());
+    assert_no_findings("pages that README.md does not have", missing.cloned().collect());
 }
 
 #[test]
-fn the_map_of_the_code_fits_on_two_screens() {
+fn architecture_doc_fits_on_two_screens() {
     let map = &pages()["ARCHITECTURE.md"];
     let shown = map
         .lines()

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use cluster_config::limits::CONNECTIONS_HIGH;
 use membership::limits::STALLED_AFTER;
-use node::boot::Ending;
+use node::boot::ExitReason;
 use node::limits::{STOP_WITHIN, descriptors_wanted};
 
 /// Where the unit puts the programs, in these tests.
@@ -57,7 +57,7 @@ fn seconds(key: &str) -> u64 {
     number.parse::<u64>().expect("a number") * factor
 }
 
-fn run_as_the_unit_says(config: &Path) -> Output {
+fn run_unit_command(config: &Path) -> Output {
     let line = one("ExecStart").replace("%i", "n1");
     let mut words = line.split_whitespace();
     assert_eq!(words.next(), Some("/usr/local/bin/holdfast-node"));
@@ -70,10 +70,10 @@ fn run_as_the_unit_says(config: &Path) -> Output {
 }
 
 #[test]
-fn the_program_takes_the_command_line_of_the_unit() {
+fn program_accepts_the_units_command_line() {
     let dir = tempfile::tempdir().expect("a directory");
     let missing = dir.path().join("cluster.toml");
-    let output = run_as_the_unit_says(&missing);
+    let output = run_unit_command(&missing);
     let said = String::from_utf8_lossy(&output.stderr);
     // It gets as far as the file; a wrong option would end it with 2 before that.
     assert_eq!(output.status.code(), Some(1), "{said}");
@@ -81,7 +81,7 @@ fn the_program_takes_the_command_line_of_the_unit() {
 }
 
 #[test]
-fn the_unit_grants_what_a_node_asks_for_and_waits_for_it() {
+fn unit_grants_required_resources_and_timeouts() {
     let descriptors: u64 = one("LimitNOFILE").parse().expect("a number");
     assert!(descriptors >= descriptors_wanted(CONNECTIONS_HIGH), "{descriptors}");
     assert!(Duration::from_secs(seconds("TimeoutStopSec")) > STOP_WITHIN);
@@ -98,9 +98,9 @@ fn the_unit_grants_what_a_node_asks_for_and_waits_for_it() {
 }
 
 #[test]
-fn a_node_that_is_to_restart_and_one_that_cannot_start_are_started_again_for_ever() {
+fn unit_restarts_indefinitely_after_restart_request_or_failure() {
     assert_eq!(one("Restart"), "always");
-    assert_eq!((Ending::Stop.status(), Ending::Restart.status()), (0, 75));
+    assert_eq!((ExitReason::Stop.status(), ExitReason::Restart.status()), (0, 75));
     assert_eq!(one("RestartPreventExitStatus"), node::boot::Removed::STATUS.to_string());
     // Otherwise systemd may treat an exit status as success, or as final.
     for key in ["SuccessExitStatus", "RestartMode"] {
@@ -111,7 +111,7 @@ fn a_node_that_is_to_restart_and_one_that_cannot_start_are_started_again_for_eve
 }
 
 #[test]
-fn user_and_directories_of_the_unit_are_those_that_are_made() {
+fn unit_user_and_directories_match_those_created() {
     let read = |name: &str| fs::read_to_string(packaging().join(name)).expect("is there");
     let (users, files) = (read("holdfast.sysusers.conf"), read("holdfast.tmpfiles.conf"));
     let user = one("User");
@@ -124,7 +124,7 @@ fn user_and_directories_of_the_unit_are_those_that_are_made() {
 }
 
 #[test]
-fn systemd_takes_the_unit_and_finds_the_node_confined() {
+fn systemd_accepts_the_unit_and_rates_it_sandboxed() {
     let dir = tempfile::tempdir().expect("a directory");
     let path = dir.path().join("holdfast-node@n1.service");
     // The verification also checks that the programs exist.
@@ -155,7 +155,7 @@ fn systemd_takes_the_unit_and_finds_the_node_confined() {
 
 /// `Type=notify` requires this. `chaos-tests/tests/suite/quickstart.rs` tests the notification of a node that serves.
 #[test]
-fn a_node_that_cannot_start_does_not_say_that_it_is_ready() {
+fn failed_start_does_not_notify_ready() {
     assert_eq!(one("Type"), "notify");
     let dir = tempfile::tempdir().expect("a directory");
     let path = dir.path().join("notify");

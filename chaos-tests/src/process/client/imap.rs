@@ -1,13 +1,13 @@
 //! A minimal IMAP4rev1 (RFC 3501) client for tests. It reads literals whole and finds data items by name.
 
-use super::{Trouble, Wire, patiently};
+use super::{ClientError, LineConnection, retry_while_temporary};
 
 /// A session that has logged in.
 pub struct Imap {
-    wire: Wire,
+    wire: LineConnection,
     tag: u32,
     /// Unsolicited responses received since the last check.
-    news: Vec<Response>,
+    unsolicited: Vec<Response>,
 }
 
 /// A mailbox that was selected (RFC 3501 section 6.3.1).
@@ -53,30 +53,30 @@ impl Imap {
     ///
     /// # Errors
     /// When the server is unreachable or rejects the login.
-    pub fn log_in(port: u16, user: &str, password: &str) -> Result<Self, Trouble> {
-        patiently(Trouble::is_temporary, || Self::log_in_once(port, user, password))
+    pub fn log_in(port: u16, user: &str, password: &str) -> Result<Self, ClientError> {
+        retry_while_temporary(ClientError::is_temporary, || Self::log_in_once(port, user, password))
     }
 
     /// Logs in without retrying.
     ///
     /// # Errors
     /// When the server is unreachable or rejects the login.
-    pub fn log_in_once(port: u16, user: &str, password: &str) -> Result<Self, Trouble> {
+    pub fn log_in_once(port: u16, user: &str, password: &str) -> Result<Self, ClientError> {
         let mut session = Self {
-            wire: Wire::connect(port)?,
+            wire: LineConnection::connect(port)?,
             tag: 0,
-            news: Vec::new(),
+            unsolicited: Vec::new(),
         };
         let greeting = session.response()?.text;
         if !greeting.starts_with("* OK") {
-            return Err(Trouble::Nonsense(greeting));
+            return Err(ClientError::Nonsense(greeting));
         }
         session.command(&format!("LOGIN {user} {password}"))?;
         Ok(session)
     }
 
     /// One response with all its literals.
-    fn response(&mut self) -> Result<Response, Trouble> {
+    fn response(&mut self) -> Result<Response, ClientError> {
         let mut response = Response {
             text: String::new(),
             literals: Vec::new(),
@@ -91,7 +91,7 @@ impl Imap {
             response.literals.push(self.wire.octets(size)?);
         }
         match response.text.strip_prefix("* BYE") {
-            Some(_) => Err(Trouble::Bye(response.text)),
+            Some(_) => Err(ClientError::Bye(response.text)),
             None => Ok(response),
         }
     }
@@ -102,13 +102,13 @@ impl Imap {
     }
 
     /// Sends a command. Returns its untagged responses and the text of its `OK`.
-    fn command(&mut self, command: &str) -> Result<(Vec<Response>, String), Trouble> {
+    fn command(&mut self, command: &str) -> Result<(Vec<Response>, String), ClientError> {
         let tag = self.next_tag();
         self.wire.send(format!("{tag} {command}\r\n").as_bytes())?;
-        self.ended(&tag)
+        self.read_until_tagged(&tag)
     }
 
-    fn ended(&mut self, tag: &str) -> Result<(Vec<Response>, String), Trouble> {
+    fn read_until_tagged(&mut self, tag: &str) -> Result<(Vec<Response>, String), ClientError> {
         let mut data = Vec::new();
         loop {
             let response = self.response()?;
@@ -117,11 +117,11 @@ impl Imap {
                 continue;
             }
             let Some(rest) = response.text.strip_prefix(tag).and_then(|rest| rest.strip_prefix(' ')) else {
-                return Err(Trouble::Nonsense(response.text));
+                return Err(ClientError::Nonsense(response.text));
             };
             return match rest.strip_prefix("OK ") {
                 Some(words) => Ok((data, words.to_owned())),
-                None => Err(Trouble::Refused(rest.to_owned())),
+                None => Err(ClientError::Refused(rest.to_owned())),
             };
         }
     }
@@ -130,7 +130,7 @@ impl Imap {
     ///
     /// # Errors
     /// When it does not end with `OK`.
-    pub fn untagged(&mut self, command: &str) -> Result<String, Trouble> {
+    pub fn untagged(&mut self, command: &str) -> Result<String, ClientError> {
         let (responses, _) = self.command(command)?;
         Ok(responses.into_iter().map(|response| response.text + "\n").collect())
     }
@@ -139,7 +139,7 @@ impl Imap {
     ///
     /// # Errors
     /// When the command fails.
-    pub fn noop(&mut self) -> Result<(), Trouble> {
+    pub fn noop(&mut self) -> Result<(), ClientError> {
         self.command("NOOP").map(drop)
     }
 
@@ -147,7 +147,7 @@ impl Imap {
     ///
     /// # Errors
     /// When the command fails.
-    pub fn select(&mut self, mailbox: &str) -> Result<Selected, Trouble> {
+    pub fn select(&mut self, mailbox: &str) -> Result<Selected, ClientError> {
         let (data, _) = self.command(&format!("SELECT {mailbox}"))?;
         let find = |what: &dyn Fn(&str) -> Option<u32>| data.iter().find_map(|response| what(&response.text));
         let code = |name: &str| find(&|text| number_after(text, name));
@@ -158,40 +158,46 @@ impl Imap {
                 uid_next: code("[UIDNEXT ")?,
             })
         };
-        selected().ok_or_else(|| Trouble::Nonsense(format!("SELECT: {data:?}")))
+        selected().ok_or_else(|| ClientError::Nonsense(format!("SELECT: {data:?}")))
     }
 
     /// Appends a message, with a synchronizing literal if `is_synchronizing`, and a non-synchronizing one otherwise (RFC 7888).
     ///
     /// # Errors
     /// When the command fails.
-    pub fn append(&mut self, mailbox: &str, flags: &str, message: &[u8], waits: bool) -> Result<Appended, Trouble> {
+    pub fn append(
+        &mut self,
+        mailbox: &str,
+        flags: &str,
+        message: &[u8],
+        is_synchronizing: bool,
+    ) -> Result<Appended, ClientError> {
         let tag = self.next_tag();
-        let plus = if waits { "" } else { "+" };
+        let plus = if is_synchronizing { "" } else { "+" };
         let size = message.len();
         self.wire
             .send(format!("{tag} APPEND {mailbox} ({flags}) {{{size}{plus}}}\r\n").as_bytes())?;
-        if waits {
+        if is_synchronizing {
             loop {
                 let response = self.response()?;
                 match response.text.as_bytes() {
                     [b'+', ..] => break,
                     [b'*', ..] => {}
-                    _ => return Err(Trouble::Refused(response.text)),
+                    _ => return Err(ClientError::Refused(response.text)),
                 }
             }
         }
         self.wire.send(message)?;
         self.wire.send(b"\r\n")?;
-        let (_, words) = self.ended(&tag)?;
-        put(&words, "[APPENDUID ").ok_or(Trouble::Nonsense(words))
+        let (_, words) = self.read_until_tagged(&tag)?;
+        parse_uid_code(&words, "[APPENDUID ").ok_or(ClientError::Nonsense(words))
     }
 
     /// Fetches UID, FLAGS and a body section, such as `BODY.PEEK[]`, of messages by their UIDs.
     ///
     /// # Errors
     /// When the command fails.
-    pub fn fetch(&mut self, uids: &str, section: &str) -> Result<Vec<Fetched>, Trouble> {
+    pub fn fetch(&mut self, uids: &str, section: &str) -> Result<Vec<Fetched>, ClientError> {
         let (data, _) = self.command(&format!("UID FETCH {uids} (UID FLAGS {section})"))?;
         // An unsolicited flag update has no literal.
         let is_asked = |response: &Response| response.text.contains(" FETCH (") && !response.literals.is_empty();
@@ -203,7 +209,7 @@ impl Imap {
     ///
     /// # Errors
     /// When the command fails.
-    pub fn store(&mut self, uid: u32, change: &str) -> Result<(), Trouble> {
+    pub fn store(&mut self, uid: u32, change: &str) -> Result<(), ClientError> {
         self.command(&format!("UID STORE {uid} {change}")).map(drop)
     }
 
@@ -211,7 +217,7 @@ impl Imap {
     ///
     /// # Errors
     /// When the command fails; [`ClientError::Nonsense`] when the server moved nothing.
-    pub fn move_to(&mut self, uid: u32, mailbox: &str) -> Result<Appended, Trouble> {
+    pub fn move_to(&mut self, uid: u32, mailbox: &str) -> Result<Appended, ClientError> {
         let (data, words) = self.command(&format!("UID MOVE {uid} {mailbox}"))?;
         let texts = data
             .iter()
@@ -226,14 +232,14 @@ impl Imap {
             let uid = words.next()?.parse().ok()?;
             Some(Appended { uid_validity, uid })
         });
-        copied.ok_or_else(|| Trouble::Nonsense(format!("UID MOVE {uid}: {:?}", texts.collect::<Vec<_>>())))
+        copied.ok_or_else(|| ClientError::Nonsense(format!("UID MOVE {uid}: {:?}", texts.collect::<Vec<_>>())))
     }
 
     /// Removes a message (RFC 4315).
     ///
     /// # Errors
     /// When the command fails.
-    pub fn expunge(&mut self, uid: u32) -> Result<(), Trouble> {
+    pub fn expunge(&mut self, uid: u32) -> Result<(), ClientError> {
         self.store(uid, "+FLAGS.SILENT (\\Deleted)")?;
         self.command(&format!("UID EXPUNGE {uid}")).map(drop)
     }
@@ -242,15 +248,15 @@ impl Imap {
     ///
     /// # Errors
     /// When the command fails.
-    pub fn idle(&mut self) -> Result<(), Trouble> {
+    pub fn idle(&mut self) -> Result<(), ClientError> {
         let tag = self.next_tag();
         self.wire.send(format!("{tag} IDLE\r\n").as_bytes())?;
         loop {
             let response = self.response()?;
             match response.text.as_bytes() {
                 [b'+', ..] => return Ok(()),
-                [b'*', ..] => self.news.push(response),
-                _ => return Err(Trouble::Refused(response.text)),
+                [b'*', ..] => self.unsolicited.push(response),
+                _ => return Err(ClientError::Refused(response.text)),
             }
         }
     }
@@ -259,9 +265,9 @@ impl Imap {
     ///
     /// # Errors
     /// [`ClientError::Gone`] on a timeout.
-    pub fn wait_for_exists(&mut self, at_least: u32) -> Result<(), Trouble> {
+    pub fn wait_for_exists(&mut self, at_least: u32) -> Result<(), ClientError> {
         let is_told = |response: &Response| exists(&response.text).is_some_and(|exists| exists >= at_least);
-        if self.news.drain(..).any(|response| is_told(&response)) {
+        if self.unsolicited.drain(..).any(|response| is_told(&response)) {
             return Ok(());
         }
         while !is_told(&self.response()?) {}
@@ -272,33 +278,33 @@ impl Imap {
     ///
     /// # Errors
     /// When the command fails.
-    pub fn done(&mut self) -> Result<(), Trouble> {
-        self.news.clear();
+    pub fn done(&mut self) -> Result<(), ClientError> {
+        self.unsolicited.clear();
         self.wire.send(b"DONE\r\n")?;
         let tag = format!("t{}", self.tag);
-        self.ended(&tag).map(drop)
+        self.read_until_tagged(&tag).map(drop)
     }
 
     /// Logs out.
     ///
     /// # Errors
     /// When the server does not confirm the logout.
-    pub fn log_out(mut self) -> Result<(), Trouble> {
+    pub fn log_out(mut self) -> Result<(), ClientError> {
         match self.command("LOGOUT") {
-            Err(Trouble::Bye(_)) => Ok(()),
+            Err(ClientError::Bye(_)) => Ok(()),
             outcome => outcome.map(drop),
         }
     }
 }
 
 impl Response {
-    fn fetched(self) -> Result<Fetched, Trouble> {
+    fn fetched(self) -> Result<Fetched, ClientError> {
         let flags = self
             .text
             .split_once("FLAGS (")
             .and_then(|(_, rest)| rest.split_once(')'));
         let (Some(uid), Some((flags, _))) = (number_after(&self.text, "UID "), flags) else {
-            return Err(Trouble::Nonsense(self.text));
+            return Err(ClientError::Nonsense(self.text));
         };
         let mut flags: Vec<String> = flags.split_whitespace().map(str::to_owned).collect();
         flags.sort();
@@ -319,7 +325,7 @@ fn exists(text: &str) -> Option<u32> {
 }
 
 /// UIDVALIDITY and one UID of a response code.
-fn put(text: &str, name: &str) -> Option<Appended> {
+fn parse_uid_code(text: &str, name: &str) -> Option<Appended> {
     let (_, code) = text.split_once(name)?;
     let (code, _) = code.split_once(']')?;
     let (uid_validity, uid) = code.split_once(' ')?;
@@ -342,7 +348,7 @@ mod tests {
             uid_validity: 3,
             uid: 9,
         };
-        assert_eq!(put("[APPENDUID 3 9] done", "[APPENDUID "), Some(appended));
-        assert_eq!(put("[APPENDUID 3 9:10] done", "[APPENDUID "), None);
+        assert_eq!(parse_uid_code("[APPENDUID 3 9] done", "[APPENDUID "), Some(appended));
+        assert_eq!(parse_uid_code("[APPENDUID 3 9:10] done", "[APPENDUID "), None);
     }
 }

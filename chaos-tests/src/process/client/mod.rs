@@ -15,13 +15,13 @@ use std::time::Instant;
 
 pub use imap::{Appended, Fetched, Imap, Selected};
 pub use pop3::Pop3;
-pub use smtp::{Dialect, Smtp, Taken};
+pub use smtp::{RecipientOutcome, Smtp, SmtpProtocol};
 
 use super::limits::{LINE_BYTES_MAX, LITERAL_BYTES_MAX, LOOK_EVERY, PATIENCE, REPLY_WITHIN};
 
 /// Why a command failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Trouble {
+pub enum ClientError {
     /// The connection ended, or no reply came in time.
     #[error("the connection ended: {0}")]
     Gone(String),
@@ -36,7 +36,7 @@ pub enum Trouble {
     Nonsense(String),
 }
 
-impl Trouble {
+impl ClientError {
     /// Whether the server asks to try again later: SMTP 4xx (RFC 5321), IMAP and POP3 by their response codes (RFC 5530,
     /// RFC 2449, RFC 3206).
     #[must_use]
@@ -47,7 +47,7 @@ impl Trouble {
     }
 }
 
-impl From<std::io::Error> for Trouble {
+impl From<std::io::Error> for ClientError {
     fn from(error: std::io::Error) -> Self {
         Self::Gone(error.to_string())
     }
@@ -58,23 +58,26 @@ impl From<std::io::Error> for Trouble {
 ///
 /// # Errors
 /// A permanent error, or the last temporary one at the timeout.
-pub fn patiently<T, E>(is_for_now: impl Fn(&E) -> bool, mut attempt: impl FnMut() -> Result<T, E>) -> Result<T, E> {
+pub fn retry_while_temporary<T, E>(
+    is_temporary: impl Fn(&E) -> bool,
+    mut attempt: impl FnMut() -> Result<T, E>,
+) -> Result<T, E> {
     let deadline = Instant::now() + PATIENCE;
     loop {
         match attempt() {
-            Err(error) if is_for_now(&error) && Instant::now() < deadline => thread::sleep(LOOK_EVERY),
+            Err(error) if is_temporary(&error) && Instant::now() < deadline => thread::sleep(LOOK_EVERY),
             outcome => return outcome,
         }
     }
 }
 
 /// A line-oriented connection.
-struct Wire {
+struct LineConnection {
     stream: BufReader<TcpStream>,
 }
 
-impl Wire {
-    fn connect(port: u16) -> Result<Self, Trouble> {
+impl LineConnection {
+    fn connect(port: u16) -> Result<Self, ClientError> {
         let stream = TcpStream::connect(("127.0.0.1", port))?;
         stream.set_nodelay(true)?;
         stream.set_read_timeout(Some(REPLY_WITHIN))?;
@@ -84,28 +87,28 @@ impl Wire {
         })
     }
 
-    fn send(&mut self, bytes: &[u8]) -> Result<(), Trouble> {
+    fn send(&mut self, bytes: &[u8]) -> Result<(), ClientError> {
         Ok(self.stream.get_mut().write_all(bytes)?)
     }
 
     /// Reads a line, without its line ending.
-    fn line_bytes(&mut self) -> Result<Vec<u8>, Trouble> {
+    fn line_bytes(&mut self) -> Result<Vec<u8>, ClientError> {
         let mut line = Vec::new();
         self.stream.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut line)?;
         if !line.ends_with(b"\r\n") {
-            return Err(Trouble::Gone(format!("after {:?}", String::from_utf8_lossy(&line))));
+            return Err(ClientError::Gone(format!("after {:?}", String::from_utf8_lossy(&line))));
         }
         line.truncate(line.len() - 2);
         Ok(line)
     }
 
-    fn line(&mut self) -> Result<String, Trouble> {
+    fn line(&mut self) -> Result<String, ClientError> {
         Ok(String::from_utf8_lossy(&self.line_bytes()?).into_owned())
     }
 
-    fn octets(&mut self, count: usize) -> Result<Vec<u8>, Trouble> {
+    fn octets(&mut self, count: usize) -> Result<Vec<u8>, ClientError> {
         if count > LITERAL_BYTES_MAX {
-            return Err(Trouble::Nonsense(format!("{count} octets")));
+            return Err(ClientError::Nonsense(format!("{count} octets")));
         }
         let mut octets = vec![0; count];
         self.stream.read_exact(&mut octets)?;
@@ -114,7 +117,7 @@ impl Wire {
 }
 
 /// Dot-stuffs a message and appends the terminating line (RFC 5321 section 4.5.2).
-fn dotted(message: &[u8]) -> Vec<u8> {
+fn dot_stuff(message: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(message.len() + message.len() / 32 + 3);
     for line in message.split_inclusive(|byte| *byte == b'\n') {
         if line.starts_with(b".") {
@@ -131,28 +134,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn dots_that_begin_a_line_are_doubled() {
-        assert_eq!(dotted(b".\r\na.\r\n..b\r\n"), b"..\r\na.\r\n...b\r\n.\r\n");
+    fn leading_dots_are_stuffed() {
+        assert_eq!(dot_stuff(b".\r\na.\r\n..b\r\n"), b"..\r\na.\r\n...b\r\n.\r\n");
     }
 
     #[test]
-    fn only_what_says_so_is_temporary() {
-        let refused = |text: &str| Trouble::Refused(text.to_owned()).is_temporary();
+    fn only_temporary_reply_codes_are_temporary() {
+        let refused = |text: &str| ClientError::Refused(text.to_owned()).is_temporary();
         assert!(refused("451 4.3.0 later") && refused("NO [UNAVAILABLE] later") && refused("-ERR [IN-USE] other"));
         assert!(!refused("550 5.1.1 nobody") && !refused("NO [CANNOT] never"));
-        assert!(!Trouble::Gone(String::new()).is_temporary());
+        assert!(!ClientError::Gone(String::new()).is_temporary());
     }
 
     #[test]
-    fn only_what_is_temporary_is_tried_again() {
+    fn only_temporary_errors_are_retried() {
         let mut attempts = 0;
-        let outcome = patiently(Trouble::is_temporary, || {
+        let outcome = retry_while_temporary(ClientError::is_temporary, || {
             attempts += 1;
             match attempts {
-                1 => Err(Trouble::Refused("NO [UNAVAILABLE] later".to_owned())),
-                _ => Err::<(), _>(Trouble::Bye("* BYE".to_owned())),
+                1 => Err(ClientError::Refused("NO [UNAVAILABLE] later".to_owned())),
+                _ => Err::<(), _>(ClientError::Bye("* BYE".to_owned())),
             }
         });
-        assert_eq!((outcome, attempts), (Err(Trouble::Bye("* BYE".to_owned())), 2));
+        assert_eq!((outcome, attempts), (Err(ClientError::Bye("* BYE".to_owned())), 2));
     }
 }

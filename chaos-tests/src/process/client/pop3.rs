@@ -1,9 +1,9 @@
 //! POP3 (RFC 1939).
 
-use super::{Trouble, Wire, patiently};
+use super::{ClientError, LineConnection, retry_while_temporary};
 
 /// A session that has logged in.
-pub struct Pop3(Wire);
+pub struct Pop3(LineConnection);
 
 impl Pop3 {
     /// Logs in, and retries while the server reports a temporary failure or does not reply. The server closes the connection if
@@ -11,40 +11,40 @@ impl Pop3 {
     ///
     /// # Errors
     /// When the server rejects the login, or stays unreachable.
-    pub fn log_in(port: u16, user: &str, password: &str) -> Result<Self, Trouble> {
-        let is_for_now = |trouble: &Trouble| trouble.is_temporary() || matches!(trouble, Trouble::Gone(_));
-        patiently(is_for_now, || Self::log_in_once(port, user, password))
+    pub fn log_in(port: u16, user: &str, password: &str) -> Result<Self, ClientError> {
+        let is_for_now = |trouble: &ClientError| trouble.is_temporary() || matches!(trouble, ClientError::Gone(_));
+        retry_while_temporary(is_for_now, || Self::log_in_once(port, user, password))
     }
 
     /// Logs in without retrying.
     ///
     /// # Errors
     /// When the server is unreachable or rejects the login.
-    pub fn log_in_once(port: u16, user: &str, password: &str) -> Result<Self, Trouble> {
-        let mut session = Self(Wire::connect(port)?);
+    pub fn log_in_once(port: u16, user: &str, password: &str) -> Result<Self, ClientError> {
+        let mut session = Self(LineConnection::connect(port)?);
         session.reply()?;
-        session.ask(&format!("USER {user}"))?;
-        session.ask(&format!("PASS {password}"))?;
+        session.command(&format!("USER {user}"))?;
+        session.command(&format!("PASS {password}"))?;
         Ok(session)
     }
 
-    fn reply(&mut self) -> Result<String, Trouble> {
+    fn reply(&mut self) -> Result<String, ClientError> {
         let line = self.0.line()?;
         match line.strip_prefix("+OK") {
             Some(rest) => Ok(rest.trim_start().to_owned()),
-            None if line.starts_with("-ERR") => Err(Trouble::Refused(line)),
-            None => Err(Trouble::Nonsense(line)),
+            None if line.starts_with("-ERR") => Err(ClientError::Refused(line)),
+            None => Err(ClientError::Nonsense(line)),
         }
     }
 
-    fn ask(&mut self, command: &str) -> Result<String, Trouble> {
+    fn command(&mut self, command: &str) -> Result<String, ClientError> {
         self.0.send(format!("{command}\r\n").as_bytes())?;
         self.reply()
     }
 
     /// Returns the lines of a successful multi-line reply, with dot-stuffing removed.
-    fn lines(&mut self, command: &str) -> Result<Vec<Vec<u8>>, Trouble> {
-        self.ask(command)?;
+    fn lines(&mut self, command: &str) -> Result<Vec<Vec<u8>>, ClientError> {
+        self.command(command)?;
         let mut lines = Vec::new();
         loop {
             let line = self.0.line_bytes()?;
@@ -60,7 +60,7 @@ impl Pop3 {
     ///
     /// # Errors
     /// When the command fails.
-    pub fn uidl(&mut self) -> Result<Vec<(u32, String)>, Trouble> {
+    pub fn uidl(&mut self) -> Result<Vec<(u32, String)>, ClientError> {
         let row = |line: &Vec<u8>| {
             let line = String::from_utf8_lossy(line);
             let (number, id) = line.split_once(' ')?;
@@ -68,14 +68,14 @@ impl Pop3 {
         };
         let lines = self.lines("UIDL")?;
         let rows = lines.iter().map(row).collect::<Option<_>>();
-        rows.ok_or_else(|| Trouble::Nonsense(format!("{lines:?}")))
+        rows.ok_or_else(|| ClientError::Nonsense(format!("{lines:?}")))
     }
 
     /// A whole message.
     ///
     /// # Errors
     /// When the command fails.
-    pub fn retrieve(&mut self, number: u32) -> Result<Vec<u8>, Trouble> {
+    pub fn retrieve(&mut self, number: u32) -> Result<Vec<u8>, ClientError> {
         Ok(joined(&self.lines(&format!("RETR {number}"))?))
     }
 
@@ -83,7 +83,7 @@ impl Pop3 {
     ///
     /// # Errors
     /// When the command fails.
-    pub fn header(&mut self, number: u32) -> Result<Vec<u8>, Trouble> {
+    pub fn header(&mut self, number: u32) -> Result<Vec<u8>, ClientError> {
         Ok(joined(&self.lines(&format!("TOP {number} 0"))?))
     }
 
@@ -91,16 +91,16 @@ impl Pop3 {
     ///
     /// # Errors
     /// When the command fails.
-    pub fn delete(&mut self, number: u32) -> Result<(), Trouble> {
-        self.ask(&format!("DELE {number}")).map(drop)
+    pub fn delete(&mut self, number: u32) -> Result<(), ClientError> {
+        self.command(&format!("DELE {number}")).map(drop)
     }
 
     /// Ends the session: what was marked is deleted once this is `Ok`.
     ///
     /// # Errors
     /// When the command fails.
-    pub fn quit(mut self) -> Result<(), Trouble> {
-        self.ask("QUIT").map(drop)
+    pub fn quit(mut self) -> Result<(), ClientError> {
+        self.command("QUIT").map(drop)
     }
 }
 

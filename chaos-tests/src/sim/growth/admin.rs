@@ -3,13 +3,13 @@
 //! It is impatient: it retries a removal until the directory accepts it, and wipes the disks immediately.
 
 use cluster_directory::{
-    AddNode, AddShelf, AddedShelf, DrainNode, DrainShelf, NodeAddress, RemoveNode, RemoveShelf, ShelfTraits,
+    AddNode, AddShelf, AddedShelf, DrainNode, DrainShelf, NodeAddress, RemoveNode, RemoveShelf, ShelfAttributes,
     SteerRebalance,
 };
 use mail_model::{NodeId, ShelfId};
-use placement::{Assignment, Labels, Pace, RebalanceState, ReplicaPlace, Steer};
+use placement::{Assignment, Labels, Pace, RebalanceCommand, RebalanceState, ReplicaPlace};
 
-use super::{Change, Consent, SHAPE};
+use super::{AcceptedRisk, Change, SHAPE};
 use crate::sim::directory::Rows;
 use crate::sim::world::{Machine, World};
 
@@ -24,7 +24,7 @@ pub(super) enum Step {
     AwaitShare(Part),
     Drain(Part),
     /// Lets the planner run for a while without a fault.
-    Watch,
+    LetPlannerRun,
     Remove(Part),
     /// Destroys a part by accident.
     Lose(Part),
@@ -85,7 +85,7 @@ impl Change {
                 let new = unused_machine(world, &rows).id;
                 vec![
                     Step::Drain(node),
-                    Step::Watch,
+                    Step::LetPlannerRun,
                     Step::AddNode(new, None),
                     Step::Remove(node),
                 ]
@@ -104,43 +104,47 @@ fn unused_machine<'w>(world: &'w World, rows: &Rows) -> &'w Machine {
     &world.machines[rows.nodes.len() + removed]
 }
 
-fn described(id: ShelfId) -> AddedShelf {
+fn added_shelf(id: ShelfId) -> AddedShelf {
     let (labels, weight) = (Labels::default(), 1);
-    let (name, traits) = (id.to_string(), ShelfTraits { labels, weight });
-    AddedShelf { id, name, traits }
+    let (name, traits) = (id.to_string(), ShelfAttributes { labels, weight });
+    AddedShelf {
+        id,
+        name,
+        attributes: traits,
+    }
 }
 
 impl Step {
     /// Performs the step. Returns `false` if it is too early.
-    pub(super) fn take(self, world: &World, consent: Consent) -> bool {
+    pub(super) fn perform(self, world: &World, consent: AcceptedRisk) -> bool {
         let (directory, rows) = (&world.directory, world.directory.rows());
-        let (drained, accept_risk) = (true, consent == Consent::RiskyDrain);
+        let (drained, accept_risk) = (true, consent == AcceptedRisk::RiskyDrain);
         match self {
-            Self::AddNode(node, replaces) => directory.enter(add_node(world.machine(node), replaces)),
+            Self::AddNode(node, replaces) => directory.must_apply(add_node(world.machine(node), replaces)),
             Self::AddShelf(ReplicaPlace { node, shelf }) => {
-                let shelf = described(shelf);
-                directory.enter(AddShelf { node, shelf });
+                let shelf = added_shelf(shelf);
+                directory.must_apply(AddShelf { node, shelf });
             }
             Self::Rebalance => {
-                let steer = Steer::Start(Some(*world.pick(&[Pace::Slow, Pace::Normal, Pace::Fast])));
-                directory.enter(SteerRebalance { steer });
+                let steer = RebalanceCommand::Start(Some(*world.pick(&[Pace::Slow, Pace::Normal, Pace::Fast])));
+                directory.must_apply(SteerRebalance { steer });
             }
             Self::AwaitShare(part) => {
                 let is_over = rows.topology.rebalance.unwrap_or_default().state == RebalanceState::Idle;
                 return is_over && part.replicas(&rows).next().is_some();
             }
-            Self::Drain(Part::Node(node)) => directory.enter(DrainNode {
+            Self::Drain(Part::Node(node)) => directory.must_apply(DrainNode {
                 node,
                 drained,
                 accept_risk,
             }),
-            Self::Drain(Part::Shelf(ReplicaPlace { shelf, .. })) => directory.enter(DrainShelf {
+            Self::Drain(Part::Shelf(ReplicaPlace { shelf, .. })) => directory.must_apply(DrainShelf {
                 shelf,
                 drained,
                 accept_risk,
             }),
-            Self::Watch => {}
-            Self::Remove(part) => return remove(world, part, consent == Consent::RiskyRemoval),
+            Self::LetPlannerRun => {}
+            Self::Remove(part) => return remove(world, part, consent == AcceptedRisk::RiskyRemoval),
             Self::Lose(part) => part.destroy(world),
             Self::ReplaceShelf(place) => {
                 let lost = Part::Shelf(place).replicas(&rows).map(|row| row.replica);
@@ -162,7 +166,7 @@ fn add_node(machine: &Machine, replaces: Option<NodeId>) -> AddNode {
             node_port: None,
             admin_port: None,
         },
-        shelves: disks.iter().map(|(id, _)| described(*id)).collect(),
+        shelves: disks.iter().map(|(id, _)| added_shelf(*id)).collect(),
         replaces,
     }
 }

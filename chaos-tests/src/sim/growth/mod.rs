@@ -17,7 +17,7 @@ use replication::{ReplicaStatus, simulation};
 use shelf::{Column, ErrorClass};
 
 use self::admin::{Part, Step};
-use super::strength::{Strength, check_bodies};
+use super::strength::{RedundancyChecker, check_bodies};
 use super::world::{Machine, World};
 use super::{Report, Shape, Violation, client, forget, nemesis, oracle};
 
@@ -34,13 +34,13 @@ const SUCCEEDED: &str = "at succeeded";
 pub const MOMENTS: [&str; 8] = [ORDERED, PLANNED, MADE, BODIES, INSTALLED, JOINT, UNREPORTED, SUCCEEDED];
 
 /// Poll intervals: while a successor is being filled, and otherwise. The first is less than a round trip.
-const LOOKS: (Duration, Duration) = (Duration::from_millis(2), Duration::from_millis(50));
+const POLL_INTERVALS: (Duration, Duration) = (Duration::from_millis(2), Duration::from_millis(50));
 /// Clients write for this long before the first change, so that there are bodies to copy.
-const FILLED_FOR: Duration = Duration::from_secs(3);
+const FILL_DURATION: Duration = Duration::from_secs(3);
 /// Enough time for the planner to learn that the cluster is healthy, and to plan.
-const WATCHED_FOR: Duration = Duration::from_secs(3);
+const PLANNING_DURATION: Duration = Duration::from_secs(3);
 /// How long one change may take, faults included. After a successor was lost, the planner balances nothing for two minutes.
-const CHANGED_WITHIN: Duration = Duration::from_secs(600);
+const CHANGE_TIMEOUT: Duration = Duration::from_secs(600);
 /// Each node can hold a second replica of a group, so the planner could weaken a group.
 const SHAPE: Shape = Shape {
     nodes: 3,
@@ -70,7 +70,7 @@ pub enum Change {
 
 /// The risk that an administrator accepts. Each risk disables a safety rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Consent {
+pub enum AcceptedRisk {
     /// Nothing may weaken a group.
     Safely,
     /// A drain has `--accept-risk`: replicas move to where they are less safe.
@@ -101,36 +101,36 @@ pub fn run(seed: u64) -> Result<Report, Violation> {
     if removed < added {
         changes.swap(added, removed);
     }
-    run_changes(seed, &changes, Consent::Safely)
+    run_changes(seed, &changes, AcceptedRisk::Safely)
 }
 
 /// Runs one seed with these changes, which must be distinct.
 ///
 /// # Errors
 /// The first violation.
-pub fn run_changes(seed: u64, changes: &[Change], consent: Consent) -> Result<Report, Violation> {
+pub fn run_changes(seed: u64, changes: &[Change], consent: AcceptedRisk) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(World::with_spares(seed, SHAPE, 3, 1));
         world.start_all().await?;
         let load = client::start(&world);
-        simulation::sleep(FILLED_FOR).await;
-        world.directory.let_intact_move(true);
-        let (mut strength, mut faults) = (Strength::new(SHAPE.voters), BTreeMap::new());
+        simulation::sleep(FILL_DURATION).await;
+        world.directory.allow_intact_moves(true);
+        let (mut strength, mut faults) = (RedundancyChecker::new(SHAPE.voters), BTreeMap::new());
         for change in changes {
-            let course = Course {
+            let course = ChangeRun {
                 world: &world,
                 strength: &mut strength,
                 faults: &mut faults,
                 consent,
                 steps: change.steps(&world).into(),
                 step_at: Duration::ZERO,
-                spared: MOMENTS.into(),
+                untested_moments: MOMENTS.into(),
                 arriving: Vec::new(),
-                mended_at: None,
+                heal_at: None,
             };
             course.run().await?;
         }
-        world.directory.let_intact_move(false);
+        world.directory.allow_intact_moves(false);
         load.stop().await;
         nemesis::heal(&world).await?;
         Ok(Report {
@@ -142,52 +142,52 @@ pub fn run_changes(seed: u64, changes: &[Change], consent: Consent) -> Result<Re
 }
 
 /// One change in progress.
-struct Course<'a> {
+struct ChangeRun<'a> {
     world: &'a Arc<World>,
-    strength: &'a mut Strength,
+    strength: &'a mut RedundancyChecker,
     faults: &'a mut BTreeMap<&'static str, usize>,
-    consent: Consent,
+    consent: AcceptedRisk,
     /// The administrator's remaining steps, and when the next one is due.
     steps: VecDeque<Step>,
     step_at: Duration,
     /// The moments at which no fault has been injected yet.
-    spared: BTreeSet<&'static str>,
+    untested_moments: BTreeSet<&'static str>,
     /// The successors that were in progress at the last poll.
     arriving: Vec<Assignment>,
     /// When the machines restart and the network heals.
-    mended_at: Option<Duration>,
+    heal_at: Option<Duration>,
 }
 
-impl Course<'_> {
+impl ChangeRun<'_> {
     /// Runs until all steps are done and every group is as strong as before.
     async fn run(mut self) -> Result<(), Violation> {
-        let (world, end) = (self.world, simulation::elapsed() + CHANGED_WITHIN);
+        let (world, end) = (self.world, simulation::elapsed() + CHANGE_TIMEOUT);
         while simulation::elapsed() < end {
             let is_filled = self.arriving.iter().any(|row| row.stage == Stage::Joining);
-            let is_close = !self.arriving.is_empty() && (is_filled || self.spared.contains(MADE));
+            let is_close = !self.arriving.is_empty() && (is_filled || self.untested_moments.contains(MADE));
             // Clients take most of the run time, so they work only while replicas move, and occasionally otherwise.
-            let is_left_alone = world.random(if is_filled && self.mended_at.is_none() { 2 } else { 20 }) > 0;
-            world.is_left_alone.store(is_left_alone, Ordering::Relaxed);
-            simulation::sleep(if is_close { LOOKS.0 } else { LOOKS.1 }).await;
-            if self.mended_at.take_if(|at| simulation::elapsed() >= *at).is_some() {
-                world.network.mend();
+            let pause_clients = world.random(if is_filled && self.heal_at.is_none() { 2 } else { 20 }) > 0;
+            world.clients_paused.store(pause_clients, Ordering::Relaxed);
+            simulation::sleep(if is_close { POLL_INTERVALS.0 } else { POLL_INTERVALS.1 }).await;
+            if self.heal_at.take_if(|at| simulation::elapsed() >= *at).is_some() {
+                world.network.heal();
                 nemesis::restart_all(world).await?;
                 check_bodies(world)?;
             }
             let statuses = world.statuses();
-            self.strength.look(&world.directory.rows(), &statuses)?;
-            self.strike_moves(&statuses);
+            self.strength.check_groups(&world.directory.rows(), &statuses)?;
+            self.inject_into_moves(&statuses);
             self.administer();
-            if self.steps.is_empty() && self.mended_at.is_none() && self.is_safe() {
+            if self.steps.is_empty() && self.heal_at.is_none() && self.is_safe() {
                 return check_bodies(world);
             }
         }
-        let (steps, moving) = (self.steps, nemesis::not_settled(world));
+        let (steps, moving) = (self.steps, nemesis::describe_unsettled(world));
         Err(Violation::Unfinished(format!("{steps:?} are left, and {moving:?}")))
     }
 
     fn is_safe(&self) -> bool {
-        self.strength.is_full() && self.world.directory.is_whole()
+        self.strength.is_recovered() && self.world.directory.is_fully_replicated()
     }
 
     /// Takes the next step of the administrator, if it is time.
@@ -197,16 +197,21 @@ impl Course<'_> {
             return;
         };
         if let Step::Lose(part) = step {
-            self.strength.note_accident(part.replicas(&world.directory.rows()));
+            self.strength.record_accident(part.replicas(&world.directory.rows()));
         }
-        if step == Step::Watch && self.mended_at.is_some() || !step.take(world, self.consent) {
+        if step == Step::LetPlannerRun && self.heal_at.is_some() || !step.perform(world, self.consent) {
             return;
         }
         self.steps.pop_front();
-        self.step_at = now + if step == Step::Watch { WATCHED_FOR } else { self.pause() };
-        if !matches!(step, Step::AwaitShare(_) | Step::Watch) {
+        self.step_at = now
+            + if step == Step::LetPlannerRun {
+                PLANNING_DURATION
+            } else {
+                self.pause()
+            };
+        if !matches!(step, Step::AwaitShare(_) | Step::LetPlannerRun) {
             let place = world.pick(&world.directory.rows().spots).place();
-            self.strike(ORDERED, place);
+            self.inject_fault(ORDERED, place);
         }
     }
 
@@ -218,7 +223,7 @@ impl Course<'_> {
 
     /// Injects a fault into a move at a step that has had none yet. The target is the successor, the departing replica, or their
     /// leader.
-    fn strike_moves(&mut self, statuses: &[ReplicaStatus]) {
+    fn inject_into_moves(&mut self, statuses: &[ReplicaStatus]) {
         let (world, rows) = (self.world, self.world.directory.rows());
         let arriving = rows.live().filter(|row| row.stage != Stage::Member);
         let before = std::mem::replace(&mut self.arriving, arriving.copied().collect());
@@ -226,7 +231,7 @@ impl Course<'_> {
         for row in rows.live().filter(was_arriving) {
             let leader = self.strength.leader(statuses, row.group);
             let moment = moment(world, row, statuses, leader);
-            if !self.spared.remove(moment) {
+            if !self.untested_moments.remove(moment) {
                 continue;
             }
             let involved = [Some(row.replica), row.succeeds, leader.map(|leader| leader.replica)];
@@ -234,13 +239,13 @@ impl Course<'_> {
             let mut places = Vec::from_iter(involved.map(|row| row.place));
             places.retain(|place| rows.has_shelf(place.shelf));
             return match moment {
-                BODIES | INSTALLED => self.strike(moment, row.place),
-                _ => self.strike(moment, *world.pick(&places)),
+                BODIES | INSTALLED => self.inject_fault(moment, row.place),
+                _ => self.inject_fault(moment, *world.pick(&places)),
             };
         }
     }
 
-    fn strike(&mut self, moment: &'static str, place: ReplicaPlace) {
+    fn inject_fault(&mut self, moment: &'static str, place: ReplicaPlace) {
         let (world, machine) = (self.world, self.world.machine(place.node));
         // A crash loses the bodies that a copy has not flushed; a partition would not.
         let kinds = if [BODIES, INSTALLED].contains(&moment) { 3 } else { 5 };
@@ -267,13 +272,13 @@ impl Course<'_> {
         for what in [moment, fault] {
             *self.faults.entry(what).or_default() += 1;
         }
-        self.mended_at = Some(simulation::elapsed() + self.pause());
+        self.heal_at = Some(simulation::elapsed() + self.pause());
     }
 
     fn may_lose_a_disk(&self) -> bool {
         let is_of_accident =
             |step: &Step| matches!(step, Step::Lose(_) | Step::ReplaceShelf(_) | Step::AddNode(_, Some(_)));
-        self.strength.is_full() && !self.steps.iter().any(is_of_accident)
+        self.strength.is_recovered() && !self.steps.iter().any(is_of_accident)
     }
 }
 
@@ -281,7 +286,7 @@ impl Course<'_> {
 /// time.
 fn crash(world: &World, machine: &Machine) {
     let running = machine.running();
-    world.crash(machine, nemesis::some_crash(world));
+    world.crash(machine, nemesis::random_crash(world));
     for shelf in running.iter().flat_map(|running| running.shelves.values()) {
         shelf.fail(ErrorClass::Closed, "its node has crashed");
     }

@@ -10,7 +10,9 @@ use chaos_tests::process::Cluster;
 use chaos_tests::process::limits::PATIENCE;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 
-use super::support::{A_WHILE, ALONE, Beside, MAIL_PORTS, Memory, RawImap, connect_from, line};
+use super::support::{
+    BackgroundClient, MAIL_PORTS, Memory, OBSERVATION_PERIOD, RawImap, SINGLE_NODE, connect_from, line,
+};
 
 /// Idle connections.
 const IDLE: usize = 10_000;
@@ -19,7 +21,7 @@ const IDLE_PER_ADDRESS: usize = 200;
 /// Maximum node memory per idle connection, in bytes.
 const IDLE_BYTES_MAX: u64 = 32 << 10;
 /// Maximum node memory growth for everything else, in bytes: logins, write buffers.
-const BESIDE_BYTES_MAX: u64 = 192 << 20;
+const OVERHEAD_BYTES_MAX: u64 = 192 << 20;
 /// One address connects as fast as it can until this many connections were rejected.
 const FLOOD: usize = 6_000;
 /// The limits for one address: the defaults of `connections_per_client_max` and `connections_per_client_per_second`.
@@ -31,7 +33,7 @@ const GUESSING_ADDRESSES: u8 = 2;
 /// See [`GUESSING_ADDRESSES`].
 const GUESSERS: u8 = 100;
 /// How long they guess.
-const GUESSING_FOR: Duration = Duration::from_secs(20);
+const GUESSING_DURATION: Duration = Duration::from_secs(20);
 
 /// Raises the descriptor limit, so that this process can have a connection for each simulated client.
 fn raise_descriptors() {
@@ -53,18 +55,18 @@ fn greeted(address: Ipv4Addr, port: u16) -> (String, TcpStream) {
 }
 
 #[test]
-fn crowds_are_admitted_up_to_what_one_address_may_and_turned_away_politely_beyond() {
+fn connections_beyond_the_per_client_limit_are_rejected_with_a_reply() {
     raise_descriptors();
-    let cluster = Cluster::start(ALONE);
-    let mut beside = Beside::start(&cluster, 1);
+    let cluster = Cluster::start(SINGLE_NODE);
+    let mut beside = BackgroundClient::start(&cluster, 1);
     let memory = Memory::of(&cluster, 1);
     idle(&cluster, &mut beside);
     flood(&cluster);
     beside.stop_and_assert_served();
-    memory.assert_grew_less_than(IDLE as u64 * IDLE_BYTES_MAX + BESIDE_BYTES_MAX);
+    memory.assert_grew_less_than(IDLE as u64 * IDLE_BYTES_MAX + OVERHEAD_BYTES_MAX);
 }
 
-fn idle(cluster: &Cluster, beside: &mut Beside) {
+fn idle(cluster: &Cluster, beside: &mut BackgroundClient) {
     let ports = [25, 587, 110].map(|port| cluster.port(1, port));
     let address = |number: usize| {
         let of_address = u8::try_from(number / IDLE_PER_ADDRESS).expect("few addresses");
@@ -207,8 +209,8 @@ impl Drop for OverTls {
 }
 
 #[test]
-fn an_octet_a_second_on_every_port_holds_up_nobody() {
-    let cluster = Cluster::start(ALONE);
+fn slow_clients_on_every_port_do_not_block_others() {
+    let cluster = Cluster::start(SINGLE_NODE);
     let mut slow = Vec::new();
     for (port, _) in MAIL_PORTS.into_iter().chain([(90, true), (91, false)]) {
         for _ in 0..10 {
@@ -223,13 +225,13 @@ fn an_octet_a_second_on_every_port_holds_up_nobody() {
         .expect("it is taken");
     writer.send(&message).expect("it is taken");
     writer.send(b"\r\n").expect("it is taken");
-    assert!(writer.end().starts_with("OK"));
+    assert!(writer.tagged_reply().starts_with("OK"));
     let memory = Memory::of(&cluster, 1);
     let mut readers: Vec<_> = (0..10)
         .map(|_| RawImap::log_in(&cluster, 1, "user1@demo.test"))
         .collect();
     for reader in &mut readers {
-        assert!(reader.ask("SELECT INBOX").starts_with("OK"));
+        assert!(reader.command("SELECT INBOX").starts_with("OK"));
         reader.send(b"t FETCH 1 BODY.PEEK[]\r\n").expect("it is taken");
     }
     let mut popper = retrieving(&cluster, "user1@demo.test");
@@ -240,9 +242,9 @@ fn an_octet_a_second_on_every_port_holds_up_nobody() {
         over_tls.read_up_to("t OK");
     }
     over_tls.send(b"t FETCH 1 BODY.PEEK[]\r\n");
-    let mut beside = Beside::start(&cluster, 1);
+    let mut beside = BackgroundClient::start(&cluster, 1);
     let begun = Instant::now();
-    while begun.elapsed() < A_WHILE {
+    while begun.elapsed() < OBSERVATION_PERIOD {
         for stream in &mut slow {
             // The server may close the connection.
             let _ = stream.write(b"a");
@@ -255,7 +257,7 @@ fn an_octet_a_second_on_every_port_holds_up_nobody() {
         thread::sleep(Duration::from_secs(1));
     }
     beside.stop_and_assert_served();
-    memory.assert_grew_less_than(BESIDE_BYTES_MAX);
+    memory.assert_grew_less_than(OVERHEAD_BYTES_MAX);
 }
 
 /// Tries a wrong password over POP3, and returns the reply.
@@ -277,10 +279,10 @@ fn guess(port: u16, from: Ipv4Addr, user: &str) -> String {
 }
 
 #[test]
-fn guessing_is_slowed_by_account_and_by_network_and_never_locks_the_owner_out() {
-    let cluster = Cluster::start(ALONE);
+fn password_guessing_is_throttled_without_locking_out_the_owner() {
+    let cluster = Cluster::start(SINGLE_NODE);
     let port = cluster.port(1, 110);
-    let beside = Beside::start(&cluster, 1);
+    let beside = BackgroundClient::start(&cluster, 1);
     let begun = Instant::now();
     // Guess one account from five networks, and unknown names from a sixth.
     let mut guessing: Vec<_> = (1..=5)
@@ -312,8 +314,8 @@ fn guessing_is_slowed_by_account_and_by_network_and_never_locks_the_owner_out() 
 }
 
 #[test]
-fn a_hundred_connections_guess_hardly_faster_than_one_and_the_owner_gets_in_beside_them() {
-    let cluster = Cluster::start(ALONE);
+fn parallel_password_guessing_is_throttled_and_the_owner_can_log_in() {
+    let cluster = Cluster::start(SINGLE_NODE);
     let (port, user) = (cluster.port(1, 110), "user1@demo.test");
     drop(RawImap::log_in(&cluster, 1, user));
     let begun = Instant::now();
@@ -323,14 +325,14 @@ fn a_hundred_connections_guess_hardly_faster_than_one_and_the_owner_gets_in_besi
             let from = from(number % GUESSING_ADDRESSES);
             thread::spawn(move || {
                 let mut looked_at = 0;
-                while begun.elapsed() < GUESSING_FOR {
+                while begun.elapsed() < GUESSING_DURATION {
                     looked_at += u32::from(guess(port, from, user).contains("[AUTH]"));
                 }
                 looked_at
             })
         })
         .collect();
-    while begun.elapsed() < GUESSING_FOR {
+    while begun.elapsed() < GUESSING_DURATION {
         drop(RawImap::log_in(&cluster, 1, user));
     }
     let looked_at = guessing

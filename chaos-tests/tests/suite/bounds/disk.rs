@@ -9,11 +9,11 @@ use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::Instant;
 
-use chaos_tests::process::client::{Dialect, Imap, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
 
-use super::support::{Beside, RawImap};
+use super::support::{BackgroundClient, RawImap};
 
 const THREE: Shape = Shape {
     nodes: 3,
@@ -110,15 +110,15 @@ impl Rig {
         }
     }
 
-    fn deliver(&self) -> Result<(), Trouble> {
-        let mut sender = Smtp::connect(self.cluster.port(1, 24), Dialect::Lmtp)?;
+    fn deliver(&self) -> Result<(), ClientError> {
+        let mut sender = Smtp::connect(self.cluster.port(1, 24), SmtpProtocol::Lmtp)?;
         let to = ["user1@demo.test".to_owned()];
         let outcomes = sender.deliver("somebody@client.example", &to, b"Subject: x\r\n\r\nx\r\n");
         outcomes.into_iter().try_for_each(|outcome| outcome.map(drop))
     }
 
     /// Delivers until the outcome is the wanted one. Nodes check their shelves only every few seconds.
-    fn deliver_until(&self, what: &str, is_wanted: impl Fn(&Result<(), Trouble>) -> bool) {
+    fn deliver_until(&self, what: &str, is_wanted: impl Fn(&Result<(), ClientError>) -> bool) {
         let deadline = Instant::now() + PATIENCE;
         loop {
             let outcome = self.deliver();
@@ -135,7 +135,7 @@ impl Rig {
 }
 
 #[test]
-fn a_node_whose_system_disk_is_full_uses_its_shelves_and_says_why_it_uses_no_new_one() {
+fn full_system_disk_keeps_shelves_in_use_and_reports_refused_new_ones() {
     let mut cluster = Cluster::start(THREE);
     cluster.kill(3);
     let state_dir = cluster.node_dir(3);
@@ -145,9 +145,9 @@ fn a_node_whose_system_disk_is_full_uses_its_shelves_and_says_why_it_uses_no_new
     cluster.wait_for_shelf(3, 1, &["suspect", "healthy"]);
     // From here on, every commit needs the shelf of n3.
     cluster.kill(2);
-    Beside::start(&cluster, 3).stop_and_assert_served();
+    BackgroundClient::start(&cluster, 3).stop_and_assert_served();
     let log = fs::read_to_string(state_dir.join("log")).expect("there is a log");
-    assert!(log.contains("serves without a pid file"), "it was not full:\n{log}");
+    assert!(log.contains("failed to write the pid file"), "it was not full:\n{log}");
 
     cluster.start_node(2);
     let table = "[[node.shelf]]\nname = 'new'\npath = 'new'\n";
@@ -165,7 +165,7 @@ fn a_node_whose_system_disk_is_full_uses_its_shelves_and_says_why_it_uses_no_new
             let is_so = code == Some(3) && words.iter().all(|words| reason.contains(words));
             is_so.then_some(()).ok_or(status)
         };
-        patiently(|_| true, look).expect("the status names shelf and cause");
+        retry_while_temporary(|_| true, look).expect("the status names shelf and cause");
     };
     says(&["does not use shelf new", "inventory.toml", "No space left"]);
     fs::write(cluster.file(), &text).expect("it can be written");
@@ -174,7 +174,7 @@ fn a_node_whose_system_disk_is_full_uses_its_shelves_and_says_why_it_uses_no_new
     says(&["does not use shelf new", "on its machine lacks"]);
     fs::write(cluster.file(), format!("{text}\n{table}")).expect("it can be written");
     cluster.wait_for_shelf(3, 2, &["healthy"]);
-    patiently(
+    retry_while_temporary(
         |_| true,
         || match &cluster.status().0["nodes"][2]["reason"] {
             reason if reason.is_null() => Ok(()),
@@ -185,11 +185,11 @@ fn a_node_whose_system_disk_is_full_uses_its_shelves_and_says_why_it_uses_no_new
 }
 
 #[test]
-fn a_shelf_without_any_room_stops_and_comes_back_with_what_it_has_once_there_is_room() {
+fn completely_full_shelf_stops_and_resumes_when_space_is_freed() {
     let mut rig = Rig::new();
     rig.shrink(2);
-    rig.cluster.wait_until_led();
-    let beside = Beside::start(&rig.cluster, 1);
+    rig.cluster.wait_for_leaders();
+    let beside = BackgroundClient::start(&rig.cluster, 1);
     rig.fill(2, 100);
     // The space reserved for its log is freed when it stops, and may be enough.
     rig.cluster.wait_for_shelf(2, 1, &["full", "suspect"]);
@@ -199,33 +199,32 @@ fn a_shelf_without_any_room_stops_and_comes_back_with_what_it_has_once_there_is_
     // From here on, every commit needs the shelf of n2.
     rig.cluster.kill(3);
     rig.deliver_until("what came back is one of two", Result::is_ok);
-    Beside::start(&rig.cluster, 1).stop_and_assert_served();
+    BackgroundClient::start(&rig.cluster, 1).stop_and_assert_served();
 }
 
 #[test]
-fn full_shelves_take_no_more_mail_and_still_let_it_go_until_there_is_room() {
+fn full_shelves_reject_new_mail_but_allow_deletion() {
     let mut rig = Rig::new();
     for node in [2, 3] {
         rig.shrink(node);
     }
-    rig.cluster.wait_until_led();
+    rig.cluster.wait_for_leaders();
     rig.deliver_until("at first there is room", Result::is_ok);
     rig.deliver_until("and for two", Result::is_ok);
 
     // One of three: the others are a majority.
     rig.fill(2, 96);
     rig.wait_until_full(2);
-    Beside::start(&rig.cluster, 1).stop_and_assert_served();
+    BackgroundClient::start(&rig.cluster, 1).stop_and_assert_served();
 
     rig.fill(3, 96);
-    let no_space =
-        |outcome: &Result<(), Trouble>| matches!(outcome, Err(Trouble::Refused(text)) if text.starts_with("452 4.3.1"));
+    let no_space = |outcome: &Result<(), ClientError>| matches!(outcome, Err(ClientError::Refused(text)) if text.starts_with("452 4.3.1"));
     rig.deliver_until("two of three shelves are full", no_space);
     rig.wait_until_full(3);
     let mut session = RawImap::log_in(&rig.cluster, 1, "user1@demo.test");
-    let end = session.ask("APPEND INBOX {6+}\r\na: b\r\n");
+    let end = session.command("APPEND INBOX {6+}\r\na: b\r\n");
     assert!(end.starts_with("NO [UNAVAILABLE] there is no space"), "{end}");
-    let end = session.ask(&format!("APPEND INBOX {{3000000+}}\r\n{}", "a: b\r\n".repeat(500_000)));
+    let end = session.command(&format!("APPEND INBOX {{3000000+}}\r\n{}", "a: b\r\n".repeat(500_000)));
     assert!(
         end.starts_with("NO [UNAVAILABLE] there is no space"),
         "a large one: {end}"
@@ -249,27 +248,27 @@ fn full_shelves_take_no_more_mail_and_still_let_it_go_until_there_is_room() {
     }
     // Mail retained for undelete is dropped to free space.
     let told = || {
-        let events = rig.cluster.told(&["events"]).to_string();
+        let events = rig.cluster.tool_json(&["events"]).to_string();
         events.contains("deleted-dropped").then_some(()).ok_or(events)
     };
-    patiently(|_| true, told).expect("the leader says that it drops deleted mail");
-    let account = rig.cluster.told(&["account", "show", "user1@demo.test"]);
+    retry_while_temporary(|_| true, told).expect("the leader says that it drops deleted mail");
+    let account = rig.cluster.tool_json(&["account", "show", "user1@demo.test"]);
     assert_eq!(account["deleted_messages"], 0);
 
     rig.empty(3);
     rig.deliver_until("there is room again", Result::is_ok);
-    Beside::start(&rig.cluster, 1).stop_and_assert_served();
-    rig.cluster.wait_until_led();
+    BackgroundClient::start(&rig.cluster, 1).stop_and_assert_served();
+    rig.cluster.wait_for_leaders();
 }
 
 #[test]
-fn a_restore_is_refused_before_the_shelf_of_another_node_drops_deleted_mail() {
+fn restore_is_refused_before_a_remote_shelf_would_drop_deleted_mail() {
     let mut rig = Rig::new();
     rig.shrink(2);
     rig.cluster.stop_node(1);
     rig.cluster.start_node(1);
     rig.cluster.wait_until_up(1);
-    rig.cluster.wait_until_led();
+    rig.cluster.wait_for_leaders();
     let (cluster, place) = (&rig.cluster, rig.cluster.dir().with_file_name("archive"));
     let place = place.to_str().expect("UTF-8");
     let users = [("user1@demo.test", 12 << 20), ("user2@demo.test", 1)];
@@ -280,7 +279,10 @@ fn a_restore_is_refused_before_the_shelf_of_another_node_drops_deleted_mail() {
         imap.append("Old", "", message.as_bytes(), true).expect("it is taken");
         imap
     });
-    assert_eq!(cluster.told(&["backup", "run", "--to", place])["is_complete"], true);
+    assert_eq!(
+        cluster.tool_json(&["backup", "run", "--to", place])["is_complete"],
+        true
+    );
     let at = jiff::Timestamp::now().to_string();
     for ((user, _), imap) in users.iter().zip(&mut sessions) {
         imap.untagged("DELETE Old").expect("it goes");
@@ -305,7 +307,7 @@ fn a_restore_is_refused_before_the_shelf_of_another_node_drops_deleted_mail() {
             .filter(|(status, _)| *status == Some(1))
             .ok_or("it still fits")
     };
-    let (_, said) = patiently(|_| true, refused).expect("the node measures its shelf");
+    let (_, said) = retry_while_temporary(|_| true, refused).expect("the node measures its shelf");
     assert!(said.contains("24.0 MiB on shelf n2/shelf1"), "{said}");
     assert_eq!(restore(&dry_run[..2]).0, Some(1));
     let (status, said) = restore(&["--all-accounts", "--in-place"]);
@@ -321,5 +323,5 @@ fn a_restore_is_refused_before_the_shelf_of_another_node_drops_deleted_mail() {
             .filter(|(status, _)| *status == Some(0))
             .ok_or("no room yet")
     };
-    patiently(|_| true, restored).expect("it fits again");
+    retry_while_temporary(|_| true, restored).expect("it fits again");
 }

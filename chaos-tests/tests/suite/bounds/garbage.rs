@@ -6,22 +6,25 @@ use std::net::{Ipv4Addr, UdpSocket};
 use chaos_tests::process::Cluster;
 use rand::{Rng, RngExt, SeedableRng, rngs::StdRng};
 
-use super::support::{ALONE, Beside, MAIL_PORTS, Memory, RawImap, connect_from, line, read_to_close};
+use super::support::{BackgroundClient, MAIL_PORTS, Memory, RawImap, SINGLE_NODE, connect_from, line, read_to_close};
 
 /// Maximum node memory growth in bytes, for the logins and write buffers of the well-behaved client.
-const BESIDE_BYTES_MAX: u64 = 192 << 20;
+const OVERHEAD_BYTES_MAX: u64 = 192 << 20;
 /// Length of an overlong command line.
 const LONG: usize = 10 << 20;
 /// Such lines in flight to one port. Buffering them would exceed the node's memory limit.
 const AT_ONCE: usize = 32;
 
-const _: () = assert!((AT_ONCE * LONG) as u64 > BESIDE_BYTES_MAX);
+const _: () = assert!((AT_ONCE * LONG) as u64 > OVERHEAD_BYTES_MAX);
 
 #[test]
-fn garbage_on_every_port_is_answered_with_the_end_of_the_connection_at_most() {
+fn garbage_on_any_port_at_worst_closes_the_connection() {
     // QUIC is only for traffic between nodes, so a single node has no port for it.
-    let cluster = Cluster::start(chaos_tests::process::Shape { nodes: 3, ..ALONE });
-    let beside = Beside::start(&cluster, 1);
+    let cluster = Cluster::start(chaos_tests::process::Shape {
+        nodes: 3,
+        ..SINGLE_NODE
+    });
+    let beside = BackgroundClient::start(&cluster, 1);
     let memory = Memory::of(&cluster, 1);
     let mut random = StdRng::seed_from_u64(1);
     let bad = Ipv4Addr::new(127, 0, 0, 2);
@@ -46,8 +49,8 @@ fn garbage_on_every_port_is_answered_with_the_end_of_the_connection_at_most() {
     udp(cluster.port(1, 900), &mut random);
     // The first node still talks to the others: what it delivers needs a majority.
     beside.stop_and_assert_served();
-    cluster.wait_until_whole();
-    memory.assert_grew_less_than(BESIDE_BYTES_MAX);
+    cluster.wait_until_fully_replicated();
+    memory.assert_grew_less_than(OVERHEAD_BYTES_MAX);
 }
 
 fn udp(port: u16, random: &mut StdRng) {
@@ -69,9 +72,9 @@ fn udp(port: u16, random: &mut StdRng) {
 }
 
 #[test]
-fn a_command_line_of_ten_megabytes_is_refused_and_never_held() {
-    let cluster = Cluster::start(ALONE);
-    let beside = Beside::start(&cluster, 1);
+fn ten_megabyte_command_line_is_rejected_without_buffering() {
+    let cluster = Cluster::start(SINGLE_NODE);
+    let beside = BackgroundClient::start(&cluster, 1);
     let memory = Memory::of(&cluster, 1);
     for (port, _) in MAIL_PORTS.into_iter().filter(|(_, is_secure)| !is_secure) {
         let connect = |_| connect_from(Ipv4Addr::new(127, 0, 0, 2), cluster.port(1, port)).expect("it listens");
@@ -94,13 +97,13 @@ fn a_command_line_of_ten_megabytes_is_refused_and_never_held() {
         }
     }
     beside.stop_and_assert_served();
-    memory.assert_grew_less_than(BESIDE_BYTES_MAX);
+    memory.assert_grew_less_than(OVERHEAD_BYTES_MAX);
 }
 
 #[test]
-fn literals_that_are_announced_and_never_sent_cost_next_to_nothing() {
-    let cluster = Cluster::start(ALONE);
-    let beside = Beside::start(&cluster, 1);
+fn announced_but_unsent_literals_use_little_memory() {
+    let cluster = Cluster::start(SINGLE_NODE);
+    let beside = BackgroundClient::start(&cluster, 1);
     let memory = Memory::of(&cluster, 1);
     let mut waiting = Vec::new();
     for number in 0..200 {
@@ -127,10 +130,10 @@ fn literals_that_are_announced_and_never_sent_cost_next_to_nothing() {
         session.send(b"Subject: never whole\r\n").expect("it is taken");
     }
     beside.stop_and_assert_served();
-    memory.assert_grew_less_than(BESIDE_BYTES_MAX);
+    memory.assert_grew_less_than(OVERHEAD_BYTES_MAX);
     drop(appending);
     let mut reader = RawImap::log_in(&cluster, 1, "user1@demo.test");
-    assert!(reader.ask("SELECT INBOX").starts_with("OK"));
+    assert!(reader.command("SELECT INBOX").starts_with("OK"));
     reader.send(b"t STATUS INBOX (MESSAGES)\r\n").expect("it is taken");
     assert_eq!(reader.line(), "* STATUS INBOX (MESSAGES 0)");
 }

@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 
 use chaos_tests::process::Cluster;
-use chaos_tests::process::client::{Dialect, Imap, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
 
-use super::support::{ALONE, Beside, Memory};
+use super::support::{BackgroundClient, Memory, SINGLE_NODE};
 
 /// Maximum node memory growth in bytes: its shelf's write buffers of up to 256 MiB, and logins. Buffering and parsing the 50 MB
 /// header would add several times its size.
@@ -13,15 +13,15 @@ const NODE_BYTES_MAX: u64 = 384 << 20;
 const HEADER_BYTES: usize = 50_000_000;
 
 #[test]
-fn a_thousand_levels_and_a_header_of_fifty_megabytes_are_mail_like_any() {
-    let cluster = Cluster::start(ALONE);
-    let beside = Beside::start(&cluster, 1);
+fn deeply_nested_message_and_50_mb_header_are_handled_normally() {
+    let cluster = Cluster::start(SINGLE_NODE);
+    let beside = BackgroundClient::start(&cluster, 1);
     let memory = Memory::of(&cluster, 1);
     let (nested, long) = (nested(1_000), long_header());
     for message in [&nested, &long] {
         let to = ["user1@demo.test".to_owned()];
-        let taken = patiently(Trouble::is_temporary, || {
-            let mut sender = Smtp::connect(cluster.port(1, 24), Dialect::Lmtp)?;
+        let taken = retry_while_temporary(ClientError::is_temporary, || {
+            let mut sender = Smtp::connect(cluster.port(1, 24), SmtpProtocol::Lmtp)?;
             sender.deliver("somebody@client.example", &to, message).remove(0)
         });
         taken.expect("it is taken");

@@ -11,7 +11,7 @@ use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
 use rcgen::{CertificateParams, KeyPair, date_time_ymd};
 
-use super::support::Beside;
+use super::support::BackgroundClient;
 
 const THREE: Shape = Shape {
     nodes: 3,
@@ -37,7 +37,7 @@ impl Rig {
     }
 
     /// Waits until the operator's tool says that the third node's shelf cannot be used, and why.
-    fn wait_until_shelf_is_away(&self, why: &str) {
+    fn wait_until_shelf_is_unusable(&self, why: &str) {
         let deadline = Instant::now() + PATIENCE;
         loop {
             let shelf = self.cluster.wait_for_shelf(3, 1, &["link-down"]);
@@ -64,14 +64,14 @@ impl Rig {
 }
 
 #[test]
-fn a_node_that_cannot_start_says_why_and_the_others_serve() {
+fn startup_failure_reports_its_cause_and_other_nodes_keep_serving() {
     let mut rig = Rig {
         cluster: Cluster::start(THREE),
     };
     rig.cluster.kill(3);
-    let beside = Beside::start(&rig.cluster, 1);
+    let beside = BackgroundClient::start(&rig.cluster, 1);
     cluster_files(&mut rig);
-    taken_ports(&mut rig);
+    ports_in_use(&mut rig);
     shelves(&mut rig);
     certificates(&mut rig);
     rig.cluster.start_node(3);
@@ -93,7 +93,7 @@ fn cluster_files(rig: &mut Rig) {
     rig.assert_start_fails("odd.toml", &["node n2 is on 127.0.0.1 too", "its own base_port"]);
 }
 
-fn taken_ports(rig: &mut Rig) {
+fn ports_in_use(rig: &mut Rig) {
     let at = ("127.0.0.1", rig.cluster.port(3, 143));
     let other = TcpListener::bind(at).expect("n3 is down");
     let taken = format!("take the imap port 127.0.0.1:{}", at.1);
@@ -112,10 +112,10 @@ fn shelves(rig: &mut Rig) {
     fs::rename(&shelf, &aside).expect("moves");
     rig.cluster.start_node(3);
     rig.cluster.wait_until_up(3);
-    rig.wait_until_shelf_is_away("is its disk mounted?");
-    Beside::start(&rig.cluster, 3).stop_and_assert_served();
+    rig.wait_until_shelf_is_unusable("is its disk mounted?");
+    BackgroundClient::start(&rig.cluster, 3).stop_and_assert_served();
     fs::create_dir(&shelf).expect("makes");
-    rig.wait_until_shelf_is_away("is empty: is its disk mounted?");
+    rig.wait_until_shelf_is_unusable("is empty: is its disk mounted?");
     assert_eq!(
         fs::read_dir(&shelf).expect("lists").count(),
         0,
@@ -125,23 +125,23 @@ fn shelves(rig: &mut Rig) {
     for entry in identity.filter_map(Result::ok).filter(|entry| entry.path().is_file()) {
         fs::copy(entry.path(), shelf.join(entry.file_name())).expect("copies");
     }
-    rig.wait_until_shelf_is_away("belongs to another node");
+    rig.wait_until_shelf_is_unusable("belongs to another node");
     let trust = ["shelf", "trust", "n3/shelf1"];
     assert_eq!(rig.cluster.tool(&trust).status.code(), Some(1), "it is not in use");
     fs::remove_dir_all(&shelf).expect("removes");
     fs::rename(&aside, &shelf).expect("moves");
     rig.cluster.wait_for_shelf(3, 1, &["suspect"]);
-    assert_eq!(rig.cluster.told(&trust)["done"], "trusted");
+    assert_eq!(rig.cluster.tool_json(&trust)["done"], "trusted");
     rig.cluster
         .wait_for_events(&["--shelf", "n3/shelf1"], &["shelf-back", "shelf-healthy"]);
-    let events = rig.cluster.told(&["events", "--shelf", "n3/shelf1"]).to_string();
+    let events = rig.cluster.tool_json(&["events", "--shelf", "n3/shelf1"]).to_string();
     assert!(events.contains("an administrator has ended its probation"), "{events}");
     rig.cluster.kill(3);
     let wrapper = ["unshare", "--mount", "--map-root-user", "sh", "-c", READ_ONLY].map(OsStr::new);
     let wrapper = [&wrapper[..], &[shelf.as_os_str()]].concat();
     rig.cluster.start_node_under(3, &wrapper);
     rig.cluster.wait_until_up(3);
-    rig.wait_until_shelf_is_away("Read-only file system");
+    rig.wait_until_shelf_is_unusable("Read-only file system");
     rig.cluster.kill(3);
 }
 
@@ -151,7 +151,7 @@ fn certificates(rig: &mut Rig) {
         rig.assert_start_fails("cluster.toml", &["the certificate of node n3 is for node"]);
     });
     rig.with_file("service.pem", &authority, |rig| {
-        let parts = ["service.key", "is not that of the certificate", "service.pem"];
+        let parts = ["service.key", "does not match the certificate", "service.pem"];
         rig.assert_start_fails("cluster.toml", &parts);
     });
     rig.with_file("service.pem", b"garbage", |rig| {
@@ -167,17 +167,17 @@ fn certificates(rig: &mut Rig) {
         rig.with_file("service.key", key.serialize_pem().as_bytes(), |rig| {
             rig.cluster.start_node(3);
             rig.cluster.wait_until_up(3);
-            Beside::start(&rig.cluster, 3).stop_and_assert_served();
+            BackgroundClient::start(&rig.cluster, 3).stop_and_assert_served();
             rig.cluster.kill(3);
         });
     });
-    assert_said(
+    assert_logged(
         &rig.cluster.node_dir(3).join("log"),
         &["will not trust this node", "expired"],
     );
 }
 
-fn assert_said(log: &Path, parts: &[&str]) {
+fn assert_logged(log: &Path, parts: &[&str]) {
     let log = fs::read_to_string(log).expect("there is a log");
     let is_said = log.lines().any(|line| parts.iter().all(|part| line.contains(part)));
     assert!(is_said, "{parts:?} is not said:\n{log}");

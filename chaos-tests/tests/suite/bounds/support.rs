@@ -9,14 +9,14 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-use chaos_tests::process::client::{Dialect, Imap, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE, REPLY_WITHIN};
 use chaos_tests::process::{Cluster, Shape};
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, SockaddrIn, bind, connect, socket};
 use nix::unistd::Pid;
 
 /// One node with one shelf and one group: the target of most of these tests.
-pub(crate) const ALONE: Shape = Shape {
+pub(crate) const SINGLE_NODE: Shape = Shape {
     nodes: 1,
     shelves: 1,
     groups: 1,
@@ -68,11 +68,11 @@ impl RawImap {
         let mut session = Self { stream };
         let greeting = session.line();
         assert!(greeting.starts_with("* OK"), "{greeting}");
-        let log_in = || match session.ask(&format!("LOGIN {user} demo")) {
+        let log_in = || match session.command(&format!("LOGIN {user} demo")) {
             end if end.starts_with("OK") => Ok(()),
-            end => Err(Trouble::Refused(end)),
+            end => Err(ClientError::Refused(end)),
         };
-        patiently(Trouble::is_temporary, log_in).expect("it lets in");
+        retry_while_temporary(ClientError::is_temporary, log_in).expect("it lets in");
         session
     }
 
@@ -92,13 +92,13 @@ impl RawImap {
     }
 
     /// The tagged reply to a command, without its tag.
-    pub(crate) fn ask(&mut self, command: &str) -> String {
+    pub(crate) fn command(&mut self, command: &str) -> String {
         self.send(format!("t {command}\r\n").as_bytes()).expect("it is taken");
-        self.end()
+        self.tagged_reply()
     }
 
     /// The next tagged reply, without its tag.
-    pub(crate) fn end(&mut self) -> String {
+    pub(crate) fn tagged_reply(&mut self) -> String {
         loop {
             let line = self.line();
             match line.strip_prefix("t ") {
@@ -111,13 +111,13 @@ impl RawImap {
 
 /// A well-behaved client that repeatedly delivers a message and checks its mailbox. Every request must succeed, at worst on a
 /// retry.
-pub(crate) struct Beside {
+pub(crate) struct BackgroundClient {
     stop: Arc<AtomicBool>,
     rounds: Arc<AtomicUsize>,
-    thread: Option<JoinHandle<Result<(), Trouble>>>,
+    thread: Option<JoinHandle<Result<(), ClientError>>>,
 }
 
-impl Beside {
+impl BackgroundClient {
     /// Starts at `node` as `user3`, and returns after the first round.
     pub(crate) fn start(cluster: &Cluster, node: u16) -> Self {
         let ports = (cluster.port(node, 24), cluster.port(node, 143));
@@ -166,22 +166,22 @@ impl Beside {
     }
 }
 
-impl Drop for Beside {
+impl Drop for BackgroundClient {
     fn drop(&mut self) {
         self.stop.store(true, Ordering::SeqCst);
     }
 }
 
-fn round((lmtp, imap): (u16, u16)) -> Result<(), Trouble> {
+fn round((lmtp, imap): (u16, u16)) -> Result<(), ClientError> {
     let to = ["user3@demo.test".to_owned()];
-    patiently(Trouble::is_temporary, || {
-        let mut sender = Smtp::connect(lmtp, Dialect::Lmtp)?;
+    retry_while_temporary(ClientError::is_temporary, || {
+        let mut sender = Smtp::connect(lmtp, SmtpProtocol::Lmtp)?;
         let outcomes = sender.deliver("somebody@client.example", &to, b"Subject: beside\r\n\r\nx\r\n");
         outcomes.into_iter().try_for_each(|outcome| outcome.map(drop))?;
         sender.quit()
     })?;
     let mut reader = Imap::log_in(imap, &to[0], "demo")?;
-    let selected = patiently(Trouble::is_temporary, || reader.select("INBOX"))?;
+    let selected = retry_while_temporary(ClientError::is_temporary, || reader.select("INBOX"))?;
     assert!(selected.exists > 0);
     reader.log_out()
 }
@@ -229,4 +229,4 @@ pub(crate) fn read_to_close(stream: &mut impl Read) -> Vec<u8> {
 }
 
 /// How long to watch for something that must never happen. A longer time would show nothing more.
-pub(crate) const A_WHILE: Duration = Duration::from_secs(5);
+pub(crate) const OBSERVATION_PERIOD: Duration = Duration::from_secs(5);

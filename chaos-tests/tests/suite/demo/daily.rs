@@ -2,7 +2,7 @@
 //! whom, and who deleted the wrong folder.
 
 use chaos_tests::process::Cluster;
-use chaos_tests::process::client::{Dialect, Imap, Pop3, Smtp, patiently};
+use chaos_tests::process::client::{Imap, Pop3, Smtp, SmtpProtocol, retry_while_temporary};
 use nix::sys::signal::{Signal, kill};
 
 const ANN: &str = "ann@demo.test";
@@ -10,9 +10,9 @@ const BOB: &str = "bob@demo.test";
 const TEAM: &str = "team@demo.test";
 
 /// Uses its own accounts, and removes them afterwards.
-pub(super) fn go_through(demo: &Cluster) {
+pub(super) fn run_daily_tasks(demo: &Cluster) {
     for name in [ANN, BOB] {
-        let added = demo.tool_reading("demo", &["account", "add", name, "--password-stdin"]);
+        let added = demo.tool_with_stdin("demo", &["account", "add", name, "--password-stdin"]);
         assert!(added.status.success(), "{added:?}");
     }
     run(demo, &["alias", "add", TEAM, ANN, BOB], 0);
@@ -26,7 +26,7 @@ pub(super) fn go_through(demo: &Cluster) {
     reload(demo);
     send_as_others(demo);
     change_the_time_zone(demo);
-    bring_a_folder_back(demo);
+    restore_deleted_folder(demo);
     run(demo, &["alias", "remove", TEAM], 0);
     for name in [ANN, BOB] {
         run(demo, &["account", "remove", name], 0);
@@ -51,7 +51,7 @@ fn fill_a_mailbox(demo: &Cluster) {
         sizes.starts_with("bob@demo.test\t8.0 KiB\t4.0 KiB\t200%\t1\t"),
         "{sizes}"
     );
-    assert_eq!(demo.told(&["account", "show", BOB])["used_bytes"], 8_192);
+    assert_eq!(demo.tool_json(&["account", "show", BOB])["used_bytes"], 8_192);
     let mailboxes = run(demo, &["mailbox", "list", BOB], 0);
     assert!(
         mailboxes.contains("\nSent\t8.0 KiB\t1\t1\t0\tyes\t\\Sent\n"),
@@ -65,7 +65,7 @@ fn fill_a_mailbox(demo: &Cluster) {
     run(demo, &["account", "show", "nobody@demo.test"], 1);
 }
 
-fn bring_a_folder_back(demo: &Cluster) {
+fn restore_deleted_folder(demo: &Cluster) {
     let tool = |line: &str, status| run(demo, &line.split(' ').collect::<Vec<_>>(), status);
     let mut bob = Imap::log_in(demo.port(2, 143), BOB, "demo").unwrap();
     let budget = b"From: ann@demo.test\r\nSubject: =?utf-8?q?Budget_f=C3=BCr_May?=\r\n\r\n";
@@ -74,7 +74,7 @@ fn bring_a_folder_back(demo: &Cluster) {
         bob.append("Board", "\\Flagged", message, true).unwrap();
     }
     bob.untagged("DELETE Board").unwrap();
-    assert_eq!(demo.told(&["account", "show", BOB])["deleted_messages"], 3);
+    assert_eq!(demo.tool_json(&["account", "show", BOB])["deleted_messages"], 3);
     let listed = tool("mailbox deleted bob@demo.test --since 1h --subject FÜR", 0);
     assert!(listed.starts_with("folder\tBoard\tfolder\t1\t"), "{listed}");
     assert!(listed.ends_with("\tBoard\tann@demo.test\tBudget für May\n"), "{listed}");
@@ -94,17 +94,17 @@ fn bring_a_folder_back(demo: &Cluster) {
     assert!(back.len() == 2 && back[0].octets == budget && back[0].flags.contains(&"\\Flagged".to_owned()));
     assert!(tool("events", 0).contains("mailbox undelete address=\"bob@demo.test\""));
     tool("policy set --undelete-days 7", 0);
-    assert_eq!(demo.told(&["policy", "show"])["undelete_days"], 7);
+    assert_eq!(demo.tool_json(&["policy", "show"])["undelete_days"], 7);
 }
 
 fn retry_and_remove(demo: &Cluster) {
-    let mut session = Smtp::connect(demo.port(1, 25), Dialect::Smtp).unwrap();
+    let mut session = Smtp::connect(demo.port(1, 25), SmtpProtocol::Smtp).unwrap();
     for message in [b"Subject: 1\r\n\r\n", b"Subject: 2\r\n\r\n"] {
         session.deliver(ANN, &[TEAM.to_owned()], message).remove(0).unwrap();
     }
     session.quit().unwrap();
     // The queried replica may learn of them a moment later.
-    let [first, _] = patiently(|_| true, || <[_; 2]>::try_from(demo.queued())).unwrap();
+    let [first, _] = retry_while_temporary(|_| true, || <[_; 2]>::try_from(demo.queued())).unwrap();
     let id = first["id"].as_str().unwrap();
     assert!(run(demo, &["queue", "retry"], 3).starts_with("2 still waiting"));
     assert!(run(demo, &["queue", "remove", id, "--to", "<team@demo.test>"], 0).starts_with("1 removed"));
@@ -114,7 +114,11 @@ fn retry_and_remove(demo: &Cluster) {
     run(demo, &["queue", "retry"], 0);
     // Ann has both messages and the notice. Bob has his own message and one of the two.
     for (name, messages) in [(ANN, 3), (BOB, 2)] {
-        assert_eq!(demo.told(&["account", "show", name])["messages"], messages, "{name}");
+        assert_eq!(
+            demo.tool_json(&["account", "show", name])["messages"],
+            messages,
+            "{name}"
+        );
     }
 }
 
@@ -133,7 +137,7 @@ fn list_and_end_sessions(demo: &Cluster) {
     run(demo, &["session", "end", BOB, "--only", first], 1);
     run(demo, &["session", "end", ANN, "--only", first], 0);
     assert!(phone.noop().is_err() && laptop.noop().is_ok());
-    assert_eq!(demo.told(&["session", "end", ANN])["ended"], 2);
+    assert_eq!(demo.tool_json(&["session", "end", ANN])["ended"], 2);
     assert!(laptop.noop().is_err() && fetcher.uidl().is_err() && other.noop().is_ok());
     assert_eq!(run(demo, &["session", "list", ANN], 0), "");
     Pop3::log_in(demo.port(1, 110), ANN, "demo").unwrap().quit().unwrap();
@@ -143,13 +147,13 @@ fn reload(demo: &Cluster) {
     let mut session = Imap::log_in(demo.port(1, 143), ANN, "demo").unwrap();
     kill(demo.pid(1), Signal::SIGHUP).unwrap();
     let reloaded = || run(demo, &["events"], 0).find("node-reloaded").ok_or("no event");
-    patiently(|_| true, reloaded).unwrap();
+    retry_while_temporary(|_| true, reloaded).unwrap();
     session.noop().unwrap();
 }
 
 fn send_as_others(demo: &Cluster) {
     let tool = |line: &str, status| run(demo, &line.split(' ').collect::<Vec<_>>(), status);
-    let mut ann = Smtp::connect(demo.port(2, 587), Dialect::Smtp).unwrap();
+    let mut ann = Smtp::connect(demo.port(2, 587), SmtpProtocol::Smtp).unwrap();
     ann.log_in("AGFubgBkZW1v").unwrap();
     let mut send = |sender: &str, from: &str| {
         let message = format!("From: Ann <{from}>\r\n\r\n");
@@ -164,7 +168,7 @@ fn send_as_others(demo: &Cluster) {
     send(ANN, BOB).unwrap();
     send(BOB, BOB).unwrap_err();
     let listed = || Some(tool("account send-as missing", 0)).filter(|rows| !rows.is_empty());
-    let missing = patiently(|()| true, || listed().ok_or(())).unwrap();
+    let missing = retry_while_temporary(|()| true, || listed().ok_or(())).unwrap();
     assert!(
         missing.starts_with("ann@demo.test\tbob@demo.test\t127.0.0.1\t"),
         "{missing}"
@@ -185,7 +189,7 @@ fn send_as_others(demo: &Cluster) {
 fn change_the_time_zone(demo: &Cluster) {
     run(demo, &["policy", "set", "--time-zone", "Mars/Olympus"], 1);
     run(demo, &["policy", "set", "--time-zone", "pacific/kiritimati"], 0);
-    assert_eq!(demo.told(&["policy", "show"])["time_zone"], "Pacific/Kiritimati");
+    assert_eq!(demo.tool_json(&["policy", "show"])["time_zone"], "Pacific/Kiritimati");
     let mut bob = Imap::log_in(demo.port(3, 143), BOB, "demo").unwrap();
     let last_date = |bob: &mut Imap| {
         bob.select("INBOX").unwrap();
@@ -199,7 +203,7 @@ fn change_the_time_zone(demo: &Cluster) {
             .filter(|date| date.ends_with(" +1400"))
             .ok_or(())
     };
-    let date = patiently(|()| true, delivered).unwrap();
+    let date = retry_while_temporary(|()| true, delivered).unwrap();
     let (day, _) = date.split_once(' ').unwrap();
     assert_eq!(
         bob.untagged(&format!("SEARCH * ON {day}")).unwrap(),

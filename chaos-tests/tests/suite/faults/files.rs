@@ -17,14 +17,14 @@ const NAMES: [&str; 6] = ["000001.log", "000002.sst", "CURRENT", "gone", "old", 
 const OPERATIONS: [&str; 10] = [
     "size", "list", "open", "read", "write", "sync", "create", "rename", "remove", "space",
 ];
-const FINE: [&str; 10] = ["ok"; 10];
+const ALL_OK: [&str; 10] = ["ok"; 10];
 
 fn everything(word: &'static str) -> [&'static str; 10] {
     [word; 10]
 }
 
 /// Returns `ok` for all operations except these.
-fn but(exceptions: &[(&str, &'static str)]) -> [&'static str; 10] {
+fn all_ok_except(exceptions: &[(&str, &'static str)]) -> [&'static str; 10] {
     OPERATIONS.map(|operation| {
         let found = exceptions.iter().find(|(name, _)| *name == operation);
         found.map_or("ok", |(_, word)| word)
@@ -52,11 +52,11 @@ fn table() -> Vec<Row> {
         row(Fault::LinkCut(LinkError::NotConnected), everything("ENOTCONN")),
         row(Fault::LinkCut(LinkError::Io), everything("EIO")),
         row(Fault::LinkCut(LinkError::Stale), everything("ESTALE")),
-        row(Fault::Listings(Listing::Empty), but(&[("list", "empty")])),
-        row(Fault::Listings(Listing::Garbled), but(&[("list", "garbled")])),
+        row(Fault::Listings(Listing::Empty), all_ok_except(&[("list", "empty")])),
+        row(Fault::Listings(Listing::Garbled), all_ok_except(&[("list", "garbled")])),
         row(
             Fault::Missing { one_in },
-            but(&[
+            all_ok_except(&[
                 ("size", "ENOENT"),
                 ("list", "ENOENT"),
                 ("open", "ENOENT"),
@@ -65,25 +65,28 @@ fn table() -> Vec<Row> {
                 ("remove", "ENOENT"),
             ]),
         ),
-        row(Fault::FlippedReads { files: sst, one_in }, but(&[("read", "flipped")])),
-        row(Fault::FlippedReads { files: wal, one_in }, FINE),
+        row(
+            Fault::FlippedReads { files: sst, one_in },
+            all_ok_except(&[("read", "flipped")]),
+        ),
+        row(Fault::FlippedReads { files: wal, one_in }, ALL_OK),
         Row {
             fault: Fault::FlippedWrites { files: wal, one_in },
-            sees: FINE,
+            sees: ALL_OK,
             log_is_right: false,
         },
-        row(Fault::FlippedWrites { files: sst, one_in }, FINE),
+        row(Fault::FlippedWrites { files: sst, one_in }, ALL_OK),
         row(
             Fault::ShortReads { one_in },
-            but(&[("open", "short"), ("read", "short")]),
+            all_ok_except(&[("open", "short"), ("read", "short")]),
         ),
         row(
             Fault::Full,
-            but(&[("write", "ENOSPC"), ("create", "ENOSPC"), ("space", "none")]),
+            all_ok_except(&[("write", "ENOSPC"), ("create", "ENOSPC"), ("space", "none")]),
         ),
         row(
             Fault::ReadOnly,
-            but(&[
+            all_ok_except(&[
                 ("open", "EROFS"),
                 ("write", "EROFS"),
                 ("create", "EROFS"),
@@ -91,34 +94,34 @@ fn table() -> Vec<Row> {
                 ("remove", "EROFS"),
             ]),
         ),
-        row(Fault::NoPermission, but(&by_name("EACCES"))),
-        row(Fault::LyingSyncs, FINE),
+        row(Fault::NoPermission, all_ok_except(&by_name("EACCES"))),
+        row(Fault::LyingSyncs, ALL_OK),
         row(
             Fault::Slow {
                 calls: Calls::All,
                 by: Duration::from_millis(1),
             },
-            FINE,
+            ALL_OK,
         ),
         row(
             Fault::Hang {
                 calls: Calls::All,
                 lasting: Some(Duration::from_millis(100)),
             },
-            FINE,
+            ALL_OK,
         ),
     ]
 }
 
 fn prepare(user: &mut User) {
-    user.does(json!(["make-directory", "db"]));
+    user.must_perform(json!(["make-directory", "db"]));
     user.put("log", "db/000001.log", LOG);
     user.put("sst", "db/000002.sst", SORTED);
     user.put("current", "db/CURRENT", "MANIFEST-000003");
     for name in ["gone", "old", "open"] {
         user.put(name, &format!("db/{name}"), name);
     }
-    user.does(json!(["sync-directory", "."]));
+    user.must_perform(json!(["sync-directory", "."]));
 }
 
 /// Describes how an answer differs from the expected one.
@@ -142,7 +145,7 @@ fn compared(outcome: Result<Value, String>, expected: &Value) -> String {
 /// Everything that a node does with files, in the order of [`OPERATIONS`].
 fn operate(user: &mut User) -> Vec<String> {
     let nothing = Value::Null;
-    let mut come_to = |operation: Value, expected: &Value| compared(user.ask(&operation), expected);
+    let mut come_to = |operation: Value, expected: &Value| compared(user.perform(&operation), expected);
     let size = come_to(json!(["size", "db/000002.sst"]), &json!(SORTED.len()));
     let list = come_to(json!(["list", "db"]), &json!(NAMES));
     let mut open = come_to(json!(["open", "new handle", "db/open", "w"]), &nothing);
@@ -155,7 +158,7 @@ fn operate(user: &mut User) -> Vec<String> {
     let create = come_to(json!(["open", "created", "db/created", "c"]), &nothing);
     let rename = come_to(json!(["rename", "db/old", "db/renamed"]), &nothing);
     let remove = come_to(json!(["remove", "db/gone"]), &nothing);
-    let space = match user.ask(&json!(["space", "."])) {
+    let space = match user.perform(&json!(["space", "."])) {
         Ok(blocks) if blocks == 0 => "none".to_owned(),
         Ok(_) => "ok".to_owned(),
         Err(errno) => errno,
@@ -164,7 +167,7 @@ fn operate(user: &mut User) -> Vec<String> {
 }
 
 #[test]
-fn each_fault_is_seen_as_the_table_says_and_is_gone_when_it_has_ended() {
+fn each_fault_has_its_listed_effect_until_it_is_ended() {
     if !may_mount() {
         return;
     }
@@ -186,9 +189,9 @@ fn each_fault_is_seen_as_the_table_says_and_is_gone_when_it_has_ended() {
         if sees[4] != "ok" {
             expected.truncate(LOG.len());
         }
-        let log = user.does(json!(["read", "log", 0, 1_000]));
+        let log = user.must_perform(json!(["read", "log", 0, 1_000]));
         assert_eq!(log == expected, log_is_right, "{fault:?}: {log}");
-        assert_eq!(user.does(json!(["read", "sst", 0, 1_000])), SORTED, "{fault:?}");
+        assert_eq!(user.must_perform(json!(["read", "sst", 0, 1_000])), SORTED, "{fault:?}");
         let mut names = NAMES.to_vec();
         for (at, gone, new) in [
             (6, None, Some("created")),
@@ -201,12 +204,12 @@ fn each_fault_is_seen_as_the_table_says_and_is_gone_when_it_has_ended() {
             }
         }
         names.sort_unstable();
-        assert_eq!(user.does(json!(["list", "db"])), json!(names), "{fault:?}");
+        assert_eq!(user.must_perform(json!(["list", "db"])), json!(names), "{fault:?}");
     }
 }
 
 #[test]
-fn a_link_that_flaps_is_up_and_down_and_up() {
+fn flapping_link_alternates_between_up_and_down() {
     if !may_mount() {
         return;
     }
@@ -218,14 +221,14 @@ fn a_link_that_flaps_is_up_and_down_and_up() {
     rig.mount.inject(Fault::Flapping { up, down, error });
     let deadline = Instant::now() + PATIENCE;
     for wanted in ["ok", "ESTALE", "ok", "ESTALE"] {
-        while compared(user.ask(&json!(["read", "sst", 0, 100])), &json!(SORTED)) != wanted {
+        while compared(user.perform(&json!(["read", "sst", 0, 100])), &json!(SORTED)) != wanted {
             assert!(Instant::now() < deadline, "it is never {wanted}");
         }
     }
 }
 
 #[test]
-fn a_call_that_hangs_holds_up_no_other_and_is_done_when_the_hang_ends() {
+fn hung_call_blocks_no_other_and_completes_when_the_hang_ends() {
     if !may_mount() {
         return;
     }
@@ -234,12 +237,12 @@ fn a_call_that_hangs_holds_up_no_other_and_is_done_when_the_hang_ends() {
     prepare(&mut user);
     let calls = Calls::Syncs;
     rig.mount.inject(Fault::Hang { calls, lasting: None });
-    user.does(json!(["write", "log", 0, "B"]));
+    user.must_perform(json!(["write", "log", 0, "B"]));
     user.begin(&json!(["sync", "log"]));
-    rig.wait_until_held_up();
+    rig.wait_until_blocked();
     for number in 0..50 {
-        other.does(json!(["open", "x", format!("db/{number}"), "c"]));
-        other.does(json!(["write", "x", 0, "x"]));
+        other.must_perform(json!(["open", "x", format!("db/{number}"), "c"]));
+        other.must_perform(json!(["write", "x", 0, "x"]));
     }
     assert!(user.is_waiting());
     rig.mount.heal();
@@ -247,7 +250,7 @@ fn a_call_that_hangs_holds_up_no_other_and_is_done_when_the_hang_ends() {
 }
 
 #[test]
-fn a_hang_for_ever_ends_with_the_connection_and_the_mount_comes_back_with_all_files() {
+fn abort_ends_a_permanent_hang_and_remount_keeps_all_files() {
     if !may_mount() {
         return;
     }
@@ -257,19 +260,19 @@ fn a_hang_for_ever_ends_with_the_connection_and_the_mount_comes_back_with_all_fi
     let calls = Calls::All;
     rig.mount.inject(Fault::Hang { calls, lasting: None });
     user.begin(&json!(["read", "log", 0, 1]));
-    rig.wait_until_held_up();
+    rig.wait_until_blocked();
     rig.mount.abort().expect("it can be aborted");
     assert_eq!(user.end(), Err("ECONNABORTED".to_owned()));
-    assert_eq!(user.ask(&json!(["size", "db/CURRENT"])), Err("ENOTCONN".to_owned()));
+    assert_eq!(user.perform(&json!(["size", "db/CURRENT"])), Err("ENOTCONN".to_owned()));
     rig.mount.heal();
     rig.mount.remount().expect("it can be mounted again");
-    assert_eq!(user.ask(&json!(["read", "log", 0, 1])), Err("ENOTCONN".to_owned()));
+    assert_eq!(user.perform(&json!(["read", "log", 0, 1])), Err("ENOTCONN".to_owned()));
     let mut next = rig.user();
-    assert_eq!(next.does(json!(["list", "db"])), json!(NAMES));
+    assert_eq!(next.must_perform(json!(["list", "db"])), json!(NAMES));
 }
 
 #[test]
-fn a_process_that_hangs_can_be_killed_and_its_server_does_not_wait_for_itself() {
+fn hung_process_can_be_killed_and_the_server_does_not_deadlock() {
     if !may_mount() {
         return;
     }
@@ -281,13 +284,13 @@ fn a_process_that_hangs_can_be_killed_and_its_server_does_not_wait_for_itself() 
     let own = std::fs::metadata(rig.mount.at().join("db")).map(drop);
     assert_eq!(own.map_err(|error| error.raw_os_error()), Err(Some(nix::libc::EDEADLK)));
     user.begin(&json!(["write", "log", 0, "B"]));
-    rig.wait_until_held_up();
+    rig.wait_until_blocked();
     user.kill(&rig.mount);
-    assert_eq!(rig.behind("db/000001.log"), LOG, "what hung has no effect");
+    assert_eq!(rig.read_backing_file("db/000001.log"), LOG, "what hung has no effect");
 }
 
 #[test]
-fn bits_rot_in_files_of_the_kind_that_was_named() {
+fn bit_rot_affects_only_the_selected_file_kind() {
     if !may_mount() {
         return;
     }
@@ -305,10 +308,14 @@ fn bits_rot_in_files_of_the_kind_that_was_named() {
         (FileKind::Current, "current", "MANIFEST-000003"),
         (FileKind::Identity, "identity", "which shelf"),
     ] {
-        assert_eq!(user.does(json!(["read", label, 0, 100])), text, "{kind:?} before");
+        assert_eq!(
+            user.must_perform(json!(["read", label, 0, 100])),
+            text,
+            "{kind:?} before"
+        );
         let rotten = rig.mount.rot(Files::Of(kind), 5, 3).expect("files can be changed");
         assert_eq!(rotten.len(), 1, "{kind:?}: {rotten:?}");
-        let read = user.does(json!(["read", label, 0, 100]));
+        let read = user.must_perform(json!(["read", label, 0, 100]));
         let read: Vec<u8> = read
             .as_str()
             .expect("a text")
@@ -332,9 +339,9 @@ fn calls_and_bytes_are_counted_by_kind() {
     let rig = Rig::new(1);
     let mut user = rig.user();
     prepare(&mut user);
-    user.does(json!(["read", "log", 0, 5]));
+    user.must_perform(json!(["read", "log", 0, 5]));
     rig.mount.inject(Fault::Full);
-    user.ask(&json!(["write", "log", 0, "refused"]))
+    user.perform(&json!(["write", "log", 0, "refused"]))
         .expect_err("it is full");
     let counts = rig.mount.counts();
     let written = counts.of(Call::Write, FileKind::Wal);

@@ -3,12 +3,12 @@
 
 use std::time::{Duration, Instant};
 
-use chaos_tests::campaign::{self, Harm};
+use chaos_tests::campaign::{self, FaultKind};
 use chaos_tests::fault_fs::{Fault, Files, LinkError, may_mount};
 use chaos_tests::process::limits::PATIENCE;
 use chaos_tests::process::{Cluster, Shape};
 
-use super::support::{Letters, replicas};
+use super::support::{DeliveredMessages, replicas};
 
 const SEED: u64 = 1;
 const ROUNDS: u32 = 4;
@@ -19,25 +19,25 @@ const THREE: Shape = Shape {
     accounts: 2,
 };
 /// What `holdfast shelf explain` prints for a shelf whose link is at fault.
-const LINK_TO_BLAME: [&str; 2] = ["verdict: transient link", "verdict: link down"];
+const LINK_VERDICTS: [&str; 2] = ["verdict: transient link", "verdict: link down"];
 
-fn rounds(harm: Harm) {
+fn rounds(harm: FaultKind) {
     if !may_mount() {
         return;
     }
     let report = campaign::run_in_suite(SEED, ROUNDS, &[harm]);
     let counts = &report.counts;
-    report.assert_has_done(&[counts.smtp, counts.lmtp, counts.appended, counts.flagged]);
+    report.assert_did_work(&[counts.smtp, counts.lmtp, counts.appended, counts.flagged]);
 }
 
 #[test]
-fn nothing_acknowledged_is_lost_and_nobody_is_put_off_when_the_link_of_a_shelf_is_cut() {
-    rounds(Harm::LinkCut);
+fn shelf_link_cut_causes_no_loss_and_no_temporary_failures() {
+    rounds(FaultKind::LinkCut);
 }
 
 #[test]
-fn i06_a_link_that_lies_shows_nobody_a_wrong_byte_and_has_nothing_rebuilt() {
-    rounds(Harm::LyingLink);
+fn i06_corrupting_link_serves_no_bad_data_and_causes_no_rebuild() {
+    rounds(FaultKind::LyingLink);
 }
 
 /// Makes a link faulty for `lasting` in a running cluster. The shelf behind it must be diagnosed correctly, keep its replicas,
@@ -47,14 +47,14 @@ fn assert_survives_bad_link(fault: Fault, lasting: Duration) {
         return;
     }
     let mut cluster = Cluster::start_on_mounts(THREE, SEED);
-    cluster.wait_until_led();
-    let mut letters = Letters::default();
+    cluster.wait_for_leaders();
+    let mut letters = DeliveredMessages::default();
     letters.deliver(&cluster, 1, 40);
     // Recent writes are cached. After a restart they are read from the disk.
     cluster.kill(2);
     cluster.start_node(2);
     cluster.wait_until_up(2);
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     cluster.wait_for_shelf(2, 1, &["healthy"]);
     let before = replicas(&cluster, 2);
     let bad = cluster.shelf(2, 1).inject(fault);
@@ -66,7 +66,7 @@ fn assert_survives_bad_link(fault: Fault, lasting: Duration) {
         letters.assert_intact(&cluster);
         let explained = cluster.tool(&["shelf", "explain", "n2/shelf1"]);
         let explained = String::from_utf8_lossy(&explained.stdout).into_owned();
-        is_told |= LINK_TO_BLAME.iter().any(|words| explained.contains(words));
+        is_told |= LINK_VERDICTS.iter().any(|words| explained.contains(words));
         assert!(
             is_told || began.elapsed() < PATIENCE,
             "the link is not said to be bad: {explained}"
@@ -81,13 +81,13 @@ fn assert_survives_bad_link(fault: Fault, lasting: Duration) {
 }
 
 #[test]
-fn a_link_that_lies_for_a_minute_is_told_from_damage() {
+fn corrupting_link_is_not_diagnosed_as_disk_damage() {
     let (files, one_in) = (Files::All, 10);
     assert_survives_bad_link(Fault::FlippedReads { files, one_in }, Duration::from_secs(60));
 }
 
 #[test]
-fn a_link_that_flaps_is_told_from_damage() {
+fn flapping_link_is_not_diagnosed_as_disk_damage() {
     let fault = Fault::Flapping {
         up: Duration::from_secs(4),
         down: Duration::from_secs(2),

@@ -22,14 +22,14 @@ const TWO_SHELVES: Shape = Shape {
     accounts: 2,
 };
 /// The shelf that n2 always keeps.
-const KEPT: &str = "shelf1";
+const SURVIVING_SHELF: &str = "shelf1";
 
 /// Returns the ids of the replicas on the surviving shelf.
-fn kept_replicas(cluster: &Cluster) -> Vec<Value> {
+fn surviving_replicas(cluster: &Cluster) -> Vec<Value> {
     let (status, _) = cluster.status();
     let groups = status["groups"].as_array().expect("a list").iter();
     let replicas = groups.flat_map(|group| group["replicas"].as_array().expect("a list"));
-    let kept = replicas.filter(|replica| replica["node"] == "n2" && replica["shelf"] == KEPT);
+    let kept = replicas.filter(|replica| replica["node"] == "n2" && replica["shelf"] == SURVIVING_SHELF);
     kept.map(|replica| replica["replica"].clone()).collect()
 }
 
@@ -38,7 +38,7 @@ fn lose_all_but_one_shelf(cluster: &Cluster, node: u16) {
     for entry in fs::read_dir(cluster.node_dir(node)).expect("it has run") {
         let path = entry.expect("listed").path();
         match path.is_dir() {
-            true if path.ends_with(KEPT) => Ok(()),
+            true if path.ends_with(SURVIVING_SHELF) => Ok(()),
             true => fs::remove_dir_all(path),
             false => fs::remove_file(path),
         }
@@ -50,18 +50,18 @@ fn lose_all_but_one_shelf(cluster: &Cluster, node: u16) {
 fn lose_and_restore(cluster: &mut Cluster) {
     lose_all_but_one_shelf(cluster, 2);
     restore(cluster, 2, &["--new-shelf", "shelf2"]);
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
 }
 
 /// Recreates a node's state directory, and starts the node.
 fn restore(cluster: &mut Cluster, node: u16, new_shelves: &[&str]) {
     let (_, key) = cluster
-        .said("recovery key of this cluster")
+        .output_line_starting_with("recovery key of this cluster")
         .rsplit_once(' ')
         .expect("a key");
     let node_name = format!("n{node}");
     let arguments = [&["node", "restore", &node_name], new_shelves].concat();
-    let restored = cluster.tool_reading(key, &arguments);
+    let restored = cluster.tool_with_stdin(key, &arguments);
     assert!(
         restored.status.success(),
         "{}",
@@ -82,20 +82,20 @@ fn tool(cluster: &Cluster, arguments: &[&str], is_done: bool) -> String {
 /// Kills a node, checks that another one serves, and restarts the first. This shows that the other nodes have all data.
 fn assert_serves_without(node: u16, asked: u16, cluster: &mut Cluster, delivered: &mut u32) {
     cluster.kill(node);
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     assert_serves(cluster, asked, delivered);
     cluster.start_node(node);
     cluster.wait_until_up(node);
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
     tool(cluster, &["check"], true);
 }
 
 #[test]
-fn i04_a_node_whose_system_disk_and_one_shelf_are_gone_is_back_after_one_command() {
+fn i04_one_command_restores_a_node_without_system_disk_and_one_shelf() {
     let mut cluster = Cluster::start(TWO_SHELVES);
     let mut delivered = 0;
     assert_serves(&cluster, 2, &mut delivered);
-    let before = kept_replicas(&cluster);
+    let before = surviving_replicas(&cluster);
     assert!(!before.is_empty());
 
     // After a clean stop, the surviving shelf is known to be complete and continues unchanged.
@@ -105,7 +105,7 @@ fn i04_a_node_whose_system_disk_and_one_shelf_are_gone_is_back_after_one_command
     }
     assert_serves(&cluster, 1, &mut delivered);
     lose_and_restore(&mut cluster);
-    let again = kept_replicas(&cluster);
+    let again = surviving_replicas(&cluster);
     assert!(
         before.iter().all(|replica| again.contains(replica)),
         "{again:?} after {before:?}"
@@ -113,11 +113,11 @@ fn i04_a_node_whose_system_disk_and_one_shelf_are_gone_is_back_after_one_command
     assert_serves(&cluster, 2, &mut delivered);
 
     // After a kill, no record is left of what the shelf had acknowledged, so its replicas must not vote again.
-    let before = kept_replicas(&cluster);
+    let before = surviving_replicas(&cluster);
     cluster.kill(2);
     assert_serves(&cluster, 3, &mut delivered);
     lose_and_restore(&mut cluster);
-    let again = kept_replicas(&cluster);
+    let again = surviving_replicas(&cluster);
     assert!(
         again.iter().all(|replica| !before.contains(replica)),
         "{again:?} after {before:?}"
@@ -126,7 +126,7 @@ fn i04_a_node_whose_system_disk_and_one_shelf_are_gone_is_back_after_one_command
 }
 
 #[test]
-fn i07_an_empty_directory_stands_for_no_shelf_until_somebody_says_that_the_disk_is_new() {
+fn i07_empty_directory_is_not_used_as_a_shelf_until_shelf_replace() {
     let mut cluster = Cluster::start(TWO_SHELVES);
     let mut delivered = 0;
     assert_serves(&cluster, 2, &mut delivered);
@@ -160,7 +160,7 @@ fn i07_an_empty_directory_stands_for_no_shelf_until_somebody_says_that_the_disk_
     fs::rename(&away, &shelf).expect("it can be moved");
     tool(&cluster, &["shelf", "reopen", "n2/shelf2"], true);
     cluster.wait_for_shelf(2, 2, &["suspect", "healthy"]);
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
 
     // The disk is lost.
     let refused = tool(&cluster, &["shelf", "replace", "n2/shelf2"], false);
@@ -189,12 +189,12 @@ fn i07_an_empty_directory_stands_for_no_shelf_until_somebody_says_that_the_disk_
     assert_eq!(fs::read_dir(&shelf).expect("it is there").count(), 0);
     [1, 3].into_iter().for_each(|node| cluster.start_node(node));
     [1, 3].into_iter().for_each(|node| cluster.wait_until_up(node));
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     tool(&cluster, &replace, true);
     // A second command is accepted or rejected, depending on the progress of the first. Either is harmless.
     assert!(matches!(cluster.tool(&replace).status.code(), Some(0 | 1)));
     cluster.wait_for_shelf(2, 2, &["suspect", "healthy"]);
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
     assert_serves(&cluster, 2, &mut delivered);
     let probed = tool(&cluster, &["shelf", "probe", "n2/shelf2"], true);
     assert!(
@@ -205,7 +205,7 @@ fn i07_an_empty_directory_stands_for_no_shelf_until_somebody_says_that_the_disk_
 }
 
 #[test]
-fn a_cluster_that_has_lost_two_machines_of_three_goes_on_when_an_administrator_says_so() {
+fn group_recover_restores_service_after_losing_two_of_three_nodes() {
     let mut cluster = Cluster::start(Shape {
         shelves: 1,
         ..TWO_SHELVES
@@ -220,13 +220,13 @@ fn a_cluster_that_has_lost_two_machines_of_three_goes_on_when_an_administrator_s
         fs::remove_dir_all(cluster.node_dir(node)).expect("it can be removed");
     }
     // The journal accepts no events now, but those that the last node knows are still shown.
-    let is_told = |events: &str| {
+    let is_reported = |events: &str| {
         events
             .lines()
             .any(|line| line.starts_with("-\t") && line.contains("\tnode-silent\t"))
     };
     let deadline = Instant::now() + PATIENCE;
-    while !is_told(&tool(&cluster, &["events"], true)) {
+    while !is_reported(&tool(&cluster, &["events"], true)) {
         assert!(Instant::now() < deadline, "nobody tells that two nodes are silent");
         thread::sleep(LOOK_EVERY);
     }
@@ -243,19 +243,19 @@ fn a_cluster_that_has_lost_two_machines_of_three_goes_on_when_an_administrator_s
     assert_eq!(told_again.lines().next(), Some(of_system_group));
 
     tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     assert_serves(&cluster, 3, &mut delivered);
     for node in [1, 2] {
         fs::create_dir(cluster.node_dir(node)).expect("a new disk");
         restore(&mut cluster, node, &["--new-shelf", "shelf1"]);
         assert_serves(&cluster, node, &mut delivered);
     }
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
     assert_serves_without(3, 1, &mut cluster, &mut delivered);
 }
 
 /// Destroys n1 and n2, and recovers the cluster from n3 as an administrator would.
-fn go_on_from_n3(delivered: &mut u32) -> Cluster {
+fn recover_from_n3(delivered: &mut u32) -> Cluster {
     let mut cluster = Cluster::start(Shape {
         shelves: 1,
         ..TWO_SHELVES
@@ -263,15 +263,15 @@ fn go_on_from_n3(delivered: &mut u32) -> Cluster {
     assert_serves(&cluster, 1, delivered);
     cluster.kill_all(&[1, 2]);
     tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     assert_serves(&cluster, 3, delivered);
     cluster
 }
 
 #[test]
-fn machines_that_were_given_up_come_back_with_their_old_disks_and_are_no_cluster_of_their_own() {
+fn given_up_nodes_returning_with_old_disks_cause_no_split_brain() {
     let mut delivered = 0;
-    let mut cluster = go_on_from_n3(&mut delivered);
+    let mut cluster = recover_from_n3(&mut delivered);
     for node in [1, 2] {
         cluster.start_node(node);
     }
@@ -279,26 +279,26 @@ fn machines_that_were_given_up_come_back_with_their_old_disks_and_are_no_cluster
         cluster.wait_until_up(node);
         assert_serves(&cluster, node, &mut delivered);
     }
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
     // The other nodes now have the new state, including the directory's.
     assert_serves_without(3, 1, &mut cluster, &mut delivered);
 }
 
 #[test]
-fn machines_that_were_given_up_and_could_not_hear_of_it_follow_as_soon_as_they_do() {
+fn given_up_nodes_follow_the_recovery_once_they_learn_of_it() {
     let mut delivered = 0;
-    let mut cluster = go_on_from_n3(&mut delivered);
+    let mut cluster = recover_from_n3(&mut delivered);
     cluster.kill(3);
     // As far as these two know, they are a cluster that has lost a machine.
     for node in [1, 2] {
         cluster.start_node(node);
     }
     cluster.wait_until_up(1);
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     assert_serves(&cluster, 1, &mut 1);
     cluster.start_node(3);
     cluster.wait_until_up(3);
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
     for node in [1, 2, 3] {
         assert_serves(&cluster, node, &mut delivered);
     }
@@ -306,7 +306,7 @@ fn machines_that_were_given_up_and_could_not_hear_of_it_follow_as_soon_as_they_d
 }
 
 #[test]
-fn a_cluster_of_one_shelf_that_cannot_tell_what_it_acknowledged_serves_what_it_has() {
+fn single_shelf_without_acknowledgement_record_serves_its_data() {
     let mut cluster = Cluster::start(Shape {
         nodes: 1,
         shelves: 1,
@@ -323,13 +323,13 @@ fn a_cluster_of_one_shelf_that_cannot_tell_what_it_acknowledged_serves_what_it_h
     let unknown = "nothing is left that says how many it acknowledged";
     assert!(told.contains(unknown) && told.contains("nothing was changed"), "{told}");
     tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     assert_serves(&cluster, 1, &mut delivered);
 
     cluster.kill(1);
     cluster.start_node(1);
     cluster.wait_until_up(1);
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     assert_serves(&cluster, 1, &mut delivered);
     tool(&cluster, &["check"], true);
 }
@@ -344,7 +344,7 @@ fn marks(cluster: &Cluster, node: u16) -> BTreeMap<OsString, Vec<u8>> {
 }
 
 #[test]
-fn a_machine_whose_disks_all_dropped_what_they_had_synced_serves_what_is_left() {
+fn node_serves_remaining_data_after_all_disks_lose_synced_writes() {
     if !may_mount() {
         return;
     }
@@ -380,9 +380,9 @@ fn a_machine_whose_disks_all_dropped_what_they_had_synced_serves_what_is_left() 
     let told = tool(&cluster, &["group", "recover"], false);
     assert!(told.contains("batches only, and had acknowledged"), "{told}");
     tool(&cluster, &["group", "recover", "--accept-data-loss"], true);
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     assert_serves(&cluster, 1, &mut delivered);
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
     assert_serves(&cluster, 1, &mut delivered);
     tool(&cluster, &["check"], true);
 }

@@ -4,12 +4,12 @@ use std::thread;
 use std::time::Instant;
 
 use chaos_tests::fault_fs::{Fault, LinkError, may_mount};
-use chaos_tests::process::client::{Dialect, Imap, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::{Value, json};
 
-use super::support::Letters;
+use super::support::DeliveredMessages;
 
 const SEED: u64 = 1;
 const USER: &str = "user1@demo.test";
@@ -20,7 +20,7 @@ fn cluster() -> Cluster {
     assert!(cluster.stop().iter().all(std::process::ExitStatus::success));
     cluster.set_limit("replace_after_s = 3");
     cluster.start_demo();
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     cluster
 }
 
@@ -33,9 +33,9 @@ fn copies_on(cluster: &Cluster, shelf: &str) -> usize {
     replicas.filter(is_there).count()
 }
 
-fn wait_for_copies(cluster: &Cluster, shelf: &str, is_so: impl Fn(usize) -> bool) {
+fn wait_for_copies(cluster: &Cluster, shelf: &str, condition: impl Fn(usize) -> bool) {
     let since = Instant::now();
-    while !is_so(copies_on(cluster, shelf)) {
+    while !condition(copies_on(cluster, shelf)) {
         assert!(
             since.elapsed() < PATIENCE,
             "{shelf} has {} copies",
@@ -47,8 +47,8 @@ fn wait_for_copies(cluster: &Cluster, shelf: &str, is_so: impl Fn(usize) -> bool
 
 fn deliver(cluster: &Cluster, node: u16, number: u32) {
     let message = format!("Subject: {number}\r\n\r\nx\r\n");
-    let taken = patiently(Trouble::is_temporary, || {
-        let mut lmtp = Smtp::connect(cluster.port(node, 24), Dialect::Lmtp)?;
+    let taken = retry_while_temporary(ClientError::is_temporary, || {
+        let mut lmtp = Smtp::connect(cluster.port(node, 24), SmtpProtocol::Lmtp)?;
         let taken = lmtp.deliver("a@client.example", &[USER.to_owned()], message.as_bytes());
         taken.into_iter().collect::<Result<Vec<_>, _>>()
     });
@@ -63,7 +63,7 @@ fn messages(cluster: &Cluster, node: u16) -> u32 {
 }
 
 #[test]
-fn a_drained_shelf_gets_empty_and_its_share_of_copies_again_afterwards() {
+fn drained_shelf_empties_and_regains_its_replicas_afterwards() {
     if !may_mount() {
         return;
     }
@@ -75,7 +75,7 @@ fn a_drained_shelf_gets_empty_and_its_share_of_copies_again_afterwards() {
     assert!(told.status.success(), "{}", String::from_utf8_lossy(&told.stderr));
     deliver(&cluster, 2, 2);
     wait_for_copies(&cluster, "n1/shelf1", |copies| copies == 0);
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
     deliver(&cluster, 3, 3);
     assert_eq!([1, 2, 3].map(|node| messages(&cluster, node)), [3; 3]);
     assert_eq!(reader.select("INBOX").expect("its session goes on").exists, 3);
@@ -93,7 +93,7 @@ fn a_drained_shelf_gets_empty_and_its_share_of_copies_again_afterwards() {
 }
 
 #[test]
-fn a_drain_that_would_weaken_the_cluster_needs_consent_and_is_undone_at_once() {
+fn risky_drain_needs_consent_and_is_undone_promptly() {
     let mut cluster = Cluster::start(Shape::SMALL);
     deliver(&cluster, 1, 1);
     let drain = |cluster: &Cluster, arguments: &[&str]| {
@@ -111,7 +111,7 @@ fn a_drain_that_would_weaken_the_cluster_needs_consent_and_is_undone_at_once() {
     assert_eq!(cluster.status().0["weakened"], json!([]));
 
     cluster.kill(3);
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     let checked = cluster.tool(&["check"]);
     assert_eq!(checked.status.code(), Some(1));
     assert!(
@@ -129,16 +129,16 @@ fn a_drain_that_would_weaken_the_cluster_needs_consent_and_is_undone_at_once() {
     // This happens long before `replace_after_s`, and only once the cluster can survive the loss of any node.
     assert_eq!(cluster.wait_for_status(0)["survival"]["service"]["nodes_any"], 1);
     assert_eq!(messages(&cluster, 3), 1);
-    a_rebalance_survives_the_leader_of_the_directory(&mut cluster);
+    assert_rebalance_survives_directory_leader_loss(&mut cluster);
 }
 
-fn a_rebalance_survives_the_leader_of_the_directory(cluster: &mut Cluster) {
-    let mut letters = Letters::default();
+fn assert_rebalance_survives_directory_leader_loss(cluster: &mut Cluster) {
+    let mut letters = DeliveredMessages::default();
     let mut deliver_until = |cluster: &Cluster, field: &str, value: Value| {
         let since = Instant::now();
         loop {
             letters.deliver(cluster, 2, 1);
-            let plan = cluster.told(&["plan", "show"]);
+            let plan = cluster.tool_json(&["plan", "show"]);
             if plan.pointer(field) == Some(&value) {
                 return plan;
             }
@@ -146,22 +146,22 @@ fn a_rebalance_survives_the_leader_of_the_directory(cluster: &mut Cluster) {
             thread::sleep(LOOK_EVERY);
         }
     };
-    assert_eq!(cluster.told(&["plan", "pause"])["state"], "paused");
-    let _ = cluster.told(&["shelf", "drain", "n1/shelf1"]);
+    assert_eq!(cluster.tool_json(&["plan", "pause"])["state"], "paused");
+    let _ = cluster.tool_json(&["shelf", "drain", "n1/shelf1"]);
     let drained = deliver_until(cluster, "/shelves/0/replicas", json!(0));
     assert_eq!(drained["moved"], 0, "moves in a pause would distort the rate");
-    let _ = cluster.told(&["shelf", "drain", "n1/shelf1", "--cancel"]);
-    assert_eq!(cluster.told(&["plan", "stop"])["state"], "stopped");
-    let planned = cluster.told(&["rebalance", "--dry-run"]);
+    let _ = cluster.tool_json(&["shelf", "drain", "n1/shelf1", "--cancel"]);
+    assert_eq!(cluster.tool_json(&["plan", "stop"])["state"], "stopped");
+    let planned = cluster.tool_json(&["rebalance", "--dry-run"]);
     assert_eq!(planned["state"], "stopped");
     assert_eq!(planned["shelves"][0]["planned"], 2, "{planned}");
 
     let status = cluster.wait_for_status(0);
     let leader = status["groups"][0]["leader"].as_str().expect("it is led");
     let leader = leader[1..2].parse().expect("the number of a node");
-    let _ = cluster.told(&["rebalance", "--pace", "slow"]);
+    let _ = cluster.tool_json(&["rebalance", "--pace", "slow"]);
     cluster.kill(leader);
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     cluster.start_node(leader);
     cluster.wait_until_up(leader);
     let done = deliver_until(cluster, "/state", json!("idle"));
@@ -172,7 +172,7 @@ fn a_rebalance_survives_the_leader_of_the_directory(cluster: &mut Cluster) {
 }
 
 #[test]
-fn copies_that_are_away_for_long_are_made_on_the_other_shelf_of_their_node() {
+fn long_absent_replicas_are_rebuilt_on_the_nodes_other_shelf() {
     if !may_mount() {
         return;
     }
@@ -180,12 +180,12 @@ fn copies_that_are_away_for_long_are_made_on_the_other_shelf_of_their_node() {
     deliver(&cluster, 1, 1);
     let cut = cluster.shelf(2, 1).inject(Fault::LinkCut(LinkError::NotConnected));
     wait_for_copies(&cluster, "n2/shelf1", |copies| copies == 0);
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
     deliver(&cluster, 2, 2);
     cluster.shelf(2, 1).end(cut);
     cluster.wait_for_shelf(2, 1, &["healthy"]);
     wait_for_copies(&cluster, "n2/shelf1", |copies| copies > 0);
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
     assert_eq!([1, 2, 3].map(|node| messages(&cluster, node)), [2; 3]);
     // The old copies need no operator action.
     let log = std::fs::read_to_string(cluster.node_dir(2).join("log")).expect("there is a log");

@@ -4,10 +4,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use chaos_tests::fault_fs::{Call, Listing, Loss, Traced, Wrong, may_mount};
+use chaos_tests::fault_fs::{Call, CallFault, Listing, Loss, TracedCall, may_mount};
 use chaos_tests::process::Cluster;
 
-use super::support::{Letters, THREE};
+use super::support::{DeliveredMessages, THREE};
 
 const IN_SUITE: usize = 2;
 /// The bit of a record header that makes its length point past the end of the file.
@@ -77,7 +77,7 @@ fn inject(cluster: &Cluster, fault: Fault) {
     let mount = cluster.shelf(1, 1);
     let database = mount.files().join("db");
     // An examination makes the two calls before it.
-    let third = |call, path: &Path| Traced {
+    let third = |call, path: &Path| TracedCall {
         call,
         path: path.strip_prefix(mount.files()).expect("below").to_owned(),
         earlier: if call == Call::Read { 4 } else { 2 },
@@ -85,10 +85,10 @@ fn inject(cluster: &Cluster, fault: Fault) {
     };
     match fault {
         Fault::MisreadManifest => {
-            let bit = Wrong::Bit(8 * LENGTH_BIT.0 as u64 + u64::from(LENGTH_BIT.1));
+            let bit = CallFault::Bit(8 * LENGTH_BIT.0 as u64 + u64::from(LENGTH_BIT.1));
             mount.trace(Some((third(Call::Read, &largest(&database, "MANIFEST")), bit)));
         }
-        Fault::EmptyListing => mount.trace(Some((third(Call::List, &database), Wrong::Listing(Listing::Empty)))),
+        Fault::EmptyListing => mount.trace(Some((third(Call::List, &database), CallFault::Listing(Listing::Empty)))),
         Fault::Damage(text, change) => {
             let path = largest(&database, text);
             let mut bytes = fs::read(&path).expect("read");
@@ -104,7 +104,7 @@ fn inject(cluster: &Cluster, fault: Fault) {
 }
 
 #[test]
-fn one_fault_in_the_opening_of_one_node_of_three_reaches_no_client_and_is_named() {
+fn fault_while_opening_a_shelf_is_diagnosed_and_hidden_from_clients() {
     if !may_mount() {
         return;
     }
@@ -119,7 +119,7 @@ fn one_fault_in_the_opening_of_one_node_of_three_reaches_no_client_and_is_named(
         text.replace("shelf_probation_s = 2", "shelf_probation_s = 600"),
     )
     .expect("written");
-    let mut letters = Letters::default();
+    let mut letters = DeliveredMessages::default();
     for (&(fault, causes), is_cut) in rounds.chain(others).take(if is_whole { usize::MAX } else { IN_SUITE }) {
         // The newest tables are then those of the last opening, and the log has more.
         letters.deliver(&cluster, 1, 5);
@@ -127,7 +127,7 @@ fn one_fault_in_the_opening_of_one_node_of_three_reaches_no_client_and_is_named(
         cluster.start_node(1);
         cluster.wait_until_up(1);
         letters.deliver(&cluster, 1, 5);
-        cluster.wait_until_whole();
+        cluster.wait_until_fully_replicated();
         // The other two can acknowledge mail alone. A comparison makes this node catch up, so its log has records to damage.
         assert!(cluster.tool(&["check"]).status.success(), "replicas differ");
         if is_cut {
@@ -141,13 +141,13 @@ fn one_fault_in_the_opening_of_one_node_of_three_reaches_no_client_and_is_named(
         cluster.wait_until_up(1);
         letters.assert_intact(&cluster);
         let status = cluster.wait_for_shelf(1, 1, &["suspect"]).to_string();
-        let explained = cluster.told(&["shelf", "explain", "n1/shelf1"]).to_string();
+        let explained = cluster.tool_json(&["shelf", "explain", "n1/shelf1"]).to_string();
         for told in [status, explained] {
             let names_cause = causes.iter().any(|cause| told.contains(cause));
             assert!(names_cause, "{fault:?}, power cut: {is_cut}: {told}");
         }
         cluster.shelf(1, 1).end_trace();
-        cluster.wait_until_whole();
+        cluster.wait_until_fully_replicated();
         letters.assert_intact(&cluster);
     }
     assert!(cluster.tool(&["check"]).status.success(), "replicas differ");

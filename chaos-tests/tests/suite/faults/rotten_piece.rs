@@ -9,7 +9,7 @@ use chaos_tests::process::limits::PATIENCE;
 use chaos_tests::process::{Cluster, Shape};
 use shelf::{Batch, Column, Engine, KeyRange, RocksEngine, SharedPool, ShelfLabel};
 
-use super::support::{Letters, assert_serves, replicas};
+use super::support::{DeliveredMessages, assert_serves, replicas};
 
 const THREE: Shape = Shape {
     nodes: 3,
@@ -20,11 +20,11 @@ const THREE: Shape = Shape {
 
 /// Puts all pieces of a closed database into one file, together with `deleted_bytes` of deleted mail. Deletions over IMAP would
 /// take an hour to reach the disk. Then flips a bit in the first piece, and returns the file.
-fn age_and_rot(db: &Path, deleted_bytes: usize) -> PathBuf {
+fn compact_and_corrupt(db: &Path, deleted_bytes: usize) -> PathBuf {
     let pool = SharedPool::new(1, 1 << 20).expect("pool");
     let engine = RocksEngine::open(&ShelfLabel::new("aged", 1), db, &pool).expect("opens");
     let (mut written, mut deleted, mut first) = (Batch::new(), Batch::new(), None);
-    let scanned = engine.scan_once(Column::Blob, &KeyRange::all(), &mut |key, piece| {
+    let scanned = engine.scan_uncached(Column::Blob, &KeyRange::all(), &mut |key, piece| {
         written.put(Column::Blob, key, piece.to_vec());
         first.get_or_insert_with(|| piece.to_vec());
         ControlFlow::Continue(())
@@ -51,9 +51,9 @@ fn age_and_rot(db: &Path, deleted_bytes: usize) -> PathBuf {
     file
 }
 
-fn restart_rotten(cluster: &mut Cluster, node: u16, deleted_bytes: usize) -> PathBuf {
+fn restart_with_corrupt_piece(cluster: &mut Cluster, node: u16, deleted_bytes: usize) -> PathBuf {
     cluster.stop_node(node);
-    let file = age_and_rot(&cluster.node_dir(node).join("shelf1/db"), deleted_bytes);
+    let file = compact_and_corrupt(&cluster.node_dir(node).join("shelf1/db"), deleted_bytes);
     cluster.start_node(node);
     cluster.wait_until_up(node);
     file
@@ -67,16 +67,16 @@ fn events(cluster: &Cluster, shelf: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_rotten_piece_is_replaced_with_one_event_and_its_shelf_stays_in_use() {
+fn corrupt_piece_is_replaced_with_one_event_and_shelf_stays_in_use() {
     let mut cluster = Cluster::start(THREE);
-    cluster.wait_until_whole();
-    let mut letters = Letters::default();
+    cluster.wait_until_fully_replicated();
+    let mut letters = DeliveredMessages::default();
     letters.deliver(&cluster, 1, 10);
     letters.assert_intact(&cluster);
     let before = replicas(&cluster, 2);
 
     // Garbage collection finds the damage, while new mail arrives and no client reads the old mail.
-    let file = restart_rotten(&mut cluster, 2, 1 << 20);
+    let file = restart_with_corrupt_piece(&mut cluster, 2, 1 << 20);
     let (deadline, mut delivered) = (Instant::now() + PATIENCE, 0);
     while file.exists() || delivered < 10 {
         assert!(
@@ -90,8 +90,8 @@ fn a_rotten_piece_is_replaced_with_one_event_and_its_shelf_stays_in_use() {
     cluster.wait_for_events(&["--shelf", "n2/shelf1"], &["shelf-mended"]);
 
     // A reader finds the damage.
-    restart_rotten(&mut cluster, 3, 0);
-    cluster.wait_until_whole();
+    restart_with_corrupt_piece(&mut cluster, 3, 0);
+    cluster.wait_until_fully_replicated();
     letters.assert_intact(&cluster);
 
     for (node, shelf) in [(2, "n2/shelf1"), (3, "n3/shelf1")] {
@@ -101,7 +101,7 @@ fn a_rotten_piece_is_replaced_with_one_event_and_its_shelf_stays_in_use() {
         let mut told = events(&cluster, shelf);
         told.retain(|kind| kind != "shelf-scrubbed");
         assert_eq!(told, ["shelf-mended"], "{shelf}");
-        let explained = cluster.told(&["shelf", "explain", shelf]).to_string();
+        let explained = cluster.tool_json(&["shelf", "explain", shelf]).to_string();
         assert!(
             explained.contains("smartctl") && !explained.contains("nothing is known"),
             "{explained}"

@@ -11,10 +11,10 @@ use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::Value;
 
-use super::support::{Letters, THREE, assert_serves_with, replicas};
+use super::support::{DeliveredMessages, THREE, assert_serves_with, replicas};
 
 const SEED: u64 = 1;
-const ALONE: Shape = Shape {
+const SINGLE_NODE: Shape = Shape {
     nodes: 1,
     shelves: 3,
     groups: 3,
@@ -39,7 +39,7 @@ impl Rig {
 
     fn of(shape: Shape) -> Self {
         let cluster = Cluster::start_on_mounts(shape, SEED);
-        cluster.wait_until_led();
+        cluster.wait_for_leaders();
         Self {
             cluster,
             delivered: 0,
@@ -61,7 +61,7 @@ impl Rig {
 
     /// Waits until every group has its leader on another node. A node whose disk hangs may not know that yet, because it must
     /// write to the disk before it follows another leader.
-    fn wait_until_led_without(&self, node: u16) {
+    fn wait_for_leaders_elsewhere(&self, node: u16) {
         let (deadline, own) = (Instant::now() + PATIENCE, format!("n{node}/"));
         let is_elsewhere = |group: &Value| group["leader"].as_str().is_some_and(|leader| !leader.starts_with(&own));
         while !self.cluster.status().0["groups"]
@@ -85,7 +85,7 @@ impl Rig {
     fn assert_votes(&mut self, node: u16) {
         let (other, last) = (1 + node % 3, 1 + (node + 1) % 3);
         self.cluster.kill(other);
-        self.cluster.wait_until_led();
+        self.cluster.wait_for_leaders();
         self.assert_serves(last);
     }
 }
@@ -120,15 +120,15 @@ fn i03_a_link_that_returns_brings_its_shelf_back_without_a_restart() {
 }
 
 #[test]
-fn one_machine_with_three_shelves_loses_any_one_of_them_without_notice() {
+fn single_node_with_three_shelves_survives_the_loss_of_any_one() {
     if !may_mount() {
         return;
     }
-    let mut rig = Rig::of(ALONE);
+    let mut rig = Rig::of(SINGLE_NODE);
     let reader = Imap::log_in(rig.cluster.port(1, 143), "user2@demo.test", "demo");
     let mut reader = reader.expect("it lets in");
     reader.select("INBOX").expect("it is there");
-    for shelf in 1..=ALONE.shelves {
+    for shelf in 1..=SINGLE_NODE.shelves {
         rig.assert_serves(1);
         let cut = rig
             .cluster
@@ -144,11 +144,11 @@ fn one_machine_with_three_shelves_loses_any_one_of_them_without_notice() {
 }
 
 #[test]
-fn what_rots_on_any_shelf_of_one_machine_is_mended_there_and_kept_aside() {
+fn corruption_on_a_single_node_is_repaired_in_place_and_set_aside() {
     if !may_mount() {
         return;
     }
-    let mut rig = Rig::of(ALONE);
+    let mut rig = Rig::of(SINGLE_NODE);
     // The body is so large and incompressible that corruption in the middle of the file must hit it.
     let noise = (0..4_000_u64).map(|line| {
         format!(
@@ -163,12 +163,12 @@ fn what_rots_on_any_shelf_of_one_machine_is_mended_there_and_kept_aside() {
     let restart = |rig: &mut Rig| {
         rig.cluster.start_node(1);
         rig.cluster.wait_until_up(1);
-        rig.cluster.wait_until_led();
+        rig.cluster.wait_for_leaders();
     };
     // Bodies get a file of their own at the first restart.
     rig.cluster.kill(1);
     restart(&mut rig);
-    for shelf in 1..=ALONE.shelves {
+    for shelf in 1..=SINGLE_NODE.shelves {
         rig.cluster.kill(1);
         let files = rig.cluster.shelf(1, shelf).files().join("db");
         let bodies = fs::read_dir(files)
@@ -199,7 +199,7 @@ fn what_rots_on_any_shelf_of_one_machine_is_mended_there_and_kept_aside() {
 }
 
 #[test]
-fn i08_permissions_that_are_given_back_bring_a_shelf_back_without_a_restart() {
+fn i08_restored_permissions_bring_a_shelf_back_without_a_restart() {
     if !may_mount() {
         return;
     }
@@ -219,7 +219,7 @@ fn i08_permissions_that_are_given_back_bring_a_shelf_back_without_a_restart() {
     // Its open files go on working, so no write fails.
     let taken = rig.cluster.shelf(2, 1).inject(Fault::NoPermission);
     rig.cluster.wait_for_shelf(2, 1, &["link-down"]);
-    let told = rig.cluster.told(&["shelf", "explain", "n2/shelf1"]).to_string();
+    let told = rig.cluster.tool_json(&["shelf", "explain", "n2/shelf1"]).to_string();
     assert!(told.contains("verdict: no permission"), "{told}");
     rig.cluster.shelf(2, 1).end(taken);
     rig.cluster.wait_for_shelf(2, 1, IN_USE);
@@ -234,7 +234,7 @@ fn i08_permissions_that_are_given_back_bring_a_shelf_back_without_a_restart() {
 }
 
 #[test]
-fn a_disk_that_hangs_leads_nothing_and_is_used_again_when_it_answers() {
+fn hung_disk_loses_leadership_and_is_reused_when_it_recovers() {
     if !may_mount() {
         return;
     }
@@ -248,7 +248,7 @@ fn a_disk_that_hangs_leads_nothing_and_is_used_again_when_it_answers() {
     // A short hang: the shelf keeps its replicas, and others lead.
     let held = rig.cluster.shelf(node, 1).inject(hang);
     rig.assert_serves(node);
-    rig.wait_until_led_without(node);
+    rig.wait_for_leaders_elsewhere(node);
     // On a busy machine the hang may already have lasted long enough to time out.
     rig.cluster.wait_for_shelf(node, 1, &["suspect", "stalled"]);
     rig.assert_serves(node);
@@ -268,7 +268,7 @@ fn a_disk_that_hangs_leads_nothing_and_is_used_again_when_it_answers() {
 }
 
 #[test]
-fn i06_whatever_file_of_a_shelf_rots_its_groups_get_all_their_copies_back() {
+fn i06_groups_regain_all_replicas_after_any_shelf_file_is_corrupted() {
     if !may_mount() {
         return;
     }
@@ -290,7 +290,7 @@ fn i06_whatever_file_of_a_shelf_rots_its_groups_get_all_their_copies_back() {
         rig.cluster.wait_until_up(2);
         rig.assert_serves(2);
         rig.cluster.wait_until_scrubbed(2, 1);
-        rig.cluster.wait_until_whole();
+        rig.cluster.wait_until_fully_replicated();
         let after = replicas(&rig.cluster, 2);
         assert_eq!(after.len(), before.len(), "{kind:?}");
         let is_kept = |replica| before.contains(replica);
@@ -307,26 +307,26 @@ fn i06_whatever_file_of_a_shelf_rots_its_groups_get_all_their_copies_back() {
     rig.assert_votes(2);
     rig.cluster.start_node(3);
     rig.cluster.wait_until_up(3);
-    rig.cluster.wait_until_led();
+    rig.cluster.wait_for_leaders();
     let check = rig.cluster.tool(&["check"]);
     assert!(check.status.success(), "{}", String::from_utf8_lossy(&check.stdout));
 }
 
 #[test]
-fn a_shelf_that_rots_in_many_places_at_once_is_made_anew_and_nobody_sees_a_wrong_byte() {
+fn heavily_corrupted_shelf_is_rebuilt_without_serving_bad_data() {
     if !may_mount() {
         return;
     }
     let mut cluster = Cluster::start_on_mounts(THREE, SEED);
-    cluster.wait_until_led();
-    let mut letters = Letters::default();
+    cluster.wait_for_leaders();
+    let mut letters = DeliveredMessages::default();
     // Each start leaves files behind, with all that was written since the last one.
     for _ in 0..3 {
         letters.deliver(&cluster, 1, 20);
         cluster.kill(2);
         cluster.start_node(2);
         cluster.wait_until_up(2);
-        cluster.wait_until_led();
+        cluster.wait_for_leaders();
     }
     let before = replicas(&cluster, 2);
     cluster.kill(2);
@@ -344,7 +344,7 @@ fn a_shelf_that_rots_in_many_places_at_once_is_made_anew_and_nobody_sees_a_wrong
     cluster.wait_until_up(2);
     letters.assert_intact(&cluster);
     cluster.wait_until_scrubbed(2, 1);
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
     letters.assert_intact(&cluster);
     let after = replicas(&cluster, 2);
     assert_eq!(after.len(), before.len(), "{after:?} after {before:?}");

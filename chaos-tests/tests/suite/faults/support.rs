@@ -8,7 +8,7 @@ use std::thread;
 use std::time::Instant;
 
 use chaos_tests::fault_fs::Mount;
-use chaos_tests::process::client::{Dialect, Imap, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::{Value, json};
@@ -34,12 +34,12 @@ pub(crate) fn assert_serves_with(cluster: &Cluster, node: u16, delivered: &mut u
     // An identical message would be treated as a retry.
     let message = format!("Subject: {delivered}\r\n\r\n{body}\r\n");
     let to = ["user1@demo.test".to_owned()];
-    let taken = patiently(Trouble::is_temporary, || {
-        let mut lmtp = Smtp::connect(cluster.port(node, 24), Dialect::Lmtp)?;
+    let taken = retry_while_temporary(ClientError::is_temporary, || {
+        let mut lmtp = Smtp::connect(cluster.port(node, 24), SmtpProtocol::Lmtp)?;
         lmtp.deliver("a@client.example", &to, message.as_bytes()).remove(0)
     });
     taken.unwrap_or_else(|trouble| panic!("n{node} does not take mail: {trouble}"));
-    let selected = patiently(Trouble::is_temporary, || {
+    let selected = retry_while_temporary(ClientError::is_temporary, || {
         Imap::log_in(cluster.port(node, 143), &to[0], "demo")?.select("INBOX")
     });
     let selected = selected.unwrap_or_else(|trouble| panic!("n{node} does not show mail: {trouble}"));
@@ -48,15 +48,15 @@ pub(crate) fn assert_serves_with(cluster: &Cluster, node: u16, delivered: &mut u
 
 /// Numbered messages to one account. Every node must have each once, in order, and byte for byte.
 #[derive(Default)]
-pub(crate) struct Letters {
+pub(crate) struct DeliveredMessages {
     delivered: u32,
 }
 
-impl Letters {
+impl DeliveredMessages {
     const TO: &str = "user2@demo.test";
 
     /// Generates a message of up to about 30 kB, so that reading all of them touches many places on the disk.
-    fn letter(number: u32) -> String {
+    fn message(number: u32) -> String {
         let line = format!("this is a line of letter {number}, and there are more\r\n");
         format!(
             "Subject: letter {number}\r\n\r\n{}",
@@ -68,9 +68,9 @@ impl Letters {
     pub(crate) fn deliver(&mut self, cluster: &Cluster, node: u16, count: u32) {
         for _ in 0..count {
             self.delivered += 1;
-            let letter = Self::letter(self.delivered);
-            let taken = patiently(Trouble::is_temporary, || {
-                let mut lmtp = Smtp::connect(cluster.port(node, 24), Dialect::Lmtp)?;
+            let letter = Self::message(self.delivered);
+            let taken = retry_while_temporary(ClientError::is_temporary, || {
+                let mut lmtp = Smtp::connect(cluster.port(node, 24), SmtpProtocol::Lmtp)?;
                 lmtp.deliver("a@client.example", &[Self::TO.to_owned()], letter.as_bytes())
                     .remove(0)
             });
@@ -81,7 +81,7 @@ impl Letters {
     /// Reads all of them at every node.
     pub(crate) fn assert_intact(&self, cluster: &Cluster) {
         for node in cluster.nodes() {
-            let read = patiently(Trouble::is_temporary, || {
+            let read = retry_while_temporary(ClientError::is_temporary, || {
                 let mut imap = Imap::log_in(cluster.port(node, 143), Self::TO, "demo")?;
                 imap.select("INBOX")?;
                 imap.fetch("1:*", "BODY.PEEK[]")
@@ -89,7 +89,7 @@ impl Letters {
             let read = read.unwrap_or_else(|trouble| panic!("n{node} does not show the letters: {trouble}"));
             assert_eq!(read.len(), self.delivered as usize, "at n{node}");
             for (number, letter) in (1..).zip(read) {
-                let is_right = letter.octets.ends_with(Self::letter(number).as_bytes());
+                let is_right = letter.octets.ends_with(Self::message(number).as_bytes());
                 assert!(
                     is_right,
                     "letter {number} at n{node}: {:?}",
@@ -102,7 +102,7 @@ impl Letters {
 
 /// Ids of the replicas that run on the first shelf of a node.
 pub(crate) fn replicas(cluster: &Cluster, node: u16) -> Vec<Value> {
-    let shown = cluster.told(&["shelf", "show", &format!("n{node}/shelf1")]);
+    let shown = cluster.tool_json(&["shelf", "show", &format!("n{node}/shelf1")]);
     let replicas = shown["replicas"].as_array().expect("a list").iter();
     replicas.map(|replica| replica["replica"].clone()).collect()
 }
@@ -123,14 +123,14 @@ impl Rig {
     }
 
     /// Returns a file's contents from the backing directory, bypassing all faults.
-    pub(crate) fn behind(&self, path: &str) -> String {
+    pub(crate) fn read_backing_file(&self, path: &str) -> String {
         std::fs::read_to_string(self.mount.files().join(path)).unwrap_or_else(|error| error.kind().to_string())
     }
 
     /// Waits until a call hangs.
-    pub(crate) fn wait_until_held_up(&self) {
+    pub(crate) fn wait_until_blocked(&self) {
         let deadline = Instant::now() + PATIENCE;
-        while self.mount.held_up() == 0 {
+        while self.mount.blocked_calls() == 0 {
             assert!(Instant::now() < deadline, "no call hangs");
             thread::sleep(LOOK_EVERY);
         }
@@ -192,33 +192,33 @@ impl User {
         self.answers.try_recv().is_err()
     }
 
-    pub(crate) fn ask(&mut self, operation: &Value) -> Result<Value, String> {
+    pub(crate) fn perform(&mut self, operation: &Value) -> Result<Value, String> {
         self.begin(operation);
         self.end()
     }
 
     /// Performs an operation that must succeed.
-    pub(crate) fn does(&mut self, operation: Value) -> Value {
-        let outcome = self.ask(&operation);
+    pub(crate) fn must_perform(&mut self, operation: Value) -> Value {
+        let outcome = self.perform(&operation);
         outcome.unwrap_or_else(|errno| panic!("{operation}: {errno}"))
     }
 
     /// Creates a file, makes it and its name durable, and leaves it open under `label`.
     pub(crate) fn put(&mut self, label: &str, path: &str, text: &str) {
-        self.does(json!(["open", label, path, "c"]));
-        self.does(json!(["write", label, 0, text]));
-        self.does(json!(["sync", label]));
+        self.must_perform(json!(["open", label, path, "c"]));
+        self.must_perform(json!(["write", label, 0, text]));
+        self.must_perform(json!(["sync", label]));
         let parent = Path::new(path)
             .parent()
             .and_then(Path::to_str)
             .filter(|parent| !parent.is_empty());
-        self.does(json!(["sync-directory", parent.unwrap_or(".")]));
+        self.must_perform(json!(["sync-directory", parent.unwrap_or(".")]));
     }
 
     /// Kills it, as the harness kills nodes.
     pub(crate) fn kill(mut self, mount: &Mount) {
         self.process.kill().expect("it runs");
-        mount.let_go();
+        mount.fail_blocked_calls();
         self.process.wait().expect("it ends");
     }
 }

@@ -14,34 +14,34 @@ use chaos_tests::process::limits::PATIENCE;
 use nix::unistd::Pid;
 
 /// Interval between memory samples.
-const LOOK_EVERY: Duration = Duration::from_millis(5);
+const SAMPLE_INTERVAL: Duration = Duration::from_millis(5);
 /// Memory samples per metrics scrape.
-const LOOKS_PER_METRICS: u32 = 16;
+const SAMPLES_PER_SCRAPE: u32 = 16;
 /// Bytes of bodies that write buffers hold before they are flushed.
 const BUFFERS_FULL: i64 = 64 << 20;
 /// Timeout for a metrics scrape, after which the sample is skipped.
-const METRICS_WITHIN: Duration = Duration::from_secs(5);
+const SCRAPE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Silence after which a node counts as dead (`docs/developer/replication.md`).
 const DEAD_AFTER: Duration = Duration::from_millis(800);
 /// Leaders that have not moved for this long are stable while the cluster is healthy: nodes check every three seconds.
-const AT_REST: Duration = Duration::from_secs(10);
+const LEADERS_STABLE_AFTER: Duration = Duration::from_secs(10);
 /// A silence this long can only be caused by a message, not by a busy machine.
-const HELD_UP: Duration = Duration::from_secs(3);
+const STALL_THRESHOLD: Duration = Duration::from_secs(3);
 /// The metric for the silence.
 const SILENCE: &str = "holdfast_node_silence_seconds";
 
 /// Highest values of one node, in bytes.
 #[derive(Clone, Copy, Default)]
-struct Highest {
+struct Peaks {
     memory: i64,
     buffers: i64,
 }
 
 #[derive(Clone, Default)]
-struct NodeSeen {
+struct NodeSamples {
     /// Before [`Watch::begin`] and since.
-    before: Highest,
-    since: Highest,
+    before: Peaks,
+    since: Peaks,
     /// The buffer size at the last sample, and how often it dropped sharply.
     buffers: i64,
     written_out: u32,
@@ -50,13 +50,13 @@ struct NodeSeen {
 }
 
 #[derive(Default)]
-struct Seen {
-    nodes: Vec<NodeSeen>,
+struct Samples {
+    nodes: Vec<NodeSamples>,
     has_begun: bool,
 }
 
 pub(crate) struct Watch {
-    seen: Arc<Mutex<Seen>>,
+    seen: Arc<Mutex<Samples>>,
     stop: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
 }
@@ -67,13 +67,13 @@ impl Watch {
             .nodes()
             .map(|node| (cluster.pid(node), cluster.port(node, 91)))
             .collect();
-        let seen = Arc::new(Mutex::new(Seen {
-            nodes: vec![NodeSeen::default(); nodes.len()],
-            ..Seen::default()
+        let seen = Arc::new(Mutex::new(Samples {
+            nodes: vec![NodeSamples::default(); nodes.len()],
+            ..Samples::default()
         }));
         let stop = Arc::new(AtomicBool::new(false));
         let of_thread = (seen.clone(), stop.clone());
-        let thread = thread::spawn(move || look(&nodes, &of_thread.0, &of_thread.1));
+        let thread = thread::spawn(move || sample_loop(&nodes, &of_thread.0, &of_thread.1));
         Self {
             seen,
             stop,
@@ -81,30 +81,30 @@ impl Watch {
         }
     }
 
-    fn seen(&self) -> MutexGuard<'_, Seen> {
+    fn samples(&self) -> MutexGuard<'_, Samples> {
         guard(&self.seen)
     }
 
     /// Whether every node has flushed full write buffers more than once. From then on, freed memory is reused.
     pub(crate) fn have_write_buffers_been_full(&self) -> bool {
-        self.seen().nodes.iter().all(|node| node.written_out > 1)
+        self.samples().nodes.iter().all(|node| node.written_out > 1)
     }
 
     /// Starts the measurement.
     pub(crate) fn begin(&self) {
-        self.seen().has_begun = true;
+        self.samples().has_begun = true;
     }
 
     /// Returns each node's memory growth, excluding write buffers and caches.
     pub(crate) fn growths(&self) -> Vec<i64> {
-        self.seen().nodes.iter().map(NodeSeen::growth).collect()
+        self.samples().nodes.iter().map(NodeSamples::growth).collect()
     }
 
     /// Returns the location of each group's leader once the leaders are stable.
-    pub(crate) fn leaders_at_rest(&self, cluster: &Cluster) -> Vec<(u64, Option<String>)> {
+    pub(crate) fn stable_leaders(&self, cluster: &Cluster) -> Vec<(u64, Option<String>)> {
         let (mut leaders, mut since) = (self.leaders(cluster), Instant::now());
-        while since.elapsed() < AT_REST {
-            thread::sleep(AT_REST / 20);
+        while since.elapsed() < LEADERS_STABLE_AFTER {
+            thread::sleep(LEADERS_STABLE_AFTER / 20);
             let now = self.leaders(cluster);
             if now != leaders {
                 (leaders, since) = (now, Instant::now());
@@ -129,15 +129,15 @@ impl Watch {
     pub(crate) fn assert_heartbeats_were_on_time(&self, cluster: &Cluster, leaders: &[(u64, Option<String>)]) {
         for node in cluster.nodes() {
             let metrics = wait_for_metrics(cluster.port(node, 91));
-            let silence = most(&metrics, SILENCE, "quantile=\"0.95\"");
+            let silence = max_metric_value(&metrics, SILENCE, "quantile=\"0.95\"");
             assert!(silence > 0.0, "n{node} does not tell how long the others were silent");
             assert!(
-                silence < HELD_UP.as_secs_f64(),
+                silence < STALL_THRESHOLD.as_secs_f64(),
                 "n{node} heard nothing for {silence} s, more than once in twenty times: {self}"
             );
         }
         let was_silent = self
-            .seen()
+            .samples()
             .nodes
             .iter()
             .any(|node| node.silence >= DEAD_AFTER.as_secs_f64());
@@ -150,7 +150,7 @@ impl Watch {
     }
 }
 
-impl NodeSeen {
+impl NodeSamples {
     fn highest_memory(&self) -> i64 {
         self.before.memory.max(self.since.memory)
     }
@@ -163,7 +163,7 @@ impl NodeSeen {
     fn add(&mut self, has_begun: bool, memory: Option<i64>, metrics: Option<&str>) {
         let buffers = metrics.map(buffers);
         if let Some(metrics) = metrics {
-            self.silence = self.silence.max(most(metrics, SILENCE, "quantile=\"1\""));
+            self.silence = self.silence.max(max_metric_value(metrics, SILENCE, "quantile=\"1\""));
         }
         if let Some(buffers) = buffers {
             self.written_out += u32::from(buffers < self.buffers / 2 && self.buffers > BUFFERS_FULL / 2);
@@ -177,7 +177,7 @@ impl NodeSeen {
 
 impl fmt::Display for Watch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let seen = self.seen();
+        let seen = self.samples();
         let mib = |bytes: i64| bytes >> 20;
         for (number, node) in (1..).zip(&seen.nodes) {
             writeln!(
@@ -206,27 +206,27 @@ impl Drop for Watch {
     }
 }
 
-fn guard(seen: &Mutex<Seen>) -> MutexGuard<'_, Seen> {
+fn guard(seen: &Mutex<Samples>) -> MutexGuard<'_, Samples> {
     seen.lock().expect("nobody panics with it")
 }
 
-fn look(nodes: &[(Pid, u16)], seen: &Mutex<Seen>, stop: &AtomicBool) {
+fn sample_loop(nodes: &[(Pid, u16)], seen: &Mutex<Samples>, stop: &AtomicBool) {
     for round in 0_u32.. {
         if stop.load(Ordering::Relaxed) {
             return;
         }
-        let highest: Vec<i64> = guard(seen).nodes.iter().map(NodeSeen::highest_memory).collect();
+        let highest: Vec<i64> = guard(seen).nodes.iter().map(NodeSamples::highest_memory).collect();
         let found: Vec<_> = nodes
             .iter()
             .zip(highest)
             .map(|((pid, port), highest)| {
                 let memory = anonymous_bytes(*pid);
                 // The breakdown of the peak can only be read while memory is at its peak.
-                let is_due = round.is_multiple_of(LOOKS_PER_METRICS) || memory.is_some_and(|bytes| bytes > highest);
+                let is_due = round.is_multiple_of(SAMPLES_PER_SCRAPE) || memory.is_some_and(|bytes| bytes > highest);
                 (memory, is_due.then(|| metrics(*port)).flatten())
             })
             .collect();
-        thread::sleep(LOOK_EVERY);
+        thread::sleep(SAMPLE_INTERVAL);
         let mut seen = guard(seen);
         let has_begun = seen.has_begun;
         for (node, (memory, metrics)) in seen.nodes.iter_mut().zip(found) {
@@ -247,11 +247,14 @@ fn anonymous_bytes(pid: Pid) -> Option<i64> {
 #[expect(clippy::cast_possible_truncation, reason = "whole bytes, as a metric shows them")]
 fn buffers(metrics: &str) -> i64 {
     let names = ["holdfast_shelf_write_buffer_bytes", "holdfast_block_cache_bytes"];
-    names.map(|name| most(metrics, name, "")).iter().sum::<f64>() as i64
+    names
+        .map(|name| max_metric_value(metrics, name, ""))
+        .iter()
+        .sum::<f64>() as i64
 }
 
 /// The highest value among the lines of a metric that carry this label.
-fn most(metrics: &str, name: &str, label: &str) -> f64 {
+fn max_metric_value(metrics: &str, name: &str, label: &str) -> f64 {
     let lines = metrics
         .lines()
         .filter(|line| line.starts_with(name) && line.contains(label));
@@ -272,7 +275,7 @@ fn wait_for_metrics(port: u16) -> String {
 
 fn metrics(port: u16) -> Option<String> {
     let mut stream = TcpStream::connect(("127.0.0.1", port)).ok()?;
-    stream.set_read_timeout(Some(METRICS_WITHIN)).ok()?;
+    stream.set_read_timeout(Some(SCRAPE_TIMEOUT)).ok()?;
     stream
         .write_all(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
         .ok()?;

@@ -9,10 +9,10 @@ use std::process::{Child, Command};
 use std::sync::{Arc, Mutex};
 use std::thread;
 
-use chaos_tests::machines::may_have_machines;
-use chaos_tests::process::client::patiently;
+use chaos_tests::machines::check_host_support;
+use chaos_tests::process::client::retry_while_temporary;
 use chaos_tests::process::limits::PATIENCE;
-use chaos_tests::process::{Cluster, OwnNetwork, Programs, Shape};
+use chaos_tests::process::{Cluster, PrivateNetwork, Programs, Shape};
 use cluster_config::tls;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -23,7 +23,7 @@ use super::{eventually, expect, join, until};
 use crate::pebble::Pebble;
 
 /// Set this environment variable to skip the test on a machine that cannot create namespaces.
-const EXCEPTION: &str = "HOLDFAST_WITHOUT_NAMESPACES";
+const SKIP_ENV: &str = "HOLDFAST_WITHOUT_NAMESPACES";
 /// In the cluster's own zone, so the CA checks it by DNS.
 const MAIL: &str = "mail.demo.test";
 /// Outside of it, so the CA checks it by HTTP.
@@ -34,29 +34,29 @@ const HOSTS: &str =
 const RESOLVERS: &str = "nameserver 127.0.0.11\nnameserver 127.0.0.12\nnameserver 127.0.0.13\n";
 
 #[test]
-fn certificates_outlast_a_refusal_a_killed_leader_a_new_node_and_a_lost_majority() {
-    if let Err(reason) = may_have_machines() {
-        assert!(std::env::var_os(EXCEPTION).is_some(), "{reason}: set {EXCEPTION}=1");
+fn certificates_survive_refusal_failover_node_join_and_quorum_loss() {
+    if let Err(reason) = check_host_support() {
+        assert!(std::env::var_os(SKIP_ENV).is_some(), "{reason}: set {SKIP_ENV}=1");
         return;
     }
-    let mut site = Site::start();
-    let first = a_refused_name_costs_the_others_nothing(&site);
+    let mut site = Fixture::start();
+    let first = refused_name_does_not_block_other_names(&site);
     let renewed = the_next_leader_finishes_a_renewal(&mut site, &first);
     a_new_node_gets_the_key_and_its_refusal_replaces_it(&mut site, &renewed);
-    a_node_shows_its_certificate_without_any_directory(&mut site);
+    node_serves_its_certificate_without_the_directory(&mut site);
 }
 
-fn a_refused_name_costs_the_others_nothing(site: &Site) -> CertificateDer<'static> {
+fn refused_name_does_not_block_other_names(site: &Fixture) -> CertificateDer<'static> {
     let (first, settings) = (
-        site.shown_by(&[1, 2, 3], MAIL, None),
-        site.shown_by(&[1, 2, 3], AUTOCONFIG, None),
+        site.wait_for_certificate(&[1, 2, 3], MAIL, None),
+        site.wait_for_certificate(&[1, 2, 3], AUTOCONFIG, None),
     );
     assert_ne!(first, settings);
     // The names that MTA-STS needs.
-    assert_eq!(site.shown_by(&[1, 2, 3], "mx.mail.demo.test", None), first);
-    assert_ne!(site.shown_by(&[1, 2, 3], "mta-sts.demo.test", None), first);
+    assert_eq!(site.wait_for_certificate(&[1, 2, 3], "mx.mail.demo.test", None), first);
+    assert_ne!(site.wait_for_certificate(&[1, 2, 3], "mta-sts.demo.test", None), first);
     assert!(site.connect(1, OLD).is_err());
-    let line = "certificate: old.demo.test has none, and gets no new one: the CA says unauthorized";
+    let line = "certificate: old.demo.test has none, and gets no new one: the CA reported unauthorized";
     eventually(&site.cluster, "status", 3, line);
     site.cluster
         .wait_for_events(&[], &["certificate-failed", "certificate-issued"]);
@@ -69,12 +69,12 @@ fn a_refused_name_costs_the_others_nothing(site: &Site) -> CertificateDer<'stati
         &site.cluster,
         "certificate renew www.demo.test",
         1,
-        "is no name of the service",
+        "is not a name of the service",
     );
     first
 }
 
-fn the_next_leader_finishes_a_renewal(site: &mut Site, first: &CertificateDer<'static>) -> CertificateDer<'static> {
+fn the_next_leader_finishes_a_renewal(site: &mut Fixture, first: &CertificateDer<'static>) -> CertificateDer<'static> {
     let leader = site.cluster.wait_for_status(3)["groups"][0]["leader"]
         .as_str()
         .expect("it is led")[1..2]
@@ -87,9 +87,9 @@ fn the_next_leader_finishes_a_renewal(site: &mut Site, first: &CertificateDer<'s
             .map(|node| site.connect(*node, MAIL).expect("it is trusted")),
     );
     let issued = site.pebble.issued();
-    *site.door.lock().expect("it is whole") = Door {
+    *site.door.lock().expect("it is whole") = ChallengeProxy {
         ports: others.iter().map(|node| site.cluster.port(*node, 80)).collect(),
-        shut_for: None,
+        blocked_name: None,
         victim: Some(site.cluster.pid(leader)),
     };
     expect(
@@ -99,20 +99,20 @@ fn the_next_leader_finishes_a_renewal(site: &mut Site, first: &CertificateDer<'s
         "old.demo.test\tvalid",
     );
     assert!(!site.cluster.is_running(leader), "it was killed while the CA waited");
-    let renewed = site.shown_by(&others, MAIL, Some(first));
-    assert_eq!(site.shown_by(&others, OLD, None), renewed);
+    let renewed = site.wait_for_certificate(&others, MAIL, Some(first));
+    assert_eq!(site.wait_for_certificate(&others, OLD, None), renewed);
     assert_eq!(site.pebble.issued(), issued + 1);
     for session in &mut sessions {
         session.get_mut().write_all(b"a NOOP\r\n").expect("it is open");
         assert!(line(session).starts_with("a OK"));
     }
     site.cluster.start_node(leader);
-    assert_eq!(site.shown_by(&[leader], MAIL, Some(first)), renewed);
+    assert_eq!(site.wait_for_certificate(&[leader], MAIL, Some(first)), renewed);
     eventually(&site.cluster, "status", 0, "survives now");
     renewed
 }
 
-fn a_new_node_gets_the_key_and_its_refusal_replaces_it(site: &mut Site, before: &CertificateDer<'static>) {
+fn a_new_node_gets_the_key_and_its_refusal_replaces_it(site: &mut Fixture, before: &CertificateDer<'static>) {
     let (cluster, issued) = (&mut site.cluster, site.pebble.issued());
     let old = fs::read_to_string(cluster.file()).expect("the demo wrote it");
     let new = format!(
@@ -122,17 +122,17 @@ fn a_new_node_gets_the_key_and_its_refusal_replaces_it(site: &mut Site, before: 
     );
     fs::write(cluster.file(), new).expect("it can be written");
     join(cluster, "add", 4);
-    assert_eq!(site.shown_by(&[4], MAIL, None), *before);
+    assert_eq!(site.wait_for_certificate(&[4], MAIL, None), *before);
     assert_eq!(site.pebble.issued(), issued);
 
     let stolen = site.keys_of(4);
     eventually(&site.cluster, "node refuse n4 --accept-risk", 0, "is refused");
-    site.shown_by(&[1, 2, 3], MAIL, Some(before));
+    site.wait_for_certificate(&[1, 2, 3], MAIL, Some(before));
     until("n1 has no key that n4 had", || site.keys_of(1).is_disjoint(&stolen));
 }
 
-fn a_node_shows_its_certificate_without_any_directory(site: &mut Site) {
-    let before = site.shown_by(&[1], MAIL, None);
+fn node_serves_its_certificate_without_the_directory(site: &mut Fixture) {
+    let before = site.wait_for_certificate(&[1], MAIL, None);
     site.cluster.kill_all(&[1, 2, 3]);
     fs::remove_dir_all(site.cluster.node_dir(1).join("shelf1")).expect("it was there");
     site.cluster.start_node(1);
@@ -143,16 +143,16 @@ fn a_node_shows_its_certificate_without_any_directory(site: &mut Site) {
 type Session = BufReader<StreamOwned<ClientConnection, TcpStream>>;
 
 /// A cluster, its CA, and the proxy between them.
-struct Site {
+struct Fixture {
     cluster: Cluster,
     pebble: Pebble,
     process: Child,
-    door: Arc<Mutex<Door>>,
+    door: Arc<Mutex<ChallengeProxy>>,
 }
 
-impl Site {
+impl Fixture {
     fn start() -> Self {
-        OwnNetwork::enter().resolve_by(HOSTS, RESOLVERS);
+        PrivateNetwork::enter().set_resolver_files(HOSTS, RESOLVERS);
         let shape = Shape {
             nodes: 3,
             shelves: 1,
@@ -163,9 +163,9 @@ impl Site {
         expect(&cluster, "certificate list", 1, "without [acme]");
         let pebble = Pebble::new("127.0.0.1");
         let binding = pebble.demand_binding();
-        let door = Door::open(Door {
+        let door = ChallengeProxy::open(ChallengeProxy {
             ports: cluster.nodes().map(|node| cluster.port(node, 80)).collect(),
-            shut_for: Some(OLD),
+            blocked_name: Some(OLD),
             victim: None,
         });
         let process = shell(&pebble.run());
@@ -218,7 +218,7 @@ impl Site {
 
     /// Waits until these nodes present the same trusted certificate for the name, other than `former`.
     #[track_caller]
-    fn shown_by(
+    fn wait_for_certificate(
         &self,
         nodes: &[u16],
         name: &'static str,
@@ -235,19 +235,19 @@ impl Site {
             let only = shown.pop().filter(|only| shown.is_empty() && Some(only) != former);
             only.ok_or_else(|| "not all show a new one".to_owned())
         };
-        patiently(|_| true, look).expect(name)
+        retry_while_temporary(|_| true, look).expect(name)
     }
 
     /// The private keys that a node has stored, once it has any.
     fn keys_of(&self, node: u16) -> BTreeSet<String> {
         let file = self.cluster.node_dir(node).join("certificates.json");
-        let text = patiently(|_| true, || fs::read(&file)).expect("it stores them");
+        let text = retry_while_temporary(|_| true, || fs::read(&file)).expect("it stores them");
         let names: serde_json::Map<_, _> = serde_json::from_slice(&text).expect("it is JSON");
         names.values().map(|entry| entry["key"].to_string()).collect()
     }
 }
 
-impl Drop for Site {
+impl Drop for Fixture {
     fn drop(&mut self) {
         let _ = self.process.kill();
         let _ = self.process.wait();
@@ -255,15 +255,15 @@ impl Drop for Site {
 }
 
 /// A proxy on port 80 for the CA. It forwards each request to all these nodes, and answers only if they all agree.
-struct Door {
+struct ChallengeProxy {
     ports: Vec<u16>,
     /// Requests for this name are not forwarded.
-    shut_for: Option<&'static str>,
+    blocked_name: Option<&'static str>,
     /// The process to kill at the next request.
     victim: Option<Pid>,
 }
 
-impl Door {
+impl ChallengeProxy {
     fn open(self) -> Arc<Mutex<Self>> {
         let listener = TcpListener::bind("127.0.0.1:80").expect("the network is new");
         let door = Arc::new(Mutex::new(self));
@@ -294,7 +294,7 @@ impl Door {
         };
         // A node that has not started yet does not block an order.
         let mut bodies: BTreeSet<String> = self.ports.iter().filter_map(ask).collect();
-        let is_passed = bodies.len() == 1 && self.shut_for.is_none_or(|name| !head.contains(name));
+        let is_passed = bodies.len() == 1 && self.blocked_name.is_none_or(|name| !head.contains(name));
         bodies.pop_first().filter(|_| is_passed).unwrap_or_default()
     }
 }

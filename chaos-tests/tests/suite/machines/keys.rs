@@ -8,7 +8,7 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::Arc;
 
-use chaos_tests::process::client::patiently;
+use chaos_tests::process::client::retry_while_temporary;
 use chaos_tests::process::{Cluster, Shape, directory};
 use cluster_config::tls::{self, CertificateFiles, Credentials};
 use cluster_config::{INVENTORY_FILE, Inventory};
@@ -16,7 +16,7 @@ use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 use rustls::{ClientConfig, ClientConnection, HandshakeKind, RootCertStore, StreamOwned};
 
-use super::{deliver, eventually, expect, judge, node_program, until};
+use super::{check_output, deliver, eventually, expect, node_program, until};
 
 const RENEWED: &str = "renewed.key";
 const SHAPE: Shape = Shape {
@@ -27,22 +27,22 @@ const SHAPE: Shape = Shape {
 };
 
 #[test]
-fn keys_are_renewed_while_a_node_is_away_and_former_and_stolen_ones_open_nothing() {
+fn keys_renew_with_a_node_down_and_old_or_stolen_keys_are_rejected() {
     let mut cluster = Cluster::start(SHAPE);
     wait_for_renewals(&cluster, &[0, 0, 0]);
-    let program = MailProgram::shared_by(&cluster, 1, 3);
+    let program = MailClient::shared_by(&cluster, 1, 3);
 
     renew_while_a_node_is_away(&mut cluster);
-    MailProgram::shared_by(&cluster, 1, 2);
+    MailClient::shared_by(&cluster, 1, 2);
     assert!(program.resumes(&cluster, 2), "the secret is only sealed anew");
-    a_former_key_opens_nothing(&mut cluster);
+    former_key_is_rejected(&mut cluster);
     a_new_certificate_replaces_the_key(&mut cluster);
 
-    a_refused_node_has_no_key_that_opens_anything(&cluster);
+    keys_of_refused_node_are_rejected(&cluster);
 }
 
 #[test]
-fn a_node_that_is_alone_renews_its_key_and_is_restored() {
+fn single_node_renews_its_key_and_can_be_restored() {
     let mut cluster = Cluster::start(Shape { nodes: 1, ..SHAPE });
     wait_for_renewals(&cluster, &[0]);
     cluster.stop_node(1);
@@ -63,7 +63,7 @@ fn a_node_that_is_alone_renews_its_key_and_is_restored() {
 }
 
 #[test]
-fn a_wrong_name_takes_no_node_down_and_restored_nodes_wait_for_the_secrets() {
+fn restore_under_wrong_name_is_harmless_and_nodes_wait_for_secrets() {
     let mut cluster = Cluster::start(SHAPE);
     wait_for_renewals(&cluster, &[0, 0, 0]);
     let archive = cluster.dir().with_file_name("archive");
@@ -100,16 +100,16 @@ fn restore_n3_on_the_machine_of_n2(cluster: &Cluster) {
     fs::write(&file, swapped).expect("it can be written");
     let mut tool = Command::new(directory().join("holdfast"));
     let refused = tool.arg("--config").arg(&file).args(["node", "restore", "n3"]).output();
-    judge(&refused.expect("it runs"), 1, "run holdfast node restore n2").unwrap();
+    check_output(&refused.expect("it runs"), 1, "run holdfast node restore n2").unwrap();
 
     let mut carried = vec!["node", "restore", "n3", "--out", dir.to_str().expect("UTF-8")];
-    judge(&cluster.tool(&carried), 1, "node n3 still answers").unwrap();
+    check_output(&cluster.tool(&carried), 1, "node n3 still answers").unwrap();
     carried.push("--accept-risk");
     with_recovery_key(cluster, &carried);
     // It has the same ports as the real n3, so it did not get as far as opening one.
     let mut node = Command::new(directory().join("holdfast-node"));
     let ended = node.arg("--config").arg(&file).args(["--node", "n3"]).output();
-    judge(&ended.expect("it runs"), 1, "shelf1 belongs to node n2").unwrap();
+    check_output(&ended.expect("it runs"), 1, "shelf1 belongs to node n2").unwrap();
 
     let refused = String::from_utf8(cluster.tool(&["node", "restore", "n2"]).stderr).expect("UTF-8");
     assert!(refused.contains("has the files of n3, not of n2"), "{refused}");
@@ -153,12 +153,17 @@ fn renew_while_a_node_is_away(cluster: &mut Cluster) {
 }
 
 /// No directory is readable here, so only the inventories know the keys.
-fn a_former_key_opens_nothing(cluster: &mut Cluster) {
+fn former_key_is_rejected(cluster: &mut Cluster) {
     cluster.kill_all(&[1, 2, 3]);
     let (renewed, aside) = (cluster.node_dir(2).join(RENEWED), cluster.dir().join(RENEWED));
     fs::rename(&renewed, &aside).expect("it is on the same disk");
     cluster.start_node(2);
-    eventually(cluster, "shelf show n2/shelf1", 1, "shows a key that no longer counts");
+    eventually(
+        cluster,
+        "shelf show n2/shelf1",
+        1,
+        "presented a key that is no longer valid",
+    );
     cluster.start_node(3);
     until("n2 is told", || !cluster.is_running(2));
     let log = fs::read_to_string(cluster.node_dir(2).join("log")).expect("it has one");
@@ -188,7 +193,7 @@ fn a_new_certificate_replaces_the_key(cluster: &mut Cluster) {
     wait_for_renewals(cluster, &[1, 0, 0]);
     cluster.stop_node(2);
     swap();
-    judge(
+    check_output(
         &node_program(cluster, 2, &[]),
         78,
         "the key of node n2 no longer counts",
@@ -197,17 +202,17 @@ fn a_new_certificate_replaces_the_key(cluster: &mut Cluster) {
     swap();
     cluster.start_node(2);
     cluster.wait_until_up(2);
-    cluster.wait_until_whole();
+    cluster.wait_until_fully_replicated();
 }
 
-fn a_refused_node_has_no_key_that_opens_anything(cluster: &Cluster) {
-    let program = MailProgram::shared_by(cluster, 3, 1);
+fn keys_of_refused_node_are_rejected(cluster: &Cluster) {
+    let program = MailClient::shared_by(cluster, 3, 1);
     eventually(cluster, "node refuse n3 --accept-risk", 0, "is refused");
     until("n3 stops", || !cluster.is_running(3));
     assert!(is_answered(cluster, &cluster.dir().join("admin"), "admin"));
     assert!(!is_answered(cluster, &cluster.node_dir(3), "node"));
     until("n1 has other ticket keys", || !program.resumes(cluster, 1));
-    MailProgram::shared_by(cluster, 1, 2);
+    MailClient::shared_by(cluster, 1, 2);
 }
 
 fn start_a_month_later(cluster: &mut Cluster, node: u16) {
@@ -235,9 +240,9 @@ fn wait_for_renewals(cluster: &Cluster, wanted: &[u32]) {
 }
 
 fn with_recovery_key(cluster: &Cluster, arguments: &[&str]) {
-    let said = cluster.said("recovery key of this cluster");
+    let said = cluster.output_line_starting_with("recovery key of this cluster");
     let (_, key) = said.rsplit_once(' ').expect("a key");
-    judge(&cluster.tool_reading(key, arguments), 0, "").unwrap();
+    check_output(&cluster.tool_with_stdin(key, arguments), 0, "").unwrap();
 }
 
 fn connect(config: Arc<ClientConfig>, port: u16) -> StreamOwned<ClientConnection, TcpStream> {
@@ -255,9 +260,9 @@ fn is_answered(cluster: &Cluster, dir: &Path, name: &str) -> bool {
 }
 
 /// A client of IMAP over TLS that keeps its latest tickets.
-struct MailProgram(Arc<ClientConfig>);
+struct MailClient(Arc<ClientConfig>);
 
-impl MailProgram {
+impl MailClient {
     /// Waits until a session with one node resumes at the other, and returns the client that did so.
     #[track_caller]
     fn shared_by(cluster: &Cluster, first: u16, second: u16) -> Self {
@@ -271,7 +276,7 @@ impl MailProgram {
                 .then_some(program)
                 .ok_or(())
         };
-        patiently(|()| true, attempt).expect("both nodes have the same ticket keys")
+        retry_while_temporary(|()| true, attempt).expect("both nodes have the same ticket keys")
     }
 
     fn resumes(&self, cluster: &Cluster, node: u16) -> bool {

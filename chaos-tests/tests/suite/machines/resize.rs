@@ -5,12 +5,12 @@ use std::fs;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 
-use chaos_tests::process::client::{Imap, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Imap, retry_while_temporary};
 use chaos_tests::process::limits::LOOK_EVERY;
 use chaos_tests::process::{Cluster, Programs, Shape};
 use serde_json::Value;
 
-use super::{USER, deliver, eventually, expect, join, judge, until};
+use super::{USER, check_output, deliver, eventually, expect, join, until};
 
 const NEW_USER: &str = "new@demo.test";
 
@@ -50,11 +50,11 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
 
     expect(&cluster, "group resize --replicas 5 --groups 2", 0, "mail groups: 2");
     wait_for_voters(&cluster, &[5, 5, 5]);
-    let added = cluster.tool_reading(
+    let added = cluster.tool_with_stdin(
         "a-long-password",
         &["account", "add", NEW_USER, "--password-stdin", "--json"],
     );
-    judge(&added, 0, "\"group\": 2").unwrap();
+    check_output(&added, 0, "\"group\": 2").unwrap();
     expect(&cluster, "group resize --directory 3", 1, "--accept-risk");
     expect(
         &cluster,
@@ -76,7 +76,7 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
         sizes(&cluster.status().0)[1..] == [1, 1]
     });
     for (node, user, password, count) in [(2, USER, "demo", taken), (3, NEW_USER, "a-long-password", 0)] {
-        let shown = patiently(Trouble::is_temporary, || {
+        let shown = retry_while_temporary(ClientError::is_temporary, || {
             Imap::log_in(cluster.port(node, 143), user, password)?.select("INBOX")
         });
         assert_eq!(shown.expect("it is served").exists, count);
@@ -115,5 +115,5 @@ fn wait_for_voters(cluster: &Cluster, voters: &[usize]) {
         let is_so = code == Some(0) && sizes(&status) == voters && !groups.contains("learner");
         is_so.then_some(()).ok_or(groups)
     };
-    patiently(|_| true, look).expect("the goal is reached");
+    retry_while_temporary(|_| true, look).expect("the goal is reached");
 }

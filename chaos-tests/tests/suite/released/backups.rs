@@ -8,8 +8,8 @@ use std::process::Command;
 use chaos_tests::process;
 use serde_json::Value;
 
-use super::recorded::says;
-use super::{archives, done};
+use super::recorded::contains_recorded;
+use super::{archives, assert_success};
 
 #[test]
 fn the_backup_of_each_release_decrypts_and_replays_as_it_did() {
@@ -17,7 +17,7 @@ fn the_backup_of_each_release_decrypts_and_replays_as_it_did() {
         let dir = tempfile::tempdir().expect("a directory can be made");
         let run = |command: &mut Command| {
             let output = command.current_dir(dir.path()).output().expect("it runs");
-            done(&output);
+            assert_success(&output);
             output.stdout
         };
         run(Command::new("tar").args(["--zstd", "-xf"]).arg(&packed));
@@ -27,6 +27,6 @@ fn the_backup_of_each_release_decrypts_and_replays_as_it_did() {
         let recorded = fs::read(dir.path().join("checked.json")).expect("it was packed");
         let [told, recorded] = [told, recorded].map(|json| serde_json::from_slice::<Value>(&json).expect("JSON"));
         assert!(recorded["replayed"]["messages"].as_u64() > Some(0), "{recorded}");
-        assert!(says(&told, &recorded), "{}: {told:#}", packed.display());
+        assert!(contains_recorded(&told, &recorded), "{}: {told:#}", packed.display());
     }
 }

@@ -4,16 +4,18 @@ use std::fs::{self, File};
 use std::path::Path;
 use std::process::{Child, Command};
 
-use chaos_tests::clients::{Place, Python};
-use chaos_tests::process::client::{Imap, patiently};
+use chaos_tests::clients::{Endpoint, Python};
+use chaos_tests::process::client::{Imap, retry_while_temporary};
 use chaos_tests::process::{Cluster, directory};
 use chaos_tests::sending::{Receiver, relay_to, send};
-use cluster_config::FoundingPlan;
+use cluster_config::BootstrapPlan;
 use cluster_config::restored::SOURCE_FILE;
 use serde_json::{Value, json};
 
 use super::recorded::Recorded;
-use super::{PASSWORD, assert_not_forgotten, assert_remembered, assert_told, done, let_everybody_in, raise};
+use super::{
+    PASSWORD, assert_mail_intact, assert_still_queued, assert_success, assert_tool_output, raise, reinstate_accounts,
+};
 
 fn text(path: &Path) -> &str {
     path.to_str().expect("UTF-8")
@@ -23,7 +25,7 @@ fn text(path: &Path) -> &str {
 fn back_up(cluster: &Cluster) -> String {
     let place = cluster.dir().with_file_name("backup");
     fs::create_dir(&place).expect("a directory can be made");
-    done(&cluster.tool(&["backup", "run", "--to", text(&place)]));
+    assert_success(&cluster.tool(&["backup", "run", "--to", text(&place)]));
     text(&place).to_owned()
 }
 
@@ -32,11 +34,15 @@ pub(super) fn on_one_node_with_the_backup_key(cluster: &mut Cluster) {
     let place = back_up(cluster);
     let key = cluster.destroy_all_nodes(1, 3).join("admin/backup.key");
     cluster.start_demo_with(&["--restore-from", &place, "--key", text(&key)]);
-    assert!(cluster.said("recovery key").contains("shown this once"));
+    assert!(
+        cluster
+            .output_line_starting_with("recovery key")
+            .contains("shown this once")
+    );
 }
 
 fn wait_for(what: &str, holds: impl Fn() -> bool) {
-    patiently(|()| true, || holds().then_some(()).ok_or(())).expect(what);
+    retry_while_temporary(|()| true, || holds().then_some(()).ok_or(())).expect(what);
 }
 
 /// Returns the Message-IDs of outbound mail that is queued for this reason.
@@ -55,9 +61,9 @@ fn append(cluster: &Cluster) -> u32 {
 }
 
 /// A node of the former cluster, until this is dropped.
-struct Former(Child);
+struct FormerNode(Child);
 
-impl Drop for Former {
+impl Drop for FormerNode {
     fn drop(&mut self) {
         let _ = self.0.kill();
         let _ = self.0.wait();
@@ -72,7 +78,7 @@ fn assert_refused(former: &Path) {
     command
         .args(["--node", "n3"])
         .stderr(File::create(&log).expect("a new file"));
-    let _node = Former(command.spawn().expect("it starts"));
+    let _node = FormerNode(command.spawn().expect("it starts"));
     wait_for("the handshake fails", || {
         let log = fs::read_to_string(&log).expect("it is there");
         log.lines()
@@ -81,47 +87,47 @@ fn assert_refused(former: &Path) {
 }
 
 #[test]
-fn a_cluster_comes_back_from_its_backup_and_the_recovery_key_and_sends_nothing_twice() {
+fn cluster_is_rebuilt_from_backup_and_recovery_key_without_resending() {
     let released = Path::new(env!("CARGO_MANIFEST_DIR")).join("released");
     let recorded = Recorded::read(&released.join("66f3db8.txt"));
-    let (people, relay) = (recorded.people(), Receiver::start().expect("a port is free"));
+    let (people, relay) = (recorded.accounts(), Receiver::start().expect("a port is free"));
     let mut cluster = Cluster::unpack(&released.join("66f3db8.tar.zst"));
     super::renew_certificates(&cluster, &recorded.recovery_key);
     relay_to(&cluster, relay.port);
     cluster.start_demo();
-    assert_not_forgotten(&cluster, &recorded);
-    let_everybody_in(&cluster, &recorded);
-    done(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
+    assert_still_queued(&cluster, &recorded);
+    reinstate_accounts(&cluster, &recorded);
+    assert_success(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
     raise(&cluster);
 
     relay.defer(true);
     (1..=2).for_each(|number| send(&cluster, 1, number));
     let both = [json!("1@demo.test"), json!("2@demo.test")];
     wait_for("both are deferred", || queued(&cluster, "deferred") == both);
-    let facts = Python::remember(&Place::new(&cluster, 1, cluster.dir()), &people);
-    let dkim_keys = |cluster: &Cluster| cluster.told(&["dkim", "show"])["keys"].clone();
+    let facts = Python::cacheable_facts(&Endpoint::new(&cluster, 1, cluster.dir()), &people);
+    let dkim_keys = |cluster: &Cluster| cluster.tool_json(&["dkim", "show"])["keys"].clone();
     wait_for("there are DKIM keys", || dkim_keys(&cluster)[0].is_object());
     let keys = dkim_keys(&cluster);
     let place = back_up(&cluster);
     let moment = jiff::Timestamp::now().to_string();
     let lost_uid = append(&cluster);
     relay.defer(false);
-    done(&cluster.tool(&["queue", "retry", "1@demo.test"]));
+    assert_success(&cluster.tool(&["queue", "retry", "1@demo.test"]));
     assert_eq!(relay.arrivals_with(1), [(1, 1)]);
 
     let former = cluster.destroy_all_nodes(2, 2);
     relay_to(&cluster, relay.port);
     let restore = ["backup", "restore", &place, "--cluster", "--at", &moment];
-    done(&cluster.tool_reading(&recorded.recovery_key, &restore));
+    assert_success(&cluster.tool_with_stdin(&recorded.recovery_key, &restore));
     let refusal = cluster.run_failing_node(1, &cluster.file());
     assert!(refusal.contains("--init-shelves"), "{refusal}");
     cluster.start_demo();
     assert!(!cluster.node_dir(1).join(SOURCE_FILE).exists());
-    let [old, new] = [former.join("n1"), cluster.node_dir(1)].map(|dir| FoundingPlan::load(&dir).expect("a plan"));
+    let [old, new] = [former.join("n1"), cluster.node_dir(1)].map(|dir| BootstrapPlan::load(&dir).expect("a plan"));
     assert!(new.cluster != old.cluster && new.groups[0].replicas[0].id > old.next_replica);
     assert_refused(&former);
-    assert_told(&cluster, &recorded, &["queue", "account", "trace", "events"]);
-    assert_remembered(&cluster, &people, &facts);
+    assert_tool_output(&cluster, &recorded, &["queue", "account", "trace", "events"]);
+    assert_mail_intact(&cluster, &people, &facts);
     assert!(append(&cluster) > lost_uid);
 
     assert_eq!(queued(&cluster, "restored"), both);
@@ -130,16 +136,16 @@ fn a_cluster_comes_back_from_its_backup_and_the_recovery_key_and_sends_nothing_t
     drop(cluster.tool(&["queue", "retry", "--reason", "restored"]));
     send(&cluster, 2, 3);
     assert_eq!(relay.arrivals_with(3), [(1, 1), (3, 1)]);
-    done(&cluster.tool(&["queue", "remove", "1@demo.test"]));
-    done(&cluster.tool(&["queue", "release", "--reason", "restored"]));
+    assert_success(&cluster.tool(&["queue", "remove", "1@demo.test"]));
+    assert_success(&cluster.tool(&["queue", "release", "--reason", "restored"]));
     assert_eq!(relay.arrivals_with(2), [(1, 1), (2, 1), (3, 1)]);
 
     assert_eq!(dkim_keys(&cluster), keys);
-    done(&cluster.tool(&["check"]));
+    assert_success(&cluster.tool(&["check"]));
     // The same recovery key unlocks the new CA, and the new cluster can be backed up.
     super::renew_certificates(&cluster, &recorded.recovery_key);
-    assert!(cluster.told(&["backup", "status"])["place"].is_null());
+    assert!(cluster.tool_json(&["backup", "status"])["place"].is_null());
     let next = cluster.dir().with_file_name("next");
     fs::create_dir(&next).expect("a directory can be made");
-    done(&cluster.tool(&["backup", "run", "--to", text(&next)]));
+    assert_success(&cluster.tool(&["backup", "run", "--to", text(&next)]));
 }

@@ -45,18 +45,18 @@ impl Recorded {
     }
 
     /// Accounts whose mail was recorded.
-    pub(super) fn people(&self) -> BTreeSet<&str> {
+    pub(super) fn accounts(&self) -> BTreeSet<&str> {
         let facts = self.facts.iter();
         facts.filter_map(|fact| Some(fact.split_once(' ')?.0)).collect()
     }
 }
 
 /// Whether `row` contains everything in `recorded`. Later releases may add more.
-pub(super) fn says(row: &Value, recorded: &Value) -> bool {
+pub(super) fn contains_recorded(row: &Value, recorded: &Value) -> bool {
     match (row, recorded) {
         (Value::Object(row), Value::Object(recorded)) => recorded
             .iter()
-            .all(|(key, value)| row.get(key).is_some_and(|now| says(now, value))),
+            .all(|(key, value)| row.get(key).is_some_and(|now| contains_recorded(now, value))),
         _ => row == recorded,
     }
 }

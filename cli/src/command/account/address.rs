@@ -3,7 +3,7 @@
 use clap::Subcommand;
 use cluster_config::admin::{AddAddress, RemoveAddress};
 
-use super::{ask, changed};
+use super::{call_for_account, report_change};
 use crate::admin_client::AdminClient;
 use crate::command::{Global, domain};
 
@@ -35,23 +35,23 @@ pub(in crate::command) enum Address {
 pub(super) fn run(global: &Global, client: &AdminClient, change: &Address) -> anyhow::Result<()> {
     match change {
         Address::Add { account, address } => {
-            global.block_on(domain::expect(client, address))??;
+            global.block_on(domain::check_new_address(client, address))??;
             let call = AddAddress {
                 account: account.clone(),
                 address: address.clone(),
             };
-            ask(global, client, &call)?;
-            changed(global, address, "added", &format!("is an address of {account} now"))
+            call_for_account(global, client, &call)?;
+            report_change(global, address, "added", &format!("is an address of {account} now"))
         }
         Address::Remove { address } => {
-            ask(
+            call_for_account(
                 global,
                 client,
                 &RemoveAddress {
                     address: address.clone(),
                 },
             )?;
-            changed(global, address, "removed", "no longer belongs to an account")
+            report_change(global, address, "removed", "no longer belongs to an account")
         }
     }
 }

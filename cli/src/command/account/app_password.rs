@@ -3,7 +3,7 @@
 use clap::Subcommand;
 use cluster_config::admin::{ListAppPasswords, RevokeAppPasswords};
 
-use super::changed;
+use super::report_change;
 use crate::admin_client::AdminClient;
 use crate::command::Global;
 use crate::output::{self, Rows};
@@ -44,13 +44,13 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &AppPassword) 
                 address: address.clone(),
                 name: name.clone(),
             };
-            global.block_on(client.anywhere(&call))??;
+            global.block_on(client.call_any(&call))??;
             match name {
                 Some(name) => {
                     let text = format!("no longer has the app password {name:?}");
-                    changed(global, address, "app password revoked", &text)
+                    report_change(global, address, "app password revoked", &text)
                 }
-                None => changed(global, address, "app passwords revoked", "has no app password now"),
+                None => report_change(global, address, "app passwords revoked", "has no app password now"),
             }
         }
     }
@@ -58,7 +58,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &AppPassword) 
 
 fn list(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<()> {
     let address = address.to_owned();
-    let all = global.block_on(client.anywhere(&ListAppPasswords { address }))??;
+    let all = global.block_on(client.call_any(&ListAppPasswords { address }))??;
     if global.json {
         return output::json(&all);
     }
@@ -70,6 +70,6 @@ fn list(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<
         kind: None,
         header: &["NAME", "MADE (UTC)", "LAST USED (UTC)"],
         rows: &rows.collect::<Vec<_>>(),
-        none: "the account has no app password",
+        empty_text: "the account has no app password",
     })?)
 }

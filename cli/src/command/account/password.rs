@@ -4,20 +4,20 @@ use std::io::{Read, stdin};
 
 use anyhow::{Context, bail};
 use cluster_config::admin::Password;
-use cluster_config::{ClusterConfig, text, weakness};
+use cluster_config::{ClusterConfig, password_weakness, text};
 
 use crate::command::note;
 use crate::limits::PASSWORD_BYTES_MAX;
 
 /// Where a password comes from.
 #[derive(clap::Args)]
-pub(crate) struct PasswordFrom {
+pub(crate) struct PasswordSource {
     /// Read the password as one line from standard input instead of prompting on the terminal
     #[arg(long)]
     password_stdin: bool,
 }
 
-impl PasswordFrom {
+impl PasswordSource {
     /// Reads the password for the account with this address.
     pub(super) fn read(&self, config: &ClusterConfig, address: &str) -> anyhow::Result<Password> {
         let password = if self.password_stdin {
@@ -25,7 +25,7 @@ impl PasswordFrom {
             let line = line.context("read the password from standard input")?;
             if text::trimmed(&line) != line {
                 note("the password begins or ends with a blank or an invisible character, which is part of it");
-            } else if let Some(odd) = text::lookalike(&line) {
+            } else if let Some(odd) = text::describe_lookalike(&line) {
                 note(&format!("the password has {odd}, which is part of it"));
             }
             line
@@ -46,7 +46,7 @@ impl PasswordFrom {
                 "the password is empty, and nothing was changed: give one on the terminal, or as one line with --password-stdin"
             );
         }
-        match weakness(&password, address) {
+        match password_weakness(&password, address) {
             Some(why) if config.refuse_weak_passwords => {
                 bail!("the password of {address} {why}, and nothing was changed: try some unrelated words")
             }

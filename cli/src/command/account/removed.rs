@@ -3,10 +3,10 @@
 use std::io::{IsTerminal, stderr, stdin};
 
 use anyhow::{bail, ensure};
-use cluster_config::admin::{AccountMade, EraseAccount, ListRemoved, RemovedRow, RestoreAccount};
+use cluster_config::admin::{AccountCreated, EraseAccount, ListRemoved, RemovedRow, RestoreAccount};
 use cluster_config::text;
 
-use super::{Made, PasswordFrom};
+use super::{CreatedAccount, PasswordSource};
 use crate::admin_client::AdminClient;
 use crate::command::{Changed, Global, backup};
 use crate::output::{self, Cell, Rows, Tone};
@@ -18,7 +18,7 @@ pub(in crate::command) async fn all(client: &AdminClient) -> anyhow::Result<Vec<
     let mut all: Vec<RemovedRow> = Vec::new();
     loop {
         let after = all.last().map(|last| last.account);
-        let page = client.anywhere(&ListRemoved { after }).await?;
+        let page = client.call_any(&ListRemoved { after }).await?;
         let is_last = page.rows.is_empty() || !page.more;
         all.extend(page.rows);
         if is_last {
@@ -42,7 +42,7 @@ pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> 
             "MORE ADDRESSES",
         ],
         rows: &all.iter().map(row).collect::<Vec<_>>(),
-        none: "no removed account has mail that is still kept",
+        empty_text: "no removed account has mail that is still kept",
     })?;
     Ok(())
 }
@@ -63,37 +63,37 @@ pub(super) fn restore(
     global: &Global,
     client: &AdminClient,
     account: &str,
-    password: &PasswordFrom,
+    password: &PasswordSource,
 ) -> anyhow::Result<()> {
     // Look up the account before prompting for the password.
-    let removed = meant(global.block_on(all(client))??, account)?;
+    let removed = find_removed(global.block_on(all(client))??, account)?;
     let call = RestoreAccount {
         account: removed.account,
         password: password.read(client.config(), account)?,
     };
-    let made: AccountMade = global.block_on(client.anywhere(&call))??;
+    let made: AccountCreated = global.block_on(client.call_any(&call))??;
     let what = name(&removed);
     let text = format!("{what} is restored, with its mail and the new password");
     let changed = Changed { what, done: "restored" };
-    global.done(&text, &Made { changed, made })
+    global.report_done(&text, &CreatedAccount { changed, made })
 }
 
-pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_sure: bool) -> anyhow::Result<()> {
-    let removed = meant(global.block_on(all(client))??, account)?;
-    if !is_sure && stdin().is_terminal() && stderr().is_terminal() {
+pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_confirmed: bool) -> anyhow::Result<()> {
+    let removed = find_removed(global.block_on(all(client))??, account)?;
+    if !is_confirmed && stdin().is_terminal() && stderr().is_terminal() {
         confirm(&removed)?;
     }
     let call = EraseAccount {
         account: removed.account,
     };
-    global.block_on(client.anywhere(&call))??;
-    backup::note_what_it_keeps(global, client);
+    global.block_on(client.call_any(&call))??;
+    backup::warn_backup_retains_mail(global, client);
     let what = name(&removed);
     let text = format!(
         "the mail of {what} is being erased, with the deleted mail that was kept for undelete; \
         holdfast account list --removed shows it until that is finished"
     );
-    global.done(&text, &Changed { what, done: "erased" })
+    global.report_done(&text, &Changed { what, done: "erased" })
 }
 
 fn confirm(removed: &RemovedRow) -> anyhow::Result<()> {
@@ -109,13 +109,13 @@ fn name(removed: &RemovedRow) -> &str {
 }
 
 /// The removed account that has this number, or had this address.
-fn meant(all: Vec<RemovedRow>, account: &str) -> anyhow::Result<RemovedRow> {
-    let is_meant = |removed: &RemovedRow| {
+fn find_removed(all: Vec<RemovedRow>, account: &str) -> anyhow::Result<RemovedRow> {
+    let is_match = |removed: &RemovedRow| {
         let mut addresses = removed.addresses.iter();
         removed.account.to_string() == account || addresses.any(|address| address.eq_ignore_ascii_case(account))
     };
-    let kept = all.into_iter().filter(|removed| removed.kept_until_ms.is_some());
-    let mut found: Vec<RemovedRow> = kept.filter(is_meant).collect();
+    let retained = all.into_iter().filter(|removed| removed.kept_until_ms.is_some());
+    let mut found: Vec<RemovedRow> = retained.filter(is_match).collect();
     match (found.pop(), found.len()) {
         (Some(one), 0) => Ok(one),
         (Some(_), others) => bail!(
@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_removed_account_is_named_by_its_number_where_its_address_does_not_say_which() {
+    fn ambiguous_removed_address_requires_the_account_number() {
         let removed = |account, address: &str, kept_until_ms| RemovedRow {
             account,
             addresses: vec![address.to_owned()],
@@ -146,7 +146,7 @@ mod tests {
                 removed(10, "bob@a.org", Some(3)),
             ]
         };
-        let found = |account: &str| meant(all(), account).map(|removed| removed.account);
+        let found = |account: &str| find_removed(all(), account).map(|removed| removed.account);
         assert_eq!(found("7").unwrap(), 7);
         assert_eq!(found("Bob@a.org").unwrap(), 10, "the other one cannot be had any more");
         assert!(

@@ -3,7 +3,7 @@
 use clap::{Args, Subcommand};
 use cluster_config::admin::{ListForeignFrom, ListSendAs, SetSendAs};
 
-use super::changed;
+use super::report_change;
 use crate::admin_client::AdminClient;
 use crate::command::Global;
 use crate::output::{self, Rows};
@@ -52,10 +52,10 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &SendAs) -> an
         from: from.clone(),
         allowed,
     };
-    global.block_on(client.anywhere(&call))??;
+    global.block_on(client.call_any(&call))??;
     match allowed {
-        true => changed(global, account, "right added", &format!("may send as {from}")),
-        false => changed(
+        true => report_change(global, account, "right added", &format!("may send as {from}")),
+        false => report_change(
             global,
             account,
             "right removed",
@@ -65,7 +65,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &SendAs) -> an
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let rights = global.block_on(client.anywhere(&ListSendAs {}))??;
+    let rights = global.block_on(client.call_any(&ListSendAs {}))??;
     if global.json {
         return output::json(&rights);
     }
@@ -74,12 +74,12 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["ACCOUNT", "MAY SEND AS"],
         rows: &rows.collect::<Vec<_>>(),
-        none: "no account has a send-as right",
+        empty_text: "no account has a send-as right",
     })?)
 }
 
 fn missing(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let notes = global.block_on(client.anywhere(&ListForeignFrom {}))??;
+    let notes = global.block_on(client.call_any(&ListForeignFrom {}))??;
     if global.json {
         return output::json(&notes);
     }
@@ -95,6 +95,6 @@ fn missing(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["ACCOUNT", "FROM", "CLIENT", "SEEN"],
         rows: &rows.collect::<Vec<_>>(),
-        none: "no account has used a From address without a right",
+        empty_text: "no account has used a From address without a right",
     })?)
 }

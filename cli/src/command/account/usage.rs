@@ -6,20 +6,20 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::process::ExitCode;
 
-use cluster_config::admin::{AccountRow, GetUsage, ListOutward, UsageRow};
+use cluster_config::admin::{AccountRow, GetUsage, ListOutboundSettings, UsageRow};
 use futures::StreamExt;
 use serde::Serialize;
 
-use super::outward;
+use super::outbound;
 use crate::admin_client::{AdminClient, CallError};
-use crate::command::{Global, note, parts};
-use crate::exit::FOUND;
+use crate::command::{Global, note, partial_results};
+use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{USAGE_CALLS_AT_ONCE, USAGES_PER_CALL};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// An account and its usage.
 #[derive(Serialize)]
-struct Measured {
+struct AccountUsage {
     #[serde(flatten)]
     row: AccountRow,
     #[serde(flatten)]
@@ -28,28 +28,30 @@ struct Measured {
 
 pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<ExitCode> {
     let row = super::find(global, client, address)?;
-    let (usage, status) = match global.block_on(of_group(client, row.group, vec![row.account]))? {
+    let (usage, status) = match global.block_on(fetch_group_usage(client, row.group, vec![row.account]))? {
         Ok(rows) => (rows.first().map(|(_, usage)| *usage), ExitCode::SUCCESS),
         Err(error) => {
             note(&error.to_string());
-            (None, FOUND.into())
+            (None, NEEDS_ATTENTION.into())
         }
     };
     if global.json {
-        return output::json(&Measured { row, usage }).map(|()| status);
+        return output::json(&AccountUsage { row, usage }).map(|()| status);
     }
     let [used, quota, full, messages] = cells(usage);
     let source = if row.quota_bytes.is_some() { "account" } else { "policy" };
     // An older node does not support the call.
-    let outward = global.block_on(client.anywhere(&ListOutward {}))?.unwrap_or_default();
+    let outward = global
+        .block_on(client.call_any(&ListOutboundSettings {}))?
+        .unwrap_or_default();
     let own = outward.iter().find(|own| row.addresses.contains(&own.address));
     let deleted = usage.and_then(|usage| usage.deleted_bytes.zip(usage.deleted_messages));
     let optional = [
         deleted.map(|(bytes, _)| ("deleted and kept", output::bytes(bytes).into())),
         deleted.map(|(_, messages)| ("deleted messages", messages.to_string().into())),
-        own.and_then(outward::forwarding)
+        own.and_then(outbound::forwarding)
             .map(|text| ("forwarded to", text.into())),
-        own.and_then(outward::allowance).map(|text| ("allowance", text.into())),
+        own.and_then(outbound::allowance).map(|text| ("allowance", text.into())),
     ];
     let fields = [
         ("addresses", row.addresses.join(" ").into()),
@@ -68,7 +70,7 @@ pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyh
         kind: None,
         header: &["FIELD", "VALUE"],
         rows: &fields.map(|(name, value)| vec![name.into(), value]).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })?;
     Ok(status)
 }
@@ -84,23 +86,23 @@ pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<Exit
                 "ADDRESS", "USED", "QUOTA", "FULL", "MESSAGES", "STATE", "GROUP", "DELETED",
             ],
             rows: &accounts.into_iter().map(row).collect::<Vec<_>>(),
-            none: "there is no account yet: holdfast account add ADDRESS creates one",
+            empty_text: "there is no account yet: holdfast account add ADDRESS creates one",
         })?;
     }
     Ok(failed.unwrap_or(ExitCode::SUCCESS))
 }
 
-async fn largest_first(client: &AdminClient) -> anyhow::Result<(Vec<Measured>, Option<ExitCode>)> {
+async fn largest_first(client: &AdminClient) -> anyhow::Result<(Vec<AccountUsage>, Option<ExitCode>)> {
     let rows = super::all(client).await?;
     let mut groups: BTreeMap<u32, Vec<u64>> = BTreeMap::new();
     for row in &rows {
         groups.entry(row.group).or_default().push(row.account);
     }
-    let asked = futures::stream::iter(groups).map(|(group, accounts)| of_group(client, group, accounts));
-    let (replies, failed) = parts::replies(asked.buffer_unordered(USAGE_CALLS_AT_ONCE).collect().await)?;
-    let known: BTreeMap<_, _> = replies.into_iter().flatten().collect();
-    let measured = |row: AccountRow| Measured {
-        usage: known.get(&row.account).copied(),
+    let calls = futures::stream::iter(groups).map(|(group, accounts)| fetch_group_usage(client, group, accounts));
+    let (replies, failed) = partial_results::replies(calls.buffer_unordered(USAGE_CALLS_AT_ONCE).collect().await)?;
+    let usages: BTreeMap<_, _> = replies.into_iter().flatten().collect();
+    let measured = |row: AccountRow| AccountUsage {
+        usage: usages.get(&row.account).copied(),
         row,
     };
     let mut accounts: Vec<_> = rows.into_iter().map(measured).collect();
@@ -108,15 +110,19 @@ async fn largest_first(client: &AdminClient) -> anyhow::Result<(Vec<Measured>, O
     Ok((accounts, failed))
 }
 
-async fn of_group(client: &AdminClient, group: u32, accounts: Vec<u64>) -> Result<Vec<(u64, UsageRow)>, CallError> {
+async fn fetch_group_usage(
+    client: &AdminClient,
+    group: u32,
+    accounts: Vec<u64>,
+) -> Result<Vec<(u64, UsageRow)>, CallError> {
     let mut all = Vec::new();
     for accounts in accounts.chunks(USAGES_PER_CALL).map(<[u64]>::to_vec) {
-        all.extend(client.anywhere(&GetUsage { group, accounts }).await?);
+        all.extend(client.call_any(&GetUsage { group, accounts }).await?);
     }
     Ok(all)
 }
 
-fn row(Measured { row, usage }: Measured) -> Vec<Cell> {
+fn row(AccountUsage { row, usage }: AccountUsage) -> Vec<Cell> {
     let address = row.addresses.into_iter().next().unwrap_or_default().into();
     let [used, quota, full, messages] = cells(usage);
     let (state, group) = (row.state.into(), row.group.to_string().into());

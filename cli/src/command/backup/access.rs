@@ -12,8 +12,9 @@ use backup_archive::{Archive, ArchiveError, BackupKey, InvalidBackupKey, Label};
 use clap::Args;
 use cluster_config::{ClusterConfig, text};
 
+use crate::bootstrap;
+use crate::bootstrap::RecoveryKey;
 use crate::command::{Global, note};
-use crate::found::{self, RecoveryKey};
 
 const HEADING: &str = "Archive location options";
 const KEY_FILE: &str = "backup.key";
@@ -23,7 +24,7 @@ const OPENSSH_KEY: (&str, &str) = ("b3BlbnNzaC1rZXktdjEAAAAA", "BG5vbmU");
 
 /// Options for connecting to an archive location.
 #[derive(Args)]
-pub(in crate::command) struct PlaceOptions {
+pub(in crate::command) struct LocationOptions {
     /// Log in with this private key, ignoring your SSH configuration and agent; nodes require one
     #[arg(long, value_name = "FILE", help_heading = HEADING)]
     ssh_key: Option<PathBuf>,
@@ -47,10 +48,10 @@ pub(in crate::command) struct PlaceOptions {
     s3_ca: Option<PathBuf>,
 }
 
-impl PlaceOptions {
+impl LocationOptions {
     /// Builds a self-contained credential that nodes can use on any machine.
     pub(super) fn credential(&self, address: &Address) -> anyhow::Result<Credential> {
-        let (for_ssh, for_s3) = self.kinds();
+        let (for_ssh, for_s3) = self.given_kinds();
         match address {
             Address::Dir(_) if !for_ssh && !for_s3 => Ok(Credential::default()),
             Address::Ssh(ssh) if !for_s3 => self.ssh(ssh),
@@ -60,7 +61,7 @@ impl PlaceOptions {
     }
 
     /// Whether SSH options, and whether S3 options, were given.
-    fn kinds(&self) -> (bool, bool) {
+    fn given_kinds(&self) -> (bool, bool) {
         let for_s3 = self.s3_key_id.is_some() || self.s3_endpoint.is_some();
         let for_s3 = for_s3 || self.s3_region.is_some() || self.s3_ca.is_some();
         (self.ssh_key.is_some() || self.known_hosts.is_some(), for_s3)
@@ -68,7 +69,7 @@ impl PlaceOptions {
 
     /// Whether any of the options was given.
     pub(super) fn is_given(&self) -> bool {
-        self.kinds() != (false, false)
+        self.given_kinds() != (false, false)
     }
 
     /// Builds a credential for this user on this machine. Without `--ssh-key`, the user's SSH configuration and agent apply.
@@ -120,7 +121,7 @@ impl PlaceOptions {
                 texts.collect::<anyhow::Result<Vec<_>>>()?.join("\n")
             }
         };
-        for name in address.known_as() {
+        for name in address.known_hosts_names() {
             let lines = lines_for(&name, &known).context("run ssh-keygen (package openssh-client)")?;
             if !lines.is_empty() {
                 return Ok(lines);
@@ -181,11 +182,11 @@ fn private_key(saved: &str) -> anyhow::Result<String> {
         "it is not an OpenSSH private key; the private key is the file without .pub"
     );
     let (begins, no_cipher) = OPENSSH_KEY;
-    let is_locked = key
+    let has_passphrase = key
         .split_once(begins)
         .is_some_and(|(_, rest)| !rest.starts_with(no_cipher));
     ensure!(
-        !is_locked && !key.contains("ENCRYPTED"),
+        !has_passphrase && !key.contains("ENCRYPTED"),
         "it has a passphrase, which nodes cannot enter: create a key without one"
     );
     Ok(key)
@@ -230,10 +231,10 @@ impl KeyOption {
 
     /// Reads the key from the named file, or else from standard input. Skips `backup.key`, because only the recovery key decrypts
     /// everything.
-    pub(super) fn given(&self) -> anyhow::Result<GivenKey> {
+    pub(super) fn read_explicit(&self) -> anyhow::Result<GivenKey> {
         match &self.key {
             Some(Some(file)) => GivenKey::parse(&read(file)?).with_context(|| format!("use {}", file.display())),
-            _ => GivenKey::ask(),
+            _ => GivenKey::prompt(),
         }
     }
 
@@ -241,24 +242,27 @@ impl KeyOption {
     /// shown.
     pub(super) fn key(&self, global: &Global, label: &Label) -> anyhow::Result<BackupKey> {
         if let Some(Some(file)) = &self.key {
-            return key_in(file, label);
+            return read_key_file(file, label);
         }
-        let usual = global.cluster().ok().map(|config| default_key_file(&config));
-        match usual.filter(|file| file.exists()).map(|file| key_in(&file, label)) {
+        let default_file = global.cluster().ok().map(|config| default_key_file(&config));
+        match default_file
+            .filter(|file| file.exists())
+            .map(|file| read_key_file(&file, label))
+        {
             Some(Ok(key)) => return Ok(key),
             Some(Err(error)) => note(&format!("{error:#}")),
             None => {}
         }
-        GivenKey::ask()?.open(label)
+        GivenKey::prompt()?.open(label)
     }
 }
 
 impl GivenKey {
     /// Reads one line from standard input. On a terminal, prompts without echo.
-    pub(super) fn ask() -> anyhow::Result<Self> {
+    pub(super) fn prompt() -> anyhow::Result<Self> {
         let line = match stdin().is_terminal() {
             true => rpassword::prompt_password("recovery key or backup key: "),
-            false => text::read_filled_line(stdin().lock()),
+            false => text::read_nonblank_line(stdin().lock()),
         };
         let line = line.context("read the key")?;
         ensure!(
@@ -276,7 +280,7 @@ impl GivenKey {
             .collect();
         match plain.parse() {
             Ok(key) => Ok(Self::Backup(key)),
-            Err(other @ InvalidBackupKey::OtherText) => {
+            Err(other @ InvalidBackupKey::MissingPrefix) => {
                 let key = plain.parse::<RecoveryKey>();
                 Ok(Self::Recovery(key.with_context(|| {
                     format!("{other}, and this is not a recovery key either")
@@ -302,7 +306,7 @@ impl GivenKey {
     }
 }
 
-fn key_in(file: &Path, label: &Label) -> anyhow::Result<BackupKey> {
+fn read_key_file(file: &Path, label: &Label) -> anyhow::Result<BackupKey> {
     let key = GivenKey::parse(&read(file)?).and_then(|key| key.open(label));
     key.with_context(|| format!("use {}", file.display()))
 }
@@ -316,7 +320,7 @@ pub(super) fn default_key_file(config: &ClusterConfig) -> PathBuf {
 /// one.
 pub(super) fn save_key(file: &Path, key: &BackupKey) -> anyhow::Result<()> {
     if !file.exists() {
-        return Ok(found::save_secret(file, &format!("{key}\n"))?);
+        return Ok(bootstrap::save_secret(file, &format!("{key}\n"))?);
     }
     ensure!(
         matches!(GivenKey::parse(&read(file)?), Ok(GivenKey::Backup(there)) if there == *key),

@@ -4,18 +4,18 @@ use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use backup_archive::place::Address;
-use backup_archive::{Checked, Fault, Flaw};
+use backup_archive::{CheckReport, Fault, Flaw};
 use clap::Args;
-use cluster_config::admin::Replayed;
+use cluster_config::admin::BackupCheckOutput;
 use serde::Serialize;
 
-use super::access::{KeyOption, PlaceOptions};
+use super::access::{KeyOption, LocationOptions};
+use super::archived::ArchivedPositions;
 use super::list::{GapRow, show_gaps};
 use super::replay;
-use super::written::Written;
 use crate::command::config::counted;
 use crate::command::{Global, note, runtime, show_progress};
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Rows, Tone};
 
 /// Read every byte of an archive, and report damaged or missing data
@@ -37,7 +37,7 @@ pub(in crate::command) struct Check {
     #[command(flatten)]
     key: KeyOption,
     #[command(flatten)]
-    options: PlaceOptions,
+    options: LocationOptions,
 }
 
 #[derive(Serialize)]
@@ -50,7 +50,7 @@ struct Report {
     faults: Vec<FaultRow>,
     gaps: Vec<GapRow>,
     groups: Vec<EndRow>,
-    replayed: Option<Replayed>,
+    replayed: Option<BackupCheckOutput>,
 }
 
 /// The latest restorable state of a group.
@@ -73,18 +73,18 @@ pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
     let runtime = runtime()?;
     let reading = || {
         let progress = global.progress();
-        progress.say("reading the archive");
+        progress.set_message("reading the archive");
         progress
     };
     let archive = runtime.block_on(show_progress(&reading(), check.options.open(&check.place)))?;
     let key = check.key.is_given().then(|| check.key.key(global, archive.label()));
     let key = key.transpose()?;
 
-    let written = runtime.block_on(Written::ask(global, &check.place));
+    let written = runtime.block_on(ArchivedPositions::fetch(global, &check.place));
     let (progress, read) = (reading(), AtomicU64::new(0));
     let count = |bytes: u64| {
         let read = read.fetch_add(bytes, Ordering::Relaxed) + bytes;
-        progress.say(format!("checking: {} read", output::bytes(read)));
+        progress.set_message(format!("checking: {} read", output::bytes(read)));
     };
     let mut checked = runtime.block_on(show_progress(
         &progress,
@@ -93,13 +93,13 @@ pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
     written.compare(&mut checked);
     let mut report = Report::of(&checked, key.is_some());
     if let Some(key) = &key {
-        progress.say("replaying the latest state");
+        progress.set_message("replaying the latest state");
         progress.reveal();
         let credential = check.options.own_credential(&check.place)?;
         match replay::check(&check.place, &credential, key) {
             Ok(replayed) => report.replayed = Some(replayed),
             Err(error) if report.faults.is_empty() => return Err(error),
-            Err(error) => progress.aside(|| note(&format!("{error:#}"))),
+            Err(error) => progress.suspend(|| note(&format!("{error:#}"))),
         }
     }
     drop(progress);
@@ -110,12 +110,12 @@ pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
     }
     Ok(match report.faults.is_empty() && report.findings().is_empty() {
         true => ExitCode::SUCCESS,
-        false => FOUND.into(),
+        false => NEEDS_ATTENTION.into(),
     })
 }
 
 impl Report {
-    fn of(checked: &Checked, is_decrypted: bool) -> Self {
+    fn of(checked: &CheckReport, is_decrypted: bool) -> Self {
         let gaps = checked.gaps.iter().map(|(group, gap)| GapRow::new(*group, *gap));
         let ends = checked.latest.iter().map(|(group, latest)| EndRow {
             group: group.0,
@@ -212,7 +212,7 @@ fn show(global: &Global, report: &Report) -> std::io::Result<()> {
         kind: Some("fault"),
         header: &["file", "fault", "what to do"],
         rows: &rows,
-        none: "the archive is whole",
+        empty_text: "the archive is whole",
     })?;
     show_gaps(&report.gaps)?;
     if !global.quiet {
@@ -222,7 +222,7 @@ fn show(global: &Global, report: &Report) -> std::io::Result<()> {
             kind: Some("group"),
             header: &["group", "latest change"],
             rows: &Vec::from_iter(report.groups.iter().map(end)),
-            none: "no group can be restored",
+            empty_text: "no group can be restored",
         })?;
         note(&format!(
             "{} {} files ({}) and found {}",
@@ -231,7 +231,7 @@ fn show(global: &Global, report: &Report) -> std::io::Result<()> {
             output::bytes(report.bytes),
             counted(rows.len(), "fault", "faults")
         ));
-        if let Some(Replayed { accounts, messages, .. }) = &report.replayed {
+        if let Some(BackupCheckOutput { accounts, messages, .. }) = &report.replayed {
             note(&format!(
                 "replayed the latest state (accounts: {accounts}, messages: {messages})"
             ));

@@ -7,7 +7,7 @@ use backup_archive::place::Address;
 use clap::Args;
 use serde_json::json;
 
-use super::access::{GivenKey, PlaceOptions, default_key_file, save_key};
+use super::access::{GivenKey, LocationOptions, default_key_file, save_key};
 use crate::command::{Global, block_on};
 
 /// Write the backup key of an archive into a file; the recovery key is read from standard input
@@ -25,7 +25,7 @@ pub(in crate::command) struct Key {
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
     #[command(flatten)]
-    options: PlaceOptions,
+    options: LocationOptions,
 }
 
 pub(super) fn run(global: &Global, key: &Key) -> anyhow::Result<()> {
@@ -34,12 +34,12 @@ pub(super) fn run(global: &Global, key: &Key) -> anyhow::Result<()> {
         None => default_key_file(&global.cluster().context("name a file for the key with --out")?),
     };
     let progress = global.progress();
-    progress.say("reading the archive");
+    progress.set_message("reading the archive");
     let archive = block_on(&progress, key.options.open(&key.place))??;
     drop(progress);
-    save_key(&file, &GivenKey::ask()?.open(archive.label())?)?;
+    save_key(&file, &GivenKey::prompt()?.open(archive.label())?)?;
     let (file, id) = (file.display().to_string(), archive.label().key.to_string());
-    global.done(
+    global.report_done(
         &format!("{file} has the backup key {id}"),
         &json!({"file": file, "key": id}),
     )

@@ -10,7 +10,7 @@ use mail_model::GroupId;
 use serde::Serialize;
 
 use super::DAY_MS;
-use super::access::PlaceOptions;
+use super::access::LocationOptions;
 use crate::command::{Global, block_on};
 use crate::limits::ARCHIVED_GROUPS_AT_ONCE;
 use crate::output::{self, Cell, Rows, Tone};
@@ -32,11 +32,11 @@ pub(in crate::command) struct List {
     #[arg(long)]
     groups: bool,
     #[command(flatten)]
-    options: PlaceOptions,
+    options: LocationOptions,
 }
 
 #[derive(Serialize)]
-struct Listed {
+struct ArchiveListing {
     cluster: String,
     key: String,
     /// The earliest time to which every group can be restored. `None` while some group has no backup.
@@ -87,7 +87,7 @@ impl GapRow {
 
 pub(super) fn run(global: &Global, list: &List) -> anyhow::Result<()> {
     let progress = global.progress();
-    progress.say("reading the archive");
+    progress.set_message("reading the archive");
     let listed = block_on(&progress, async {
         let archive = list.options.open(&list.place).await?;
         anyhow::Ok(read(&archive, &progress).await?)
@@ -103,15 +103,17 @@ pub(super) fn run(global: &Global, list: &List) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn read(archive: &Archive, progress: &Progress) -> Result<Listed, ArchiveError> {
+async fn read(archive: &Archive, progress: &Progress) -> Result<ArchiveListing, ArchiveError> {
     let ids = archive.groups_of_cluster().await?;
-    let look = |group: GroupId| async move {
+    let scan_group = |group: GroupId| async move {
         let (history, usage) = futures::try_join!(archive.history(group), archive.usage(group))?;
         Ok::<_, ArchiveError>((group, history, usage))
     };
-    let mut seen = stream::iter(ids.clone()).map(look).buffered(ARCHIVED_GROUPS_AT_ONCE);
+    let mut scans = stream::iter(ids.clone())
+        .map(scan_group)
+        .buffered(ARCHIVED_GROUPS_AT_ONCE);
     let (mut groups, mut gaps) = (Vec::new(), Vec::new());
-    while let Some((group, history, usage)) = seen.try_next().await? {
+    while let Some((group, history, usage)) = scans.try_next().await? {
         gaps.extend(history.gaps().into_iter().map(|gap| GapRow::new(group, gap)));
         groups.push(GroupRow {
             group: group.0,
@@ -120,10 +122,10 @@ async fn read(archive: &Archive, progress: &Progress) -> Result<Listed, ArchiveE
             backup_bytes: usage.base_bytes,
             log_bytes: usage.log_bytes,
         });
-        progress.count("listing groups", groups.len(), ids.len());
+        progress.set_count("listing groups", groups.len(), ids.len());
     }
     let oldest: Option<Vec<_>> = groups.iter().map(|row| row.backups_ms.first().copied()).collect();
-    Ok(Listed {
+    Ok(ArchiveListing {
         cluster: archive.label().cluster.to_string(),
         key: archive.label().key.to_string(),
         from_ms: oldest.into_iter().flatten().max(),
@@ -158,7 +160,7 @@ fn time(ms: Option<u64>, none: &str) -> Cell {
     ms.map_or_else(|| Tone::Warning.cell(none), |ms| output::time(ms).into())
 }
 
-fn show(listed: &Listed) -> std::io::Result<()> {
+fn show(listed: &ArchiveListing) -> std::io::Result<()> {
     output::rows(&Rows {
         kind: Some("archive"),
         header: &["restores from", "latest change", "backups", "log", "backup key"],
@@ -169,7 +171,7 @@ fn show(listed: &Listed) -> std::io::Result<()> {
             output::bytes(listed.log_bytes).into(),
             listed.key.as_str().into(),
         ]],
-        none: "",
+        empty_text: "",
     })?;
     output::gap()?;
     let row = |day: &DayRow| -> Vec<Cell> {
@@ -181,7 +183,7 @@ fn show(listed: &Listed) -> std::io::Result<()> {
         kind: Some("day"),
         header: &["first backup of the day", "last one", "backups", "of groups"],
         rows: &listed.days.iter().map(row).collect::<Vec<_>>(),
-        none: "there is no backup yet",
+        empty_text: "there is no backup yet",
     })?;
     show_gaps(&listed.gaps)
 }
@@ -203,7 +205,7 @@ pub(super) fn show_gaps(gaps: &[GapRow]) -> std::io::Result<()> {
         kind: Some("gap"),
         header: &["gap in group", "after", "until"],
         rows: &gaps.iter().map(row).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })
 }
 
@@ -230,6 +232,6 @@ fn show_groups(groups: &[GroupRow]) -> std::io::Result<()> {
             "log",
         ],
         rows: &groups.iter().map(row).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })
 }

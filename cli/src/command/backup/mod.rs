@@ -1,6 +1,7 @@
 //! `holdfast backup`: backup archives of the cluster. Each subcommand has its own file; `access` holds the shared options.
 
 pub(super) mod access;
+mod archived;
 mod check;
 mod key;
 mod list;
@@ -13,13 +14,12 @@ mod schedule;
 mod serve;
 mod set_up;
 mod status;
-mod written;
 
 use std::process::ExitCode;
 
 use clap::Subcommand;
 
-pub(super) use self::status::note_what_it_keeps;
+pub(super) use self::status::warn_backup_retains_mail;
 use super::Global;
 
 const DAY_MS: u64 = 86_400_000;

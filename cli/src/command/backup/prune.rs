@@ -5,15 +5,15 @@
 use std::process::ExitCode;
 
 use backup_archive::place::Address;
-use backup_archive::{Archive, ArchiveError, PlaceErrorKind, Pruned};
+use backup_archive::{Archive, ArchiveError, PlaceErrorKind, PruneReport};
 use clap::Args;
 use mail_model::{GroupId, LogPosition};
 use serde::Serialize;
 
 use super::DAY_MS;
-use super::access::PlaceOptions;
+use super::access::LocationOptions;
 use crate::command::{Global, block_on, note};
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::output;
 use crate::progress::Progress;
 
@@ -39,7 +39,7 @@ pub(in crate::command) struct Prune {
     #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
-    options: PlaceOptions,
+    options: LocationOptions,
 }
 
 #[derive(Default, Serialize)]
@@ -50,20 +50,20 @@ struct Report {
     log_files: u64,
     packs: u64,
     freed_bytes: u64,
-    troubles: Vec<Trouble>,
+    troubles: Vec<PruneFailure>,
 }
 
 /// Why a group was not pruned.
 #[derive(Serialize)]
-struct Trouble {
+struct PruneFailure {
     group: u32,
     text: String,
 }
 
 pub(super) fn run(global: &Global, prune: &Prune) -> anyhow::Result<ExitCode> {
     let progress = global.progress();
-    progress.say("reading the archive");
-    let report = block_on(&progress, all_groups(prune, &progress))??;
+    progress.set_message("reading the archive");
+    let report = block_on(&progress, prune_all_groups(prune, &progress))??;
     drop(progress);
     let text = format!(
         "{} {} (backups of groups: {}, files of the log: {}, packs: {}); every time after {} UTC stays restorable",
@@ -74,17 +74,17 @@ pub(super) fn run(global: &Global, prune: &Prune) -> anyhow::Result<ExitCode> {
         report.packs,
         output::time(report.kept_from_ms)
     );
-    global.done(&text, &report)?;
-    for Trouble { group, text } in &report.troubles {
+    global.report_done(&text, &report)?;
+    for PruneFailure { group, text } in &report.troubles {
         note(&format!("group {group} was not pruned: {text}"));
     }
     Ok(match report.troubles.is_empty() {
         true => ExitCode::SUCCESS,
-        false => FOUND.into(),
+        false => NEEDS_ATTENTION.into(),
     })
 }
 
-async fn all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report> {
+async fn prune_all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report> {
     let now_ms = u64::try_from(jiff::Timestamp::now().as_millisecond())?;
     let mut report = Report {
         is_dry_run: prune.dry_run,
@@ -94,8 +94,8 @@ async fn all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report
     let archive = prune.options.open(&prune.place).await?;
     let groups = archive.groups().await?;
     for (number, group) in groups.iter().enumerate() {
-        progress.count("pruning groups", number, groups.len());
-        let oldest = match report.is_blank() {
+        progress.set_count("pruning groups", number, groups.len());
+        let oldest = match report.is_untouched() {
             true => Some(oldest_backup(&archive, *group).await?),
             false => None,
         };
@@ -129,7 +129,7 @@ async fn oldest_backup(archive: &Archive, group: GroupId) -> Result<Option<LogPo
 }
 
 impl Report {
-    fn add(&mut self, pruned: Pruned) {
+    fn add(&mut self, pruned: PruneReport) {
         self.backups += pruned.bases;
         self.log_files += pruned.segments;
         self.packs += pruned.packs;
@@ -137,11 +137,11 @@ impl Report {
     }
 
     fn fail(&mut self, group: u32, text: String) {
-        self.troubles.push(Trouble { group, text });
+        self.troubles.push(PruneFailure { group, text });
     }
 
     /// Whether nothing has been deleted and nothing has failed yet.
-    fn is_blank(&self) -> bool {
+    fn is_untouched(&self) -> bool {
         self.backups + self.log_files + self.packs == 0 && self.troubles.is_empty()
     }
 }

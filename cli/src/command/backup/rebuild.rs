@@ -11,15 +11,15 @@ use backup_archive::place::Address;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::ClusterConfig;
-use cluster_config::restored::{BackupSource, Survey, SurveyRequest};
+use cluster_config::restored::{BackupSource, BackupSurvey, SurveyRequest};
 use serde::Serialize;
 
-use super::access::{GivenKey, KeyOption, PlaceOptions};
-use super::replay::ask_program;
+use super::access::{GivenKey, KeyOption, LocationOptions};
+use super::replay::run_node_binary;
+use crate::bootstrap::{ClusterDraft, NodeLocations, PlannedCluster, RecoveryKey};
 use crate::command::mailbox::deleted::counted;
 use crate::command::{Global, init, moment, note};
-use crate::exit::FOUND;
-use crate::found::{Draft, Founding, Places, RecoveryKey};
+use crate::exit::NEEDS_ATTENTION;
 use crate::output;
 
 const HEADING: &str = "Options for a whole cluster";
@@ -40,9 +40,9 @@ pub(super) struct Options {
 }
 
 /// A backup, and the point in time to restore.
-pub(in crate::command) struct Wanted<'a> {
+pub(in crate::command) struct RestoreSource<'a> {
     pub(in crate::command) place: &'a Address,
-    pub(in crate::command) access: &'a PlaceOptions,
+    pub(in crate::command) access: &'a LocationOptions,
     pub(in crate::command) key: &'a KeyOption,
     /// Milliseconds since the Unix epoch; `None` for the latest state.
     pub(in crate::command) at: Option<u64>,
@@ -50,8 +50,8 @@ pub(in crate::command) struct Wanted<'a> {
 }
 
 /// A cluster that is ready to be bootstrapped.
-pub(in crate::command) struct Prepared {
-    pub(in crate::command) founding: Founding,
+pub(in crate::command) struct PreparedRestore {
+    pub(in crate::command) founding: PlannedCluster,
     /// Whether its recovery key is new.
     pub(in crate::command) is_key_new: bool,
     summary: Summary,
@@ -62,7 +62,7 @@ pub(in crate::command) struct Prepared {
 #[error(
     "no cluster was created, since the backup is incomplete: holdfast backup check names the files, and --accept-gap restores the rest"
 )]
-struct Incomplete(Summary);
+struct IncompleteBackup(Summary);
 
 /// The JSON summary of a cluster restore.
 #[derive(Clone, Debug, Serialize)]
@@ -84,35 +84,40 @@ struct GroupRow {
     unreadable: Vec<String>,
 }
 
-pub(super) fn run(global: &Global, wanted: &Wanted<'_>, options: &Options, is_dry: bool) -> anyhow::Result<ExitCode> {
+pub(super) fn run(
+    global: &Global,
+    source: &RestoreSource<'_>,
+    options: &Options,
+    is_dry_run: bool,
+) -> anyhow::Result<ExitCode> {
     let config = global.cluster()?;
     config.check_certificate(SystemTime::now())?;
     let bundles = init::bundles_dir(&config, options.bundles.as_deref())?;
-    let places = Places {
-        here: &options.node,
+    let places = NodeLocations {
+        local_nodes: &options.node,
         bundles: &bundles,
     };
-    let Prepared {
+    let PreparedRestore {
         founding,
         is_key_new,
         summary,
-    } = match wanted.prepare(global, &config, places) {
+    } = match source.prepare(global, &config, places) {
         Ok(prepared) => prepared,
         Err(error) => {
-            let incomplete = error.downcast::<Incomplete>()?;
+            let incomplete = error.downcast::<IncompleteBackup>()?;
             note(&incomplete.to_string());
             if global.json {
                 output::json(&incomplete.0)?;
             }
-            return Ok(FOUND.into());
+            return Ok(NEEDS_ATTENTION.into());
         }
     };
     let status = match summary.losses().next() {
         None => ExitCode::SUCCESS,
-        Some(_) => FOUND.into(),
+        Some(_) => NEEDS_ATTENTION.into(),
     };
-    if is_dry {
-        return global.done("no cluster was created", &summary).map(|()| status);
+    if is_dry_run {
+        return global.report_done("no cluster was created", &summary).map(|()| status);
     }
     init::complete(global, &config, (founding, Some(summary)), is_key_new)?;
     if !(global.json || global.quiet) {
@@ -125,14 +130,14 @@ pub(super) fn run(global: &Global, wanted: &Wanted<'_>, options: &Options, is_dr
     Ok(status)
 }
 
-impl Wanted<'_> {
+impl RestoreSource<'_> {
     /// Reads the backup, plans the new cluster, and prints what will be restored. Writes no files.
     pub(in crate::command) fn prepare(
         &self,
         global: &Global,
         config: &ClusterConfig,
-        places: Places<'_>,
-    ) -> anyhow::Result<Prepared> {
+        places: NodeLocations<'_>,
+    ) -> anyhow::Result<PreparedRestore> {
         self.at.map_or(Ok(()), moment::ensure_past)?;
         let credential = self.access.credential(self.place)?;
         let archive = global.block_on(self.access.open(self.place))??;
@@ -141,26 +146,26 @@ impl Wanted<'_> {
             config.id != Some(label.cluster),
             "the cluster file has the id of the former cluster: remove that line, since the restored cluster needs a new id"
         );
-        let given = self.key.given()?;
+        let given_key = self.key.read_explicit()?;
         let source = BackupSource {
             place: self.place.to_string(),
             credential: STANDARD.encode(credential.to_bytes()),
-            key: given.open(label)?.to_string(),
+            key: given_key.open(label)?.to_string(),
         };
-        let (former_authority, recovery_key) = match given {
+        let (former_authority, recovery_key) = match given_key {
             GivenKey::Recovery(key) => (Some(key.open(label.cluster, &label.sealed_authority_key)?), key),
-            GivenKey::Backup(_) => (None, RecoveryKey::make()?),
+            GivenKey::Backup(_) => (None, RecoveryKey::generate()?),
         };
         let is_key_new = former_authority.is_none();
-        let draft = Draft::new(config, places, recovery_key, SystemTime::now());
+        let draft = ClusterDraft::new(config, places, recovery_key, SystemTime::now());
         let draft = draft.context("the cluster was not created")?;
         // Report conflicting files before the slow survey.
-        draft.empty(None).context("the cluster was not created")?;
+        draft.plan_empty(None).context("the cluster was not created")?;
         let request = SurveyRequest {
             source,
             moment_ms: self.at,
             former_authority,
-            heir: draft.heir(),
+            heir: draft.new_cluster_keys(),
         };
         let survey = survey(global, &request)?;
         let summary = Summary::of(&survey);
@@ -179,13 +184,13 @@ impl Wanted<'_> {
         summary.losses().for_each(|line| note(&output::escaped(&line)));
         // Another copy of the archive may have what this one has lost. No copy has data that the former cluster had already lost.
         if !self.accepts_gap && survey.losses.iter().any(|loss| loss.ends_early || loss.has_lost_files) {
-            return Err(Incomplete(summary).into());
+            return Err(IncompleteBackup(summary).into());
         }
         if !(global.json || global.quiet) {
             summary.show(config, is_key_new)?;
         }
-        let founding = draft.restored(survey, &request.source);
-        Ok(Prepared {
+        let founding = draft.plan_restored(survey, &request.source);
+        Ok(PreparedRestore {
             founding: founding.context("the cluster was not created")?,
             is_key_new,
             summary,
@@ -194,15 +199,15 @@ impl Wanted<'_> {
 }
 
 /// Runs the node binary to read the backup.
-fn survey(global: &Global, request: &SurveyRequest) -> anyhow::Result<Survey> {
+fn survey(global: &Global, request: &SurveyRequest) -> anyhow::Result<BackupSurvey> {
     let progress = global.progress();
     progress.reveal();
-    progress.say("reading the backup");
-    ask_program("--survey-backup", request).context("the cluster was not created")
+    progress.set_message("reading the backup");
+    run_node_binary("--survey-backup", request).context("the cluster was not created")
 }
 
 impl Summary {
-    fn of(Survey { restored, losses, .. }: &Survey) -> Self {
+    fn of(BackupSurvey { restored, losses, .. }: &BackupSurvey) -> Self {
         let groups = restored.groups.iter().zip(losses).map(|(group, loss)| GroupRow {
             group: group.id.0,
             time_ms: group.time_ms,

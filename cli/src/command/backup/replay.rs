@@ -8,27 +8,27 @@ use std::process::{Command, Stdio};
 use anyhow::{Context, ensure};
 use backup_archive::BackupKey;
 use backup_archive::place::{Address, Credential};
-use cluster_config::admin::{GetLabel, Password, ReplayOrder, Replayed};
+use cluster_config::admin::{BackupCheckInput, BackupCheckOutput, GetLabel, Password};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::demo::NODE_PROGRAM;
 
 /// Replays the latest state of each group, and checks it. Blocks.
-pub(super) fn check(place: &Address, credential: &Credential, key: &BackupKey) -> anyhow::Result<Replayed> {
-    let order = ReplayOrder {
+pub(super) fn check(place: &Address, credential: &Credential, key: &BackupKey) -> anyhow::Result<BackupCheckOutput> {
+    let order = BackupCheckInput {
         archive: GetLabel {
             place: place.to_string(),
             place_password: Some(Password(serde_json::to_string(credential)?)),
         },
         key_password: Password(key.to_string()),
     };
-    ask_program("--check-backup", &order)
+    run_node_binary("--check-backup", &order)
 }
 
 /// Runs the node binary with `option`, sends it `request` as JSON, and reads its report. Blocks.
-pub(super) fn ask_program<T: DeserializeOwned>(option: &str, order: &impl Serialize) -> anyhow::Result<T> {
-    let order = serde_json::to_vec(order)?;
+pub(super) fn run_node_binary<T: DeserializeOwned>(option: &str, request: &impl Serialize) -> anyhow::Result<T> {
+    let request = serde_json::to_vec(request)?;
     let program = std::env::current_exe().context("find this program")?;
     let program = program.with_file_name(NODE_PROGRAM);
     let mut command = Command::new(&program);
@@ -36,14 +36,14 @@ pub(super) fn ask_program<T: DeserializeOwned>(option: &str, order: &impl Serial
     let started = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let mut child = started.with_context(|| format!("run {}, which replays the archive", program.display()))?;
     // If the child has already exited, its standard error explains why.
-    let _ = child.stdin.take().map(|mut input| input.write_all(&order));
+    let _ = child.stdin.take().map(|mut input| input.write_all(&request));
     let output = child.wait_with_output()?;
-    let said = String::from_utf8_lossy(&output.stderr);
+    let stderr_text = String::from_utf8_lossy(&output.stderr);
     ensure!(
         output.status.success(),
         "the replay failed ({}): {}",
         output.status,
-        said.trim()
+        stderr_text.trim()
     );
     serde_json::from_slice(&output.stdout).context("read the report of the replay")
 }

@@ -9,19 +9,19 @@ use clap::builder::RangedU64ValueParser;
 use clap::{ArgGroup, Args};
 use cluster_config::NodeConfig;
 use cluster_config::admin::{
-    GetLabel, GetRestore, Password, RestoreOrder, RestoreReport, RestoredAccount, RestoredFolder, StartRestore,
+    GetLabel, GetRestore, Password, RestoreReport, RestoreSpec, RestoredAccount, RestoredFolder, StartRestore,
 };
 use cluster_config::limits::{RESTORED_DAYS_DEFAULT, RESTORED_DAYS_MAX};
 use mail_model::ClusterId;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
-use super::access::{KeyOption, PlaceOptions};
-use super::rebuild::{self, Wanted};
+use super::access::{KeyOption, LocationOptions};
+use super::rebuild::{self, RestoreSource};
 use crate::admin_client::{AdminClient, CallError};
-use crate::command::mailbox::deleted::{counted, some_text, still_there};
+use crate::command::mailbox::deleted::{counted, describe_existing_copies, non_empty_text};
 use crate::command::{Global, block_on, moment, note};
-use crate::exit::{FOUND, UNCERTAIN};
+use crate::exit::{NEEDS_ATTENTION, UNCERTAIN};
 use crate::limits::{RESTORE_ASKED_EVERY, RESTORE_SILENT_FOR};
 use crate::output::{self, Cell, Rows};
 use crate::progress::Progress;
@@ -52,7 +52,7 @@ pub(in crate::command) struct Restore {
     /// The location of the archive
     place: Address,
     /// A former or current address of the account; repeatable
-    #[arg(long, value_name = "ADDRESS", value_parser = some_text)]
+    #[arg(long, value_name = "ADDRESS", value_parser = non_empty_text)]
     account: Vec<String>,
     /// All accounts that existed at that time
     #[arg(long, conflicts_with_all = ["to", "folder"])]
@@ -65,16 +65,16 @@ pub(in crate::command) struct Restore {
     #[arg(long)]
     accept_gap: bool,
     /// Only this folder and its subfolders, by its name at that time; repeatable
-    #[arg(long, value_name = "NAME", value_parser = some_text)]
+    #[arg(long, value_name = "NAME", value_parser = non_empty_text)]
     folder: Vec<String>,
     /// Only mail with this text in the name or address of its sender, ignoring case
-    #[arg(long, visible_alias = "sender", value_name = "TEXT", value_parser = some_text)]
+    #[arg(long, visible_alias = "sender", value_name = "TEXT", value_parser = non_empty_text)]
     from: Option<String>,
     /// Only mail with this text in its subject, ignoring case
-    #[arg(long, value_name = "TEXT", value_parser = some_text)]
+    #[arg(long, value_name = "TEXT", value_parser = non_empty_text)]
     subject: Option<String>,
     /// Restore the mail into this account
-    #[arg(long, value_name = "ADDRESS", value_parser = some_text)]
+    #[arg(long, value_name = "ADDRESS", value_parser = non_empty_text)]
     to: Option<String>,
     /// Subscribe the restored folders, and let mail clients list them
     #[arg(long)]
@@ -100,12 +100,12 @@ pub(in crate::command) struct Restore {
     #[command(flatten)]
     whole: rebuild::Options,
     #[command(flatten)]
-    options: PlaceOptions,
+    options: LocationOptions,
 }
 
 impl Restore {
-    fn order(&self) -> RestoreOrder {
-        RestoreOrder {
+    fn to_request(&self) -> RestoreSpec {
+        RestoreSpec {
             accounts: (!self.all_accounts).then(|| self.account.clone()),
             folders: self.folder.clone(),
             from: self.from.clone(),
@@ -137,7 +137,7 @@ impl Restore {
 
 pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode> {
     if restore.whole.cluster {
-        let wanted = Wanted {
+        let wanted = RestoreSource {
             place: &restore.place,
             access: &restore.options,
             key: &restore.key,
@@ -148,14 +148,14 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
     }
     restore.at.map_or(Ok(()), moment::ensure_past)?;
     let (client, archive) = (AdminClient::new(global.cluster()?)?, restore.archive()?);
-    let (node, label) = global.block_on(reach(&client, &archive))??;
+    let (node, label) = global.block_on(find_node_for_archive(&client, &archive))??;
     let call = StartRestore {
         archive,
         key_password: Password(restore.key.key(global, &label)?.to_string()),
-        order: restore.order(),
+        order: restore.to_request(),
     };
     if let Some(at_ms) = restore.at.filter(|_| !global.quiet) {
-        note(&format!("the exact time is --at {}", moment::exactly(at_ms)));
+        note(&format!("the exact time is --at {}", moment::format_exact(at_ms)));
     }
     let (progress, mut all) = (global.progress(), RestoreReport::default());
     let followed = block_on(&progress, async {
@@ -163,41 +163,47 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
         anyhow::Ok(follow((&client, node), job, &progress, &mut all).await)
     })??;
     drop(progress);
-    let is_lost = followed.is_err();
+    let is_outcome_unknown = followed.is_err();
     all.trouble = followed.err().map(|error| error.to_string()).or(all.trouble);
 
-    let troubles = all.accounts.iter().filter_map(|account| {
+    let problems = all.accounts.iter().filter_map(|account| {
         let text = account.trouble.as_ref()?;
         Some(output::escaped(&format!("{}: {text}", account.address)))
     });
-    let troubles: Vec<_> = troubles.chain(all.trouble.as_deref().map(output::escaped)).collect();
-    let has_done = |account: &RestoredAccount| account.has_changed || account.trouble.is_none();
-    if !is_lost && !all.accounts.iter().any(has_done) {
-        ensure!(troubles.is_empty(), troubles.join("\n"));
+    let problems: Vec<_> = problems.chain(all.trouble.as_deref().map(output::escaped)).collect();
+    let was_processed = |account: &RestoredAccount| account.has_changed || account.trouble.is_none();
+    if !is_outcome_unknown && !all.accounts.iter().any(was_processed) {
+        ensure!(problems.is_empty(), problems.join("\n"));
         bail!("there was no account at that time");
     }
-    if troubles.is_empty() && all.accounts.iter().all(|account| account.folders.is_empty()) {
+    if problems.is_empty() && all.accounts.iter().all(|account| account.folders.is_empty()) {
         bail!("no message of that time matches, and nothing changed");
     }
     show(global, restore, &all)?;
-    troubles.iter().for_each(|text| note(text));
-    if !troubles.is_empty() {
-        note(&format!("the restore is incomplete: {} restores the rest", again(restore, &all)));
+    problems.iter().for_each(|text| note(text));
+    if !problems.is_empty() {
+        note(&format!(
+            "the restore is incomplete: {} restores the rest",
+            retry_command(restore, &all)
+        ));
     }
     let has_all = |account: &RestoredAccount| account.lacking == 0 && account.metadata_left_out == 0;
-    let is_whole = troubles.is_empty() && all.accounts.iter().all(has_all);
-    Ok(match (is_lost, is_whole) {
+    let is_complete = problems.is_empty() && all.accounts.iter().all(has_all);
+    Ok(match (is_outcome_unknown, is_complete) {
         (true, _) => UNCERTAIN.into(),
-        (false, false) => FOUND.into(),
+        (false, false) => NEEDS_ATTENTION.into(),
         (false, true) => ExitCode::SUCCESS,
     })
 }
 
 /// Returns the first node that can reach the archive, and the archive's label.
-async fn reach<'c>(client: &'c AdminClient, archive: &GetLabel) -> anyhow::Result<(&'c NodeConfig, Label)> {
+async fn find_node_for_archive<'c>(
+    client: &'c AdminClient,
+    archive: &GetLabel,
+) -> anyhow::Result<(&'c NodeConfig, Label)> {
     let mut errors = Vec::new();
     for node in &client.config().nodes {
-        match client.in_turn([node], archive).await {
+        match client.call_in_order([node], archive).await {
             Ok(row) => {
                 let label = Label {
                     cluster: ClusterId(row.cluster),
@@ -207,11 +213,11 @@ async fn reach<'c>(client: &'c AdminClient, archive: &GetLabel) -> anyhow::Resul
                 };
                 return Ok((node, label));
             }
-            Err(CallError::Nobody(more)) => errors.extend(more),
+            Err(CallError::AllNodesFailed(more)) => errors.extend(more),
             Err(error) => return Err(error.into()),
         }
     }
-    Err(CallError::Nobody(errors).into())
+    Err(CallError::AllNodesFailed(errors).into())
 }
 
 /// Collects the reports of a job in `all` until the job ends.
@@ -221,29 +227,29 @@ async fn follow(
     progress: &Progress,
     all: &mut RestoreReport,
 ) -> anyhow::Result<()> {
-    let mut heard = Instant::now();
+    let mut last_reply_at = Instant::now();
     while !all.is_over {
         sleep(RESTORE_ASKED_EVERY).await;
         let known = all.accounts.len();
         match client.call(node, &GetRestore { job, known }).await {
             Ok(report) => {
-                progress.say(output::escaped(&report.doing));
+                progress.set_message(output::escaped(&report.doing));
                 all.accounts.extend(report.accounts);
-                (all.is_over, all.trouble, heard) = (report.is_over, report.trouble, Instant::now());
+                (all.is_over, all.trouble, last_reply_at) = (report.is_over, report.trouble, Instant::now());
             }
-            Err(error) if matches!(error, CallError::Failed { .. }) || heard.elapsed() > RESTORE_SILENT_FOR => {
+            Err(error) if matches!(error, CallError::Failed { .. }) || last_reply_at.elapsed() > RESTORE_SILENT_FOR => {
                 return Err(anyhow!("more may have been restored than is shown: {error}"));
             }
-            Err(_) => progress.say(format!("waiting for node {}", node.name)),
+            Err(_) => progress.set_message(format!("waiting for node {}", node.name)),
         }
     }
     Ok(())
 }
 
 /// Describes how to request the same state again. A relative time such as `2h`, or no time, would select a later one.
-fn again(restore: &Restore, all: &RestoreReport) -> String {
+fn retry_command(restore: &Restore, all: &RestoreReport) -> String {
     let states = all.accounts.iter().filter_map(|account| account.state_ms);
-    let at = restore.at.or(states.max()).map(moment::exactly);
+    let at = restore.at.or(states.max()).map(moment::format_exact);
     format!("the same command with --at {}", at.as_deref().unwrap_or("TIME"))
 }
 
@@ -269,17 +275,17 @@ fn show(global: &Global, restore: &Restore, all: &RestoreReport) -> anyhow::Resu
             kind: Some("folder"),
             header: &["FOLDER", "INTO", "MESSAGES", "SIZE", "THERE ALREADY"],
             rows: &account.folders.iter().map(cells).collect::<Vec<_>>(),
-            none: "no folder was restored",
+            empty_text: "no folder was restored",
         })?;
     }
     for account in all.accounts.iter().filter(|account| !account.folders.is_empty()) {
-        tell(global, restore, account).context("write the result")?;
+        print_account_summary(global, restore, account).context("write the result")?;
     }
     if !restore.in_place && !restore.dry_run && !global.quiet {
         let days = counted(restore.keep_days.into(), "day");
         note(&format!("the restored folders expire in {days}; renaming one keeps it"));
         if !restore.show {
-            let again = again(restore, all);
+            let again = retry_command(restore, all);
             note(&format!(
                 "mail clients find them only by name: {again} --show lists and subscribes them"
             ));
@@ -299,7 +305,7 @@ fn cells(folder: &RestoredFolder) -> Vec<Cell> {
     fields.map(Cell::from).into()
 }
 
-fn tell(global: &Global, restore: &Restore, account: &RestoredAccount) -> std::io::Result<()> {
+fn print_account_summary(global: &Global, restore: &Restore, account: &RestoredAccount) -> std::io::Result<()> {
     let folders: Vec<_> = account.folders.iter().collect();
     let top = folders.first().filter(|_| !restore.in_place);
     let top = top.and_then(|folder| folder.into.split('/').next());
@@ -318,9 +324,13 @@ fn tell(global: &Global, restore: &Restore, account: &RestoredAccount) -> std::i
         output::line(&format!("metadata entries: {}", account.metadata_entries))?;
     }
     if let Some(needed) = account.needed_bytes.filter(|_| restore.dry_run).map(output::bytes) {
-        let room = account.room_bytes.map(output::bytes);
-        let room = room.map_or_else(String::new, |room| format!(", and the fullest has room for {room}"));
-        output::line(&format!("that needs up to {needed} on each shelf of its group{room}"))?;
+        let free_space = account.room_bytes.map(output::bytes);
+        let free_space = free_space.map_or_else(String::new, |free_space| {
+            format!(", and the fullest has room for {free_space}")
+        });
+        output::line(&format!(
+            "that needs up to {needed} on each shelf of its group{free_space}"
+        ))?;
     }
     if account.metadata_left_out > 0 {
         let (address, count) = (&account.address, account.metadata_left_out);
@@ -328,7 +338,7 @@ fn tell(global: &Global, restore: &Restore, account: &RestoredAccount) -> std::i
             "{address} has no room for {count} of its metadata entries: select fewer folders, or remove entries"
         )));
     }
-    if let Some(folders) = still_there(&account.still_there) {
+    if let Some(folders) = describe_existing_copies(&account.still_there) {
         note(&format!("left out without --copies, since they have moved: {folders}"));
     }
     for message in &account.lacking_first {

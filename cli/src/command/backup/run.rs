@@ -11,14 +11,14 @@ use cluster_config::admin::{BackupGroupRow, BackupReport, GetBackup, RunBackup, 
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
-use super::access::PlaceOptions;
+use super::access::LocationOptions;
 use super::set_up::set_up;
-use super::status::gather;
+use super::status::collect_reports;
 use crate::admin_client::AdminClient;
 use crate::command::config::counted;
 use crate::command::mailbox::deleted;
 use crate::command::{Global, block_on, note};
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{BACKUP_ERROR_AWAITED, BACKUP_LOOK_EVERY, BACKUP_SILENCE_AWAITED};
 use crate::output;
 use crate::progress::Progress;
@@ -29,7 +29,7 @@ use crate::progress::Progress;
 /// archive and rewrite what is damaged. After the first run they also archive every change, and run automatically according to
 /// holdfast backup schedule. Interrupting this command does not stop the backup.
 #[derive(Args)]
-#[command(mut_group("PlaceOptions", |group| group.requires("to")), after_help = "\
+#[command(mut_group("LocationOptions", |group| group.requires("to")), after_help = "\
 A directory has to be the same shared one on all nodes. Giving the current location again updates its credential.
 
 Examples:
@@ -53,7 +53,7 @@ pub(in crate::command) struct Run {
     #[arg(long)]
     yes: bool,
     #[command(flatten)]
-    options: PlaceOptions,
+    options: LocationOptions,
 }
 
 #[derive(Default, Serialize)]
@@ -78,7 +78,7 @@ struct MissingRow {
 
 pub(super) fn run(global: &Global, run: &Run) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
-    let before = global.block_on(client.anywhere(&GetBackup {}))??;
+    let before = global.block_on(client.call_any(&GetBackup {}))??;
     let (place, run_ms) = match &run.to {
         Some(to) => {
             let place = (to, run.options.credential(to)?);
@@ -86,7 +86,7 @@ pub(super) fn run(global: &Global, run: &Run) -> anyhow::Result<ExitCode> {
             (to.to_string(), run_ms)
         }
         None => {
-            let run_ms = global.block_on(client.anywhere(&RunBackup {}))??;
+            let run_ms = global.block_on(client.call_any(&RunBackup {}))??;
             (before.place.unwrap_or_default(), run_ms)
         }
     };
@@ -98,7 +98,7 @@ pub(super) fn run(global: &Global, run: &Run) -> anyhow::Result<ExitCode> {
     let place = output::escaped(&outcome.place);
     if run.no_wait {
         let text = format!("the backup to {place} has begun: holdfast backup status shows its progress");
-        return global.done(&text, &outcome).map(|()| ExitCode::SUCCESS);
+        return global.report_done(&text, &outcome).map(|()| ExitCode::SUCCESS);
     }
     let progress = global.progress();
     let waited = block_on(&progress, wait(&client, &progress, &mut outcome))?;
@@ -108,53 +108,53 @@ pub(super) fn run(global: &Global, run: &Run) -> anyhow::Result<ExitCode> {
         if global.json {
             output::json(&outcome)?;
         }
-        return Ok(FOUND.into());
+        return Ok(NEEDS_ATTENTION.into());
     }
     let (groups, bytes) = (
         counted(outcome.groups, "group", "groups"),
         output::bytes(outcome.added_bytes),
     );
-    global.done(&format!("backed up {groups} to {place}, and added {bytes}"), &outcome)?;
+    global.report_done(&format!("backed up {groups} to {place}, and added {bytes}"), &outcome)?;
     Ok(ExitCode::SUCCESS)
 }
 
 /// Waits as long as the nodes make progress. Shows each error once and keeps waiting, because another node may take over.
 async fn wait(client: &AdminClient, progress: &Progress, outcome: &mut Outcome) -> anyhow::Result<()> {
-    let (mut moved, mut shown) = (Instant::now(), BTreeSet::new());
+    let (mut last_progress_at, mut shown) = (Instant::now(), BTreeSet::new());
     loop {
         sleep(BACKUP_LOOK_EVERY).await;
-        let mut report = match client.anywhere(&GetBackup {}).await {
+        let mut report = match client.call_any(&GetBackup {}).await {
             Ok(report) => report,
-            Err(_) if moved.elapsed() < BACKUP_ERROR_AWAITED => continue,
+            Err(_) if last_progress_at.elapsed() < BACKUP_ERROR_AWAITED => continue,
             Err(error) => return Err(error).context("no node reports its progress"),
         };
         let is_written = |row: &BackupGroupRow| row.base.is_some_and(|base| base.run_ms >= outcome.run_ms);
         if report.groups.iter().all(is_written) {
             // The node that has answered may be unable to read the bases back.
-            report = gather(client).await.unwrap_or(report);
+            report = collect_reports(client).await.unwrap_or(report);
         }
         if report.place.as_ref() != Some(&outcome.place) {
             bail!("it was stopped, or its location was changed");
         }
-        if outcome.follow(&report) {
-            moved = Instant::now();
+        if outcome.update(&report) {
+            last_progress_at = Instant::now();
         }
         if outcome.lacking.is_empty() {
-            return outcome.expect_bodies();
+            return outcome.ensure_no_missing_bodies();
         }
         let what = format!("backing up: {} added", output::bytes(outcome.added_bytes));
-        progress.count(&what, outcome.groups - outcome.lacking.len(), outcome.groups);
+        progress.set_count(&what, outcome.groups - outcome.lacking.len(), outcome.groups);
         let lacking = report.groups.iter().filter(|row| outcome.lacking.contains(&row.group));
         for error in lacking.filter_map(|row| row.error.as_ref()) {
             if error.run_ms >= outcome.run_ms && shown.insert(error.node.clone()) {
-                progress.aside(|| note(&output::escaped(&format!("node {}: {}", error.node, error.text))));
+                progress.suspend(|| note(&output::escaped(&format!("node {}: {}", error.node, error.text))));
             }
         }
-        let patience = match outcome.errors.is_empty() {
+        let stall_timeout = match outcome.errors.is_empty() {
             true => BACKUP_SILENCE_AWAITED,
             false => BACKUP_ERROR_AWAITED,
         };
-        if moved.elapsed() >= patience {
+        if last_progress_at.elapsed() >= stall_timeout {
             let groups = group_list(outcome.lacking.iter().copied());
             bail!("no node has written and verified {groups}. The cluster keeps trying: see holdfast backup status");
         }
@@ -162,7 +162,7 @@ async fn wait(client: &AdminClient, progress: &Progress, outcome: &mut Outcome) 
 }
 
 impl Outcome {
-    fn expect_bodies(&self) -> anyhow::Result<()> {
+    fn ensure_no_missing_bodies(&self) -> anyhow::Result<()> {
         let pieces: u64 = self.missing.iter().map(|row| row.pieces).sum();
         ensure!(
             pieces == 0,
@@ -174,7 +174,7 @@ impl Outcome {
     }
 
     /// Updates the outcome from a report. Returns whether the run is making progress.
-    fn follow(&mut self, report: &BackupReport) -> bool {
+    fn update(&mut self, report: &BackupReport) -> bool {
         let base_of = |row: &BackupGroupRow| row.base.filter(|base| base.run_ms >= self.run_ms);
         let is_done = |row: &&BackupGroupRow| base_of(row).is_some_and(|base| base.is_unverified != Some(true));
         let lacking = Vec::from_iter(report.groups.iter().filter(|row| !is_done(row)));
@@ -194,10 +194,10 @@ impl Outcome {
             (pieces > 0).then_some(MissingRow { group, pieces })
         };
         self.missing = report.groups.iter().filter_map(missing).collect();
-        let has_moved = running().next().is_some() || lacking.len() != self.lacking.len();
+        let has_progressed = running().next().is_some() || lacking.len() != self.lacking.len();
         self.lacking = lacking.iter().map(|row| row.group).collect();
         (self.groups, self.added_bytes) = (report.groups.len(), added_bytes);
         self.is_complete = lacking.is_empty() && self.missing.is_empty();
-        has_moved
+        has_progressed
     }
 }

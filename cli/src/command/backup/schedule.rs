@@ -54,31 +54,31 @@ pub(super) fn run(global: &Global, schedule: &Schedule) -> anyhow::Result<()> {
     };
     let is_change = call != ScheduleBackup::default();
     if is_change {
-        global.block_on(client.anywhere(&call))??;
+        global.block_on(client.call_any(&call))??;
     }
-    let report = global.block_on(client.anywhere(&GetBackup {}))??;
+    let report = global.block_on(client.call_any(&GetBackup {}))??;
     if report.place.is_none() && !global.quiet {
         note(NO_BACKUP);
     }
     match is_change || global.json {
-        true => global.done(&in_words(&report), &report.schedule),
-        false => Ok(output::line(&in_words(&report))?),
+        true => global.report_done(&describe_schedule(&report), &report.schedule),
+        false => Ok(output::line(&describe_schedule(&report))?),
     }
 }
 
 pub(super) fn stop(global: &Global, stop: &Stop) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
-    let place = global.block_on(client.anywhere(&GetBackup {}))??.place;
+    let place = global.block_on(client.call_any(&GetBackup {}))??.place;
     let what = &place.context("the cluster writes no backup")?;
     if !stop.yes {
         confirm(&format!("Stop the backup to {what}?"))?;
     }
-    global.block_on(client.anywhere(&StopBackup {}))??;
+    global.block_on(client.call_any(&StopBackup {}))??;
     let text = format!("the cluster writes no backup any more; the archive in {what} stays");
-    global.done(&output::escaped(&text), &Changed { what, done: "stopped" })
+    global.report_done(&output::escaped(&text), &Changed { what, done: "stopped" })
 }
 
-pub(super) fn in_words(report: &BackupReport) -> String {
+pub(super) fn describe_schedule(report: &BackupReport) -> String {
     let schedule = &report.schedule;
     let days = match schedule.every_days {
         1 => "day".to_owned(),
@@ -106,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_of_day_has_hours_and_minutes() {
+    fn time_of_day_is_parsed_as_hours_and_minutes() {
         assert_eq!(
             ["0:00", "03:05", "23:59"].map(minute_of_day),
             [Ok(0), Ok(185), Ok(1_439)]

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use anyhow::ensure;
 use clap::Args;
 
-use crate::command::go_on;
+use crate::command::run_until_interrupted;
 
 /// Serve the archive in a directory on standard input and output; SSH starts this on the machine that keeps the archive
 #[derive(Args)]
@@ -31,7 +31,7 @@ pub(super) fn run(serve: &Serve) -> anyhow::Result<()> {
         "this command talks to another holdfast, which starts it by SSH: see holdfast backup serve --help"
     );
     let (from, to) = (tokio::io::stdin(), tokio::io::stdout());
-    Ok(go_on(backup_archive::place::serve(
+    Ok(run_until_interrupted(backup_archive::place::serve(
         &serve.directory,
         serve.append_only,
         from,

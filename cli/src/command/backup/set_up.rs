@@ -13,7 +13,7 @@ use backup_archive::{ArchiveError, BackupKey, KeyId};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::admin::{
-    ArchiveRow, BackupAccess, GetAuthority, MakeArchive, Password, ReachArchive, SetBackupPlace,
+    ArchiveRow, BackupAccess, CreateArchive, GetAuthority, Password, ProbeArchive, SetBackupDestination,
 };
 use cluster_config::{NodeConfig, text, tls};
 
@@ -29,32 +29,32 @@ pub(super) fn set_up(
     client: &AdminClient,
     (address, credential): (&Address, Credential),
     key_file: Option<&Path>,
-    (former, is_sure): (Option<String>, bool),
+    (former, is_confirmed): (Option<String>, bool),
 ) -> anyhow::Result<u64> {
-    let (place, secret) = (address.to_string(), BackupAccess(encoded(&credential.to_bytes())));
-    if let Some(former) = former.as_ref().filter(|former| **former != place && !is_sure) {
+    let (place, secret) = (address.to_string(), BackupAccess(encode_secret(&credential.to_bytes())));
+    if let Some(former) = former.as_ref().filter(|former| **former != place && !is_confirmed) {
         confirm(&format!("Write to {place}, and no longer to {former}?"))?;
     }
-    let reach = ReachArchive {
+    let reach = ProbeArchive {
         place: place.clone(),
         secret: secret.clone(),
     };
-    let (mut found, absent) = global.block_on(archives(client, &reach))??;
-    let there = found.iter().find_map(|(_, archive)| archive.clone());
+    let (mut found, unreachable) = global.block_on(probe_archives(client, &reach))??;
+    let existing = found.iter().find_map(|(_, archive)| archive.clone());
     let file = key_file.map_or_else(|| default_key_file(client.config()), Path::to_owned);
-    let key = backup_key(&file, &place, there.as_ref())?;
+    let key = backup_key(&file, &place, existing.as_ref())?;
     let sealing = key.sealing_key()?;
-    if there.is_none() {
-        let cluster = global.block_on(client.anywhere(&GetAuthority {}))??.cluster.parse()?;
+    if existing.is_none() {
+        let cluster = global.block_on(client.call_any(&GetAuthority {}))??.cluster.parse()?;
         let authority = tls::authority_key(&client.config().admin_authority())?;
-        let make = MakeArchive {
+        let make = CreateArchive {
             place: place.clone(),
             secret: secret.clone(),
             key: sealing.id().0,
-            secret_key: encoded(&key.seal_to_authority(cluster, &authority)?),
+            secret_key: encode_secret(&key.seal_to_authority(cluster, &authority)?),
         };
-        global.block_on(client.anywhere(&make))??;
-        (found, _) = global.block_on(archives(client, &reach))??;
+        global.block_on(client.call_any(&make))??;
+        (found, _) = global.block_on(probe_archives(client, &reach))??;
     }
     ensure_same(&place, &found)?;
     if found
@@ -66,14 +66,14 @@ pub(super) fn set_up(
             "the server of {place} ignores conditional writes (If-None-Match), so a node may overwrite a file: turn on versioning"
         ));
     }
-    let call = SetBackupPlace {
+    let call = SetBackupDestination {
         place,
         secret,
-        secret_key: encoded(&sealing.to_bytes()),
+        secret_key: encode_secret(&sealing.to_bytes()),
         replaces: former,
     };
-    let run_ms = global.block_on(client.anywhere(&call))??;
-    for error in absent {
+    let run_ms = global.block_on(client.call_any(&call))??;
+    for error in unreachable {
         note(&format!(
             "{error}; once it is back, holdfast backup status says if it cannot write"
         ));
@@ -91,23 +91,26 @@ pub(super) fn confirm(question: &str) -> anyhow::Result<()> {
     Ok(())
 }
 
-type Found<'c> = Vec<(&'c NodeConfig, Option<ArchiveRow>)>;
+type ArchivesByNode<'c> = Vec<(&'c NodeConfig, Option<ArchiveRow>)>;
 
 /// Returns the archive that each reachable node finds at the location, and the errors of the other nodes.
-async fn archives<'c>(client: &'c AdminClient, reach: &ReachArchive) -> anyhow::Result<(Found<'c>, Vec<CallError>)> {
-    let (mut found, mut absent) = (Vec::new(), Vec::new());
-    for (node, answer) in client.everywhere(reach, ANSWER_WITHIN).await {
+async fn probe_archives<'c>(
+    client: &'c AdminClient,
+    reach: &ProbeArchive,
+) -> anyhow::Result<(ArchivesByNode<'c>, Vec<CallError>)> {
+    let (mut found, mut unreachable) = (Vec::new(), Vec::new());
+    for (node, answer) in client.call_all(reach, ANSWER_WITHIN).await {
         match answer {
             Ok(archive) => found.push((node, archive)),
             Err(error @ CallError::Failed { .. }) => return Err(error.into()),
-            Err(error) => absent.push(error),
+            Err(error) => unreachable.push(error),
         }
     }
-    ensure!(!found.is_empty(), CallError::Nobody(absent));
-    Ok((found, absent))
+    ensure!(!found.is_empty(), CallError::AllNodesFailed(unreachable));
+    Ok((found, unreachable))
 }
 
-fn ensure_same(place: &str, found: &Found<'_>) -> anyhow::Result<()> {
+fn ensure_same(place: &str, found: &ArchivesByNode<'_>) -> anyhow::Result<()> {
     let first = found.iter().find(|(_, archive)| archive.is_some());
     let (first, archive) = first.with_context(|| format!("no node finds an archive in {place}"))?;
     let mark = |archive: &Option<ArchiveRow>| archive.as_ref().map(|archive| archive.mark.clone());
@@ -136,7 +139,7 @@ fn backup_key(file: &Path, place: &str, archive: Option<&ArchiveRow>) -> anyhow:
             archive.is_none(),
             "{place} has an archive, and there is no {shown}: {advice}"
         );
-        let key = BackupKey::make();
+        let key = BackupKey::generate();
         save_key(file, &key)?;
         note(&format!(
             "the backup key is in {shown}. Keep a copy away from the cluster: only this key and the recovery key open the archive"
@@ -156,6 +159,6 @@ fn backup_key(file: &Path, place: &str, archive: Option<&ArchiveRow>) -> anyhow:
     Ok(key)
 }
 
-fn encoded(secret: &[u8]) -> Password {
+fn encode_secret(secret: &[u8]) -> Password {
     Password(STANDARD.encode(secret))
 }

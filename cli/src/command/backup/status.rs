@@ -5,11 +5,11 @@ use std::process::ExitCode;
 use clap::Args;
 use cluster_config::admin::{BackupGroupRow, BackupReport, GetBackup};
 
-use super::schedule::{NO_BACKUP, in_words};
+use super::schedule::{NO_BACKUP, describe_schedule};
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::mailbox::deleted::counted;
 use crate::command::{Global, note};
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::limits::STATUS_WITHIN;
 use crate::output::{self, Cell, Rows, Tone};
 
@@ -28,7 +28,7 @@ pub(in crate::command) struct Status {}
 
 pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
-    let report = global.block_on(gather(&client))??;
+    let report = global.block_on(collect_reports(&client))??;
     match &report.place {
         _ if global.json => output::json(&report)?,
         None => note(NO_BACKUP),
@@ -36,13 +36,13 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
     }
     Ok(match report.place.is_some() && report.troubles.is_empty() {
         true => ExitCode::SUCCESS,
-        false => FOUND.into(),
+        false => NEEDS_ATTENTION.into(),
     })
 }
 
 /// Warns that the backup still contains the erased mail. Does not fail if the cluster does not answer.
-pub(in crate::command) fn note_what_it_keeps(global: &Global, client: &AdminClient) {
-    if let Ok(Ok(BackupReport { place: Some(place), .. })) = global.block_on(client.anywhere(&GetBackup {})) {
+pub(in crate::command) fn warn_backup_retains_mail(global: &Global, client: &AdminClient) {
+    if let Ok(Ok(BackupReport { place: Some(place), .. })) = global.block_on(client.call_any(&GetBackup {})) {
         note(&format!(
             "the backup in {} keeps this mail until holdfast backup prune removes what is older than today",
             output::escaped(&place)
@@ -52,11 +52,11 @@ pub(in crate::command) fn note_what_it_keeps(global: &Global, client: &AdminClie
 
 /// Merges the reports of all nodes. Only nodes with a replica of a group know its log lag. A base counts as verified if any node
 /// has read it back.
-pub(super) async fn gather(client: &AdminClient) -> Result<BackupReport, CallError> {
-    let answers = client.everywhere(&GetBackup {}, STATUS_WITHIN).await;
+pub(super) async fn collect_reports(client: &AdminClient) -> Result<BackupReport, CallError> {
+    let answers = client.call_all(&GetBackup {}, STATUS_WITHIN).await;
     let mut reports = answers.into_iter().filter_map(|(_, answer)| answer.ok());
     let Some(mut all) = reports.next() else {
-        return client.anywhere(&GetBackup {}).await;
+        return client.call_any(&GetBackup {}).await;
     };
     for other in reports {
         for (row, same) in all.groups.iter_mut().zip(other.groups) {
@@ -83,7 +83,7 @@ fn show(place: &str, report: &BackupReport) -> std::io::Result<()> {
         kind: Some("group"),
         header: &["GROUP", "BASE", "BEHIND", "NOTE"],
         rows: &Vec::from_iter(report.groups.iter().map(cells)),
-        none: "",
+        empty_text: "",
     })?;
     output::gap()?;
     let oldest = report.groups.iter().map(|row| row.base.map(|base| base.began_ms)).min();
@@ -96,7 +96,7 @@ fn show(place: &str, report: &BackupReport) -> std::io::Result<()> {
     };
     let lines = [
         format!("place: {place}"),
-        format!("schedule: {}", in_words(report)),
+        format!("schedule: {}", describe_schedule(report)),
         format!("latest backup of all groups: {oldest}"),
     ];
     lines.iter().try_for_each(|line| output::line(&output::escaped(line)))?;

@@ -23,7 +23,7 @@ enum Kind {
 }
 
 /// The names that may follow `words`. The first word is the program.
-pub(super) fn after(words: &[String]) -> anyhow::Result<Vec<String>> {
+pub(super) fn candidates(words: &[String]) -> anyhow::Result<Vec<String>> {
     let line = words.iter().map(String::as_str).chain([NEXT]);
     let matches = Cli::command().ignore_errors(true).try_get_matches_from(line)?;
     let Some(kind) = kind(&matches) else {

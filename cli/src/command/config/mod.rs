@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use std::time::{Duration, SystemTime};
 
 use clap::Subcommand;
-use cluster_config::{ClusterConfig, FoundingPlan, Inventory, PLAN_FILE, Setting, text};
+use cluster_config::{BootstrapPlan, ClusterConfig, Inventory, PLAN_FILE, Setting, text};
 
 use serde::Serialize;
 
@@ -26,7 +26,7 @@ pub(super) enum Config {
 
 /// The JSON summary of a valid cluster file.
 #[derive(Serialize)]
-struct Checked<'a> {
+struct ConfigSummary<'a> {
     file: String,
     cluster: &'a str,
     nodes: usize,
@@ -45,8 +45,8 @@ pub(super) fn run(global: &Global, config: &Config) -> anyhow::Result<ExitCode> 
 
 fn check(global: &Global) -> anyhow::Result<()> {
     let config = global.cluster()?;
-    config.check_named_files()?;
-    let left = config.check_certificate(SystemTime::now())?;
+    config.check_referenced_files()?;
+    let validity_left = config.check_certificate(SystemTime::now())?;
     let shelves: usize = config.nodes.iter().map(|node| node.shelves.len()).sum();
     let (differences, has_changed) = differences(&config)?;
     let verdict = if differences.is_empty() {
@@ -60,16 +60,19 @@ fn check(global: &Global) -> anyhow::Result<()> {
     } else {
         let groups = counted(config.groups as usize, "mail group", "mail groups");
         let replicas = counted(config.replication, "replica each", "replicas each");
-        (format!("{groups} with {replicas}"), safety(&config, shelves))
+        (
+            format!("{groups} with {replicas}"),
+            redundancy_warnings(&config, shelves),
+        )
     };
-    let checked = Checked {
+    let checked = ConfigSummary {
         file: config.file.display().to_string(),
         cluster: config.name.as_str(),
         nodes: config.nodes.len(),
         shelves,
         groups: config.groups,
         replication: config.replication,
-        warnings: [safety, warnings(&config, left), differences].concat(),
+        warnings: [safety, warnings(&config, validity_left), differences].concat(),
     };
     if global.json {
         return output::json(&checked);
@@ -95,7 +98,7 @@ pub(super) fn counted(number: usize, one: &str, many: &str) -> String {
 }
 
 /// Warns of failures that a cluster bootstrapped from this file would not survive.
-fn safety(config: &ClusterConfig, shelves: usize) -> Vec<String> {
+fn redundancy_warnings(config: &ClusterConfig, shelves: usize) -> Vec<String> {
     let mut lines = Vec::new();
     if config.replication == 1 {
         let why = if shelves < 3 {
@@ -106,18 +109,19 @@ fn safety(config: &ClusterConfig, shelves: usize) -> Vec<String> {
         lines.push(format!("the cluster cannot survive the loss of a shelf: {why}"));
     }
     if config.replication > config.nodes.len() {
-        let some = "the cluster survives the loss of a shelf, but may not survive that of a machine: that takes three nodes";
+        let some =
+            "the cluster survives the loss of a shelf, but may not survive that of a machine: that takes three nodes";
         lines.push(some.to_owned());
     }
     lines
 }
 
-fn warnings(config: &ClusterConfig, left: Option<Duration>) -> Vec<String> {
+fn warnings(config: &ClusterConfig, validity_left: Option<Duration>) -> Vec<String> {
     let mut lines = Vec::new();
-    if let Some(left) = left.filter(|left| *left < CERTIFICATE_ENDS_SOON) {
+    if let Some(validity_left) = validity_left.filter(|validity_left| *validity_left < CERTIFICATE_ENDS_SOON) {
         lines.push(format!(
             "the certificate for mail clients expires in {} days",
-            left.as_secs() / 86_400
+            validity_left.as_secs() / 86_400
         ));
     }
     lines.extend(
@@ -127,13 +131,13 @@ fn warnings(config: &ClusterConfig, left: Option<Duration>) -> Vec<String> {
             .and_then(|oauth| oauth.warning())
             .map(str::to_owned),
     );
-    lines.extend(untrusted_policy(config));
-    lines.extend(config.settings.iter().filter_map(unintended));
+    lines.extend(untrusted_policy_warning(config));
+    lines.extend(config.settings.iter().filter_map(likely_typo_warning));
     lines
 }
 
 /// Warns of an MTA-STS policy that is served with a certificate of the cluster's own CA.
-fn untrusted_policy(config: &ClusterConfig) -> Option<String> {
+fn untrusted_policy_warning(config: &ClusterConfig) -> Option<String> {
     let mut domains = config.service.mta_sts.as_ref()?.domains.iter();
     // No public CA certifies a name under `test` (RFC 6761), which the demo uses.
     let is_public = domains.any(|domain| domain.as_str().rsplit('.').next() != Some("test"));
@@ -143,11 +147,11 @@ fn untrusted_policy(config: &ClusterConfig) -> Option<String> {
 }
 
 /// Warns of a path or label that is valid, but probably not what its author intended.
-fn unintended(Setting { key, value, from }: &Setting) -> Option<String> {
+fn likely_typo_warning(Setting { key, value, from }: &Setting) -> Option<String> {
     let in_part = |part: &str| match part {
         "~" => Some("a ~, which is not the home directory here".to_owned()),
         _ if part.trim_ascii() != part => Some("a blank before or after a name".to_owned()),
-        _ => text::lookalike(part),
+        _ => text::describe_lookalike(part),
     };
     let odd = value
         .split('/')
@@ -166,9 +170,11 @@ fn differences(config: &ClusterConfig) -> anyhow::Result<(Vec<String>, bool)> {
             .map(|known| (known.differences(config), !known.is_as_founded))
             .unwrap_or_default());
     };
-    let plan = FoundingPlan::load(dir)?;
+    let plan = BootstrapPlan::load(dir)?;
     let differences = plan.differences(config).into_iter();
-    let mut lines: Vec<String> = differences.map(|line| format!("differs from the founding plan: {line}")).collect();
+    let mut lines: Vec<String> = differences
+        .map(|line| format!("differs from the founding plan: {line}"))
+        .collect();
     let mut inventory = Inventory::load_or(dir, &plan)?;
     // That node may have been offline or removed. Other users may not be allowed to read the administrator's directory.
     for dir in dirs.chain([&config.admin_dir]) {

@@ -40,7 +40,7 @@ pub(in crate::command) struct Show {
 }
 
 #[derive(Serialize)]
-struct Shown {
+struct ConfigReport {
     /// The cluster file, or the node that was asked.
     of: String,
     settings: Vec<Setting>,
@@ -68,7 +68,7 @@ pub(super) fn run(global: &Global, show: &Show) -> anyhow::Result<()> {
     };
     shown.limits.extend(limits::table().into_iter().map(LimitRow::from));
     if let Some(word) = &show.word {
-        shown.keep(&word.to_lowercase());
+        shown.retain_matching(&word.to_lowercase());
     }
     if global.json {
         output::json(&shown)?;
@@ -94,7 +94,7 @@ pub(super) fn run(global: &Global, show: &Show) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn of_node(global: &Global, config: &ClusterConfig, name: &str) -> anyhow::Result<Shown> {
+fn of_node(global: &Global, config: &ClusterConfig, name: &str) -> anyhow::Result<ConfigReport> {
     let Some(node) = config.node(name) else {
         let known: Vec<&str> = config.nodes.iter().map(|node| node.name.as_str()).collect();
         bail!(
@@ -105,33 +105,33 @@ fn of_node(global: &Global, config: &ClusterConfig, name: &str) -> anyhow::Resul
     };
     let client = AdminClient::new(config.clone())?;
     let answer = global.block_on(client.call(node, &GetConfig {}))??;
-    Ok(Shown {
+    Ok(ConfigReport {
         of: format!("node {}", answer.node),
-        limits_from: Some(told_by(&answer)),
+        limits_from: Some(describe_source(&answer)),
         settings: answer.settings,
         limits: answer.limits,
         differences: Vec::new(),
     })
 }
 
-fn told_by(answer: &NodeSettings) -> String {
+fn describe_source(answer: &NodeSettings) -> String {
     format!("node {}, version {}", answer.node, answer.version)
 }
 
-fn of_file(global: &Global, config: ClusterConfig) -> anyhow::Result<Shown> {
-    let mut answers = answers(global, &config)?;
+fn of_file(global: &Global, config: ClusterConfig) -> anyhow::Result<ConfigReport> {
+    let mut answers = fetch_node_settings(global, &config)?;
     let differences = answers
         .iter()
         .flat_map(|answer| differences(&config.settings, answer))
         .collect();
     let (limits_from, limits) = match answers.pop() {
-        Some(answer) => (Some(told_by(&answer)), answer.limits),
-        None => match from_program()? {
+        Some(answer) => (Some(describe_source(&answer)), answer.limits),
+        None => match limits_from_node_binary()? {
             Some((program, limits)) => (Some(program), limits),
             None => (None, Vec::new()),
         },
     };
-    Ok(Shown {
+    Ok(ConfigReport {
         of: config.file.display().to_string(),
         settings: config.settings,
         limits_from,
@@ -141,30 +141,30 @@ fn of_file(global: &Global, config: ClusterConfig) -> anyhow::Result<Shown> {
 }
 
 /// The settings of the nodes that answer. Before bootstrap no node answers, which is not an error here.
-fn answers(global: &Global, config: &ClusterConfig) -> anyhow::Result<Vec<NodeSettings>> {
+fn fetch_node_settings(global: &Global, config: &ClusterConfig) -> anyhow::Result<Vec<NodeSettings>> {
     if !config.admin_certificate().chain.exists() {
         return Ok(Vec::new());
     }
     let client = AdminClient::new(config.clone())?;
-    let answers = global.block_on(client.everywhere(&GetConfig {}, STATUS_WITHIN))?;
+    let answers = global.block_on(client.call_all(&GetConfig {}, STATUS_WITHIN))?;
     Ok(answers.into_iter().filter_map(|(_, answer)| answer.ok()).collect())
 }
 
 /// Settings that are not compared: paths may differ between machines, and bootstrap generates those that were not set.
-const OF_ONE_MACHINE: [&str; 6] = ["admin_dir", "state_dir", "path", "lmtp_socket", "certificate", "key"];
+const MACHINE_LOCAL_KEYS: [&str; 6] = ["admin_dir", "state_dir", "path", "lmtp_socket", "certificate", "key"];
 
 fn differences(file: &[Setting], node: &NodeSettings) -> Vec<Difference> {
     let last = |key: &str| key.rsplit(": ").next().unwrap_or_default().to_owned();
-    let comparable = |setting: &&Setting| !OF_ONE_MACHINE.contains(&last(&setting.key).as_str());
+    let comparable = |setting: &&Setting| !MACHINE_LOCAL_KEYS.contains(&last(&setting.key).as_str());
     let value = |all: &[Setting], key: &str| {
         let found = all.iter().find(|setting| setting.key == key);
         found.map(|setting| setting.value.clone()).unwrap_or_default()
     };
-    let only_there = node
+    let node_only = node
         .settings
         .iter()
         .filter(|of| file.iter().all(|other| other.key != of.key));
-    let keys = file.iter().chain(only_there).filter(comparable);
+    let keys = file.iter().chain(node_only).filter(comparable);
     let difference = |key: &String| {
         let (in_file, in_node) = (value(file, key), value(&node.settings, key));
         (in_file != in_node).then(|| Difference {
@@ -178,7 +178,7 @@ fn differences(file: &[Setting], node: &NodeSettings) -> Vec<Difference> {
 }
 
 /// Reads the limits from the node binary beside this program.
-fn from_program() -> anyhow::Result<Option<(String, Vec<LimitRow>)>> {
+fn limits_from_node_binary() -> anyhow::Result<Option<(String, Vec<LimitRow>)>> {
     let tool = std::env::current_exe().context("find this program")?;
     let program = tool.with_file_name(NODE_PROGRAM);
     if !program.is_file() {
@@ -202,9 +202,9 @@ fn limits_of(program: &Path) -> anyhow::Result<(String, Vec<LimitRow>)> {
     Ok((shown.to_string(), limits))
 }
 
-impl Shown {
+impl ConfigReport {
     /// Retains only entries whose name contains `word`.
-    fn keep(&mut self, word: &str) {
+    fn retain_matching(&mut self, word: &str) {
         self.settings
             .retain(|setting| setting.key.to_lowercase().contains(word));
         self.limits
@@ -212,7 +212,7 @@ impl Shown {
     }
 }
 
-fn print(shown: &Shown, is_whole: bool) -> std::io::Result<()> {
+fn print(shown: &ConfigReport, is_unfiltered: bool) -> std::io::Result<()> {
     let setting = |of: &Setting| -> Vec<Cell> {
         let tone = if of.from.starts_with("line") {
             Tone::Good
@@ -228,18 +228,22 @@ fn print(shown: &Shown, is_whole: bool) -> std::io::Result<()> {
         kind: Some("setting"),
         header: &["SETTING", "VALUE", "FROM"],
         rows: &shown.settings.iter().map(setting).collect::<Vec<_>>(),
-        none: "no setting has that in its name",
+        empty_text: "no setting has that in its name",
     })?;
     output::gap()?;
     if let Some(from) = shown.limits_from.as_ref().filter(|_| output::is_terminal()) {
         output::line(&format!("limits as reported by {from}\n"))?;
     }
-    let limit = if output::is_terminal() { readable } else { exact };
+    let limit = if output::is_terminal() {
+        readable_cells
+    } else {
+        exact_cells
+    };
     output::rows(&Rows {
         kind: Some("limit"),
         header: &["PART", "LIMIT", "VALUE", "PROTECTS"],
         rows: &shown.limits.iter().map(limit).collect::<Vec<_>>(),
-        none: if is_whole {
+        empty_text: if is_unfiltered {
             "no limit is known"
         } else {
             "no limit has that in its name"
@@ -247,12 +251,12 @@ fn print(shown: &Shown, is_whole: bool) -> std::io::Result<()> {
     })
 }
 
-fn exact(of: &LimitRow) -> Vec<Cell> {
+fn exact_cells(of: &LimitRow) -> Vec<Cell> {
     let fields = [&of.part, &of.name, &of.value.to_string(), &of.unit, &of.protects];
     fields.map(|field| field.as_str().into()).into()
 }
 
-fn readable(of: &LimitRow) -> Vec<Cell> {
+fn readable_cells(of: &LimitRow) -> Vec<Cell> {
     let value = match of.unit.as_str() {
         "bytes" => output::bytes(of.value),
         "ms" => time(of.value),
@@ -284,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_with_another_file_is_found_out() {
+    fn node_with_different_settings_is_reported() {
         let file = [
             setting("cluster: groups", "16"),
             setting("cluster: admin_dir", "/here/admin"),
@@ -308,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn times_are_shown_in_the_largest_unit_that_loses_nothing() {
+    fn durations_are_formatted_in_the_largest_exact_unit() {
         let shown = [120, 1_000, 1_500, 600_000, 7_200_000, 5_184_000_000].map(time);
         assert_eq!(shown, ["120 ms", "1 s", "1500 ms", "10 min", "2 h", "60 d"]);
     }

@@ -46,7 +46,7 @@ pub(super) fn run(global: &Global, resize: &Resize) -> anyhow::Result<ExitCode> 
         accept_risk,
     };
     let client = AdminClient::new(global.cluster()?)?;
-    let goal = global.block_on(client.anywhere(&call))??;
+    let goal = global.block_on(client.call_any(&call))??;
     let numbers = [
         ("mail groups", goal.groups),
         ("replicas of each mail group", goal.replicas),
@@ -57,6 +57,6 @@ pub(super) fn run(global: &Global, resize: &Resize) -> anyhow::Result<ExitCode> 
         .filter_map(|(what, number)| Some(format!("{what}: {}\n", (*number)?)));
     let text =
         lines.collect::<String>() + "the cluster works towards that by itself; holdfast status shows what is left";
-    global.done(&text, &goal)?;
+    global.report_done(&text, &goal)?;
     Ok(ExitCode::SUCCESS)
 }

@@ -8,8 +8,8 @@ use anyhow::{bail, ensure};
 use clap::builder::RangedU64ValueParser;
 use clap::{ArgGroup, Args};
 use cluster_config::admin::{
-    Call, DeletedChanged, DeletedFilter, DeletedFolderRow, DeletedReport, DeletedRow, ForgetDeleted, LeftOut,
-    ListDeleted, StillThereRow, Undelete as UndeleteCall,
+    Call, DeletedFilter, DeletedFolderRow, DeletedMailOutcome, DeletedReport, DeletedRow, ExcludedMail, ForgetDeleted,
+    ListDeleted, RemainingCopiesRow, Undelete as UndeleteCall,
 };
 use cluster_config::limits::DELETED_ROWS_MAX;
 use cluster_config::text;
@@ -17,16 +17,16 @@ use serde_json::json;
 
 use crate::admin_client::AdminClient;
 use crate::command::{Global, backup, block_on, moment, note};
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{DELETED_SHOWN, FOLDERS_NAMED_MAX};
 use crate::output::{self, Cell, Rows};
 
 #[derive(Args)]
-struct Which {
+struct FilterArgs {
     /// An address of the account
     address: String,
     /// Only mail of this folder and its subfolders; Projects also matches Trash/Projects, which is restored as Projects
-    #[arg(long, value_name = "NAME", value_parser = some_text)]
+    #[arg(long, value_name = "NAME", value_parser = non_empty_text)]
     folder: Option<String>,
     /// Only mail deleted since this time: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30'
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
@@ -35,15 +35,15 @@ struct Which {
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
     before: Option<u64>,
     /// Only mail with this text in the name or address of its sender, ignoring case
-    #[arg(long, visible_alias = "sender", value_name = "TEXT", value_parser = some_text)]
+    #[arg(long, visible_alias = "sender", value_name = "TEXT", value_parser = non_empty_text)]
     from: Option<String>,
     /// Only mail with this text in its subject, ignoring case
-    #[arg(long, value_name = "TEXT", value_parser = some_text)]
+    #[arg(long, value_name = "TEXT", value_parser = non_empty_text)]
     subject: Option<String>,
 }
 
 /// Rejects blank text, so that an empty variable in a script cannot select all mail.
-pub(in crate::command) fn some_text(text: &str) -> Result<String, &'static str> {
+pub(in crate::command) fn non_empty_text(text: &str) -> Result<String, &'static str> {
     match text.trim().is_empty() {
         true => Err("write some text, or leave the option out"),
         false => Ok(text.to_owned()),
@@ -53,7 +53,7 @@ pub(in crate::command) fn some_text(text: &str) -> Result<String, &'static str> 
 #[derive(Args)]
 struct Selection {
     #[command(flatten)]
-    which: Which,
+    which: FilterArgs,
     /// Include deleted drafts; mail clients delete one each time they save a new version
     #[arg(long)]
     drafts: bool,
@@ -61,12 +61,12 @@ struct Selection {
     #[arg(long)]
     copies: bool,
     /// Put the mail into this folder instead of the one that --folder names; without --folder, all folders go below it
-    #[arg(long, value_name = "NAME", value_parser = some_text)]
+    #[arg(long, value_name = "NAME", value_parser = non_empty_text)]
     to: Option<String>,
 }
 
 /// Requires a filter or `--all`, so that a change never affects all mail by default.
-fn named() -> ArgGroup {
+fn filter_required_group() -> ArgGroup {
     ArgGroup::new("named")
         .args(CONDITIONS)
         .arg("all")
@@ -94,7 +94,7 @@ pub(in crate::command) struct Deleted {
 /// Restore deleted messages and folders, with their flags and dates
 #[derive(Args)]
 #[command(
-    group(named()),
+    group(filter_required_group()),
     after_help = "Examples:\n  holdfast mailbox undelete ann@example.org --folder Projects --since today\n  \
     holdfast mailbox undelete ann@example.org --folder Trash --since 2h --to Rescued\n  \
     holdfast mailbox undelete ann@example.org --from bob@example.net --subject budget\n\n\
@@ -118,7 +118,7 @@ pub(in crate::command) struct Undelete {
 /// Permanently drop deleted mail before it expires
 #[derive(Args)]
 #[command(
-    group(named()),
+    group(filter_required_group()),
     after_help = "Examples:\n  holdfast mailbox forget ann@example.org --subject 'root password'\n  \
     holdfast mailbox forget ann@example.org --all\n\n\
     It also drops deleted drafts that match, and the deleted copies of these messages in other folders.\n\
@@ -127,7 +127,7 @@ pub(in crate::command) struct Undelete {
 )]
 pub(in crate::command) struct Forget {
     #[command(flatten)]
-    which: Which,
+    which: FilterArgs,
     /// All deleted mail of the account
     #[arg(long, conflicts_with_all = CONDITIONS)]
     all: bool,
@@ -136,7 +136,7 @@ pub(in crate::command) struct Forget {
     yes: bool,
 }
 
-impl Which {
+impl FilterArgs {
     fn filter(&self) -> anyhow::Result<DeletedFilter> {
         if let Some((since, before)) = self.since.zip(self.before) {
             let (from, to) = (output::time(since), output::time(before));
@@ -173,7 +173,7 @@ pub(super) fn list(global: &Global, client: &AdminClient, arguments: &Deleted) -
         filter: arguments.selection.filter()?,
         limit: arguments.limit,
     };
-    let report = global.block_on(client.anywhere(&call))??;
+    let report = global.block_on(client.call_any(&call))??;
     if global.json {
         return output::json(&report);
     }
@@ -181,7 +181,7 @@ pub(super) fn list(global: &Global, client: &AdminClient, arguments: &Deleted) -
         kind: Some("folder"),
         header: &["FOLDER", "DELETED", "MESSAGES", "SIZE", "FIRST (UTC)", "LAST (UTC)"],
         rows: &report.folders.iter().map(folder_cells).collect::<Vec<_>>(),
-        none: &nothing(&call.filter, &report),
+        empty_text: &empty_result_message(&call.filter, &report),
     })?;
     if !report.latest.is_empty() {
         output::gap()?;
@@ -197,7 +197,7 @@ pub(super) fn list(global: &Global, client: &AdminClient, arguments: &Deleted) -
     Ok(())
 }
 
-fn nothing(filter: &DeletedFilter, report: &DeletedReport) -> String {
+fn empty_result_message(filter: &DeletedFilter, report: &DeletedReport) -> String {
     match report.undelete_days {
         0 => "no deleted mail is kept: holdfast policy set --undelete-days 30 keeps it from now on".to_owned(),
         days if *filter == DeletedFilter::default() => {
@@ -233,12 +233,12 @@ fn show_messages(messages: &[DeletedRow]) -> std::io::Result<()> {
         kind: Some("message"),
         header: &["DELETED (UTC)", "FOLDER", "FROM", "SUBJECT"],
         rows: &messages.iter().map(cells).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })
 }
 
-fn note_left_out(left_out: &LeftOut) {
-    if let Some(folders) = still_there(&left_out.still_there) {
+fn note_left_out(left_out: &ExcludedMail) {
+    if let Some(folders) = describe_existing_copies(&left_out.still_there) {
         note(&format!("left out, since the account still has them: {folders}"));
     }
     if left_out.drafts > 0 {
@@ -249,10 +249,10 @@ fn note_left_out(left_out: &LeftOut) {
     }
 }
 
-pub(in crate::command) fn still_there(folders: &[StillThereRow]) -> Option<String> {
+pub(in crate::command) fn describe_existing_copies(folders: &[RemainingCopiesRow]) -> Option<String> {
     let rows = folders.iter();
     let rows = rows.map(|row| format!("{} in {}", counted(row.messages, "message"), row.folder));
-    (!folders.is_empty()).then(|| listed(rows))
+    (!folders.is_empty()).then(|| format_truncated_list(rows))
 }
 
 pub(in crate::command) fn counted(count: u64, what: &str) -> String {
@@ -260,7 +260,7 @@ pub(in crate::command) fn counted(count: u64, what: &str) -> String {
 }
 
 /// Lists the first few of these user-written texts, escaped for a terminal.
-fn listed(texts: impl ExactSizeIterator<Item = String>) -> String {
+fn format_truncated_list(texts: impl ExactSizeIterator<Item = String>) -> String {
     let others = texts.len().saturating_sub(FOLDERS_NAMED_MAX);
     let mut named: Vec<_> = texts.take(FOLDERS_NAMED_MAX).collect();
     named.extend((others > 0).then(|| format!("and {others} more")));
@@ -274,13 +274,13 @@ pub(super) fn undelete(global: &Global, client: &AdminClient, arguments: &Undele
         filter: arguments.selection.filter()?,
         over_quota: arguments.over_quota,
     };
-    let changed = in_steps(global, client, &call)?;
+    let changed = call_until_done(global, client, &call)?;
     note_left_out(&changed.left_out);
     let text = format!(
         "{address} has {} ({}) back in {}",
         counted(changed.messages, "message"),
         output::bytes(changed.bytes),
-        listed(changed.folders.iter().cloned())
+        format_truncated_list(changed.folders.iter().cloned())
     );
     finish(global, address, "undeleted", &text, &changed)
 }
@@ -297,12 +297,12 @@ pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) 
         let answer = text::read_line(stdin().lock())?.to_lowercase();
         ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was dropped");
     }
-    let changed = in_steps(global, client, &call)?;
-    if let Some(folders) = still_there(&changed.left_out.still_there) {
+    let changed = call_until_done(global, client, &call)?;
+    if let Some(folders) = describe_existing_copies(&changed.left_out.still_there) {
         note(&format!("the account still has copies that are not deleted: {folders}"));
     }
     if changed.messages > 0 {
-        backup::note_what_it_keeps(global, client);
+        backup::warn_backup_retains_mail(global, client);
     }
     let text = format!(
         "permanently dropped {} ({}) of {address}",
@@ -313,18 +313,18 @@ pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) 
 }
 
 /// Repeats a call until its work is complete, and sums the replies.
-fn in_steps<C: Call<Reply = DeletedChanged>>(
+fn call_until_done<C: Call<Reply = DeletedMailOutcome>>(
     global: &Global,
     client: &AdminClient,
     call: &C,
-) -> anyhow::Result<DeletedChanged> {
+) -> anyhow::Result<DeletedMailOutcome> {
     let progress = global.progress();
     block_on(&progress, async {
-        let mut all = client.anywhere(call).await?;
+        let mut all = client.call_any(call).await?;
         let mut folders = BTreeSet::from_iter(std::mem::take(&mut all.folders));
         while all.more {
-            progress.say(format!("{} so far", counted(all.messages, "message")));
-            match client.anywhere(call).await {
+            progress.set_message(format!("{} so far", counted(all.messages, "message")));
+            match client.call_any(call).await {
                 Ok(next) => {
                     (all.messages, all.bytes) = (all.messages + next.messages, all.bytes + next.bytes);
                     (all.more, all.trouble) = (next.more, next.trouble);
@@ -339,7 +339,13 @@ fn in_steps<C: Call<Reply = DeletedChanged>>(
     })?
 }
 
-fn finish(global: &Global, what: &str, done: &str, text: &str, changed: &DeletedChanged) -> anyhow::Result<ExitCode> {
+fn finish(
+    global: &Global,
+    what: &str,
+    done: &str,
+    text: &str,
+    changed: &DeletedMailOutcome,
+) -> anyhow::Result<ExitCode> {
     if changed.folders.is_empty() {
         bail!("no deleted mail matches, and nothing changed: holdfast mailbox deleted {what} shows what is kept");
     }
@@ -353,12 +359,12 @@ fn finish(global: &Global, what: &str, done: &str, text: &str, changed: &Deleted
         "still_there": changed.left_out.still_there,
         "trouble": changed.trouble,
     });
-    global.done(text, &value)?;
-    let Some(trouble) = &changed.trouble else {
+    global.report_done(text, &value)?;
+    let Some(problem) = &changed.trouble else {
         return Ok(ExitCode::SUCCESS);
     };
     note(&format!(
-        "only partly done; repeat the command to finish. Cause: {trouble}"
+        "only partly done; repeat the command to finish. Cause: {problem}"
     ));
-    Ok(FOUND.into())
+    Ok(NEEDS_ATTENTION.into())
 }

@@ -10,10 +10,10 @@ use cluster_config::{ClusterConfig, NodeConfig};
 use serde::Serialize;
 
 use crate::admin_client::AdminClient;
+use crate::bootstrap::JoiningNode;
 use crate::command::Global;
-use crate::command::ca::{AuthorityData, no_node};
-use crate::command::machines::{ask_others, learn};
-use crate::found::Joining;
+use crate::command::ca::{AuthorityData, unknown_node_message};
+use crate::command::machines::{call_other_nodes, update_inventory};
 
 #[derive(Args)]
 pub(in crate::command) struct Add {
@@ -58,31 +58,34 @@ pub(super) fn replace(global: &Global, replace: &Replace) -> anyhow::Result<()> 
 
 fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow::Result<()> {
     let (config, name) = (global.cluster()?, new.node.as_str());
-    let node = config
-        .node(name)
-        .with_context(|| format!("{}; write a [[node]] table for it first", no_node(&config, name)))?;
+    let node = config.node(name).with_context(|| {
+        format!(
+            "{}; write a [[node]] table for it first",
+            unknown_node_message(&config, name)
+        )
+    })?;
     let dir = match &new.out {
         Some(out) => std::path::absolute(out)?,
         None if new.here => node.state_dir.clone(),
         None => config.file.with_file_name("bundles").join(name),
     };
     let mut client = AdminClient::new(config.clone())?;
-    let inventory = ask_others(global, &client, name, &GetInventory { is_fresh: true })?;
+    let inventory = call_other_nodes(global, &client, name, &GetInventory { is_fresh: true })?;
     let present = inventory.node(name).map(|entry| entry.id);
     ensure!(
-        !replace || present.is_some() || inventory.former(name).is_some(),
+        !replace || present.is_some() || inventory.removed_node(name).is_some(),
         "the cluster has no node {name} to replace: holdfast node add {name} adds it"
     );
-    let joining = Joining { node, dir: &dir };
+    let joining = JoiningNode { node, dir: &dir };
     let prepared = joining
-        .prepared(&inventory)
+        .prepared_entry(&inventory)
         .filter(|entry| Some(entry.id) != present || !joining.was_used());
     if let Some(id) = present.filter(|_| !replace && prepared.is_none()) {
         let next = format!(
             "for a new machine of that name, or if its files were lost before it ran, use holdfast node replace {name}"
         );
         let text = format!("node {name} is in the cluster already\n{next}");
-        return global.done(
+        return global.report_done(
             &text,
             &Joined {
                 node: name,
@@ -103,15 +106,20 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
         dir.display()
     );
     // Check before prompting for the recovery key, or reporting that existing files are ready.
-    ask_others(global, &client, name, &CheckNewNode(call.clone()))?;
+    call_other_nodes(global, &client, name, &CheckNewNode(call.clone()))?;
     if prepared.is_none() {
-        let kept = AuthorityData::find(global, &config, None)?;
-        joining.write(&call.node, &config, (&kept.plan, &inventory), &kept.authority()?)?;
+        let ca_data = AuthorityData::find(global, &config, None)?;
+        joining.write(&call.node, &config, (&ca_data.plan, &inventory), &ca_data.authority()?)?;
     }
-    let entered = ask_others(global, &client, name, &call);
-    learn(
+    let registered = call_other_nodes(global, &client, name, &call);
+    update_inventory(
         &mut client,
-        &entered.with_context(|| format!("{} is ready, and repeating the command resumes from there", dir.display()))?,
+        &registered.with_context(|| {
+            format!(
+                "{} is ready, and repeating the command resumes from there",
+                dir.display()
+            )
+        })?,
     );
     let done = match present {
         Some(id) if id == call.node.id && !replace => "was already registered with these files",
@@ -123,7 +131,7 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
     };
     let next = next_steps(&config, node, &dir);
     let text = format!("node {name} {done}\n{next}");
-    global.done(
+    global.report_done(
         &text,
         &Joined {
             node: name,
@@ -141,7 +149,7 @@ fn next_steps(config: &ClusterConfig, node: &NodeConfig, dir: &Path) -> String {
         dir.display(),
         node.state_dir.display(),
     );
-    let carry = match dir == node.state_dir {
+    let copy_steps = match dir == node.state_dir {
         true => String::new(),
         false => {
             format!("copy {from} to the machine of {name}, as {to}, and delete it here\ncopy {file} there, too\n")
@@ -149,7 +157,7 @@ fn next_steps(config: &ClusterConfig, node: &NodeConfig, dir: &Path) -> String {
     };
     let run = format!("    holdfast-node --config {file} --node {name}");
     format!(
-        "{carry}give {to} and its shelves to the user that runs the node\n\
+        "{copy_steps}give {to} and its shelves to the user that runs the node\n\
          next, as that user, make its shelves, once, and then run the node:\n{run} --init-shelves\n{run}"
     )
 }

@@ -3,12 +3,12 @@
 use std::process::ExitCode;
 
 use clap::Args;
-use cluster_config::admin::{DrainNode, Drained, GetInventory, Removal, RemoveNode};
+use cluster_config::admin::{DrainNode, DrainReply, GetInventory, Removal, RemoveNode};
 
 use crate::admin_client::AdminClient;
-use crate::command::machines::{ask_others, learn, losses};
+use crate::command::machines::{abandoned_replicas_note, call_other_nodes, update_inventory};
 use crate::command::{Changed, Global, note};
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::limits::ANSWER_WITHIN;
 
 #[derive(Args)]
@@ -41,8 +41,8 @@ pub(super) fn drain(global: &Global, drain: &Drain) -> anyhow::Result<()> {
         drained: !drain.cancel,
         accept_risk: drain.accept_risk,
     };
-    let Drained { copies } = global.block_on(client.anywhere(&call))??;
-    let (done, then) = match copies {
+    let DrainReply { copies } = global.block_on(client.call_any(&call))??;
+    let (done, detail) = match copies {
         _ if drain.cancel => ("in use again", "it accepts replicas again".to_owned()),
         0 => (
             "drained",
@@ -53,47 +53,47 @@ pub(super) fn drain(global: &Global, drain: &Drain) -> anyhow::Result<()> {
             format!("its replicas move to other nodes, {copies} left; repeat this to see when it is empty"),
         ),
     };
-    global.done(&format!("{what}: {then}"), &Changed { what, done })
+    global.report_done(&format!("{what}: {detail}"), &Changed { what, done })
 }
 
 pub(super) fn remove(global: &Global, old: &Remove) -> anyhow::Result<()> {
     let (what, done) = (&old.node, "removed");
-    let (_, removal) = send(global, old, false)?;
+    let (_, removal) = send_removal(global, old, false)?;
     let text = format!(
         "node {what} is removed, and stops when it is notified; take it out of DNS, and wipe its disks{}",
-        losses(&removal)
+        abandoned_replicas_note(&removal)
     );
-    global.done(&text, &Changed { what, done })
+    global.report_done(&text, &Changed { what, done })
 }
 
 pub(super) fn refuse(global: &Global, old: &Remove) -> anyhow::Result<ExitCode> {
     let (what, done) = (&old.node, "refused");
-    let (client, removal) = send(global, old, true)?;
+    let (client, removal) = send_removal(global, old, true)?;
     let mut status = ExitCode::SUCCESS;
-    for (node, answer) in global.block_on(client.everywhere(&GetInventory { is_fresh: true }, ANSWER_WITHIN))? {
+    for (node, answer) in global.block_on(client.call_all(&GetInventory { is_fresh: true }, ANSWER_WITHIN))? {
         if let Err(error) = answer {
             note(&format!(
                 "{} has not confirmed it, and may still accept the key of {what}; repeat this when it is healthy. Its error: {error}",
                 node.name
             ));
-            status = FOUND.into();
+            status = NEEDS_ATTENTION.into();
         }
     }
     let text = format!(
         "node {what} is refused; it also had the key for mail clients, mail and password hashes: replace that key{}",
-        losses(&removal)
+        abandoned_replicas_note(&removal)
     );
-    global.done(&text, &Changed { what, done }).map(|()| status)
+    global.report_done(&text, &Changed { what, done }).map(|()| status)
 }
 
-fn send(global: &Global, old: &Remove, refuse: bool) -> anyhow::Result<(AdminClient, Removal)> {
+fn send_removal(global: &Global, old: &Remove, refuse: bool) -> anyhow::Result<(AdminClient, Removal)> {
     let mut client = AdminClient::new(global.cluster()?)?;
     let call = RemoveNode {
         node: old.node.clone(),
         refuse,
         accept_risk: old.accept_risk,
     };
-    let removal = ask_others(global, &client, &old.node, &call)?;
-    learn(&mut client, &removal.inventory);
+    let removal = call_other_nodes(global, &client, &old.node, &call)?;
+    update_inventory(&mut client, &removal.inventory);
     Ok((client, removal))
 }

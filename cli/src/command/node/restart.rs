@@ -12,9 +12,9 @@ use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
 use crate::admin_client::AdminClient;
-use crate::command::machines::named;
+use crate::command::machines::find_node;
 use crate::command::{Global, block_on, note, shelf, status, upgrade};
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{LOOK_EVERY, RESTARTED_WITHIN};
 use crate::output;
 use crate::progress::Progress;
@@ -53,24 +53,27 @@ impl Restarted {
 }
 
 /// Why the rolling restart stopped early.
-struct Stopped {
+struct RestartAborted {
     /// Whether a node was asked to restart and has not recovered.
-    is_missed: bool,
+    is_node_unrecovered: bool,
     error: anyhow::Error,
 }
 
-impl Stopped {
+impl RestartAborted {
     /// A failure before the node was asked to restart.
-    fn before(error: anyhow::Error) -> Self {
+    fn before_restart(error: anyhow::Error) -> Self {
         let is_missed = false;
-        Self { is_missed, error }
+        Self {
+            is_node_unrecovered: is_missed,
+            error,
+        }
     }
 }
 
 pub(super) fn run(global: &Global, restart: &Restart) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     let config = client.config();
-    let named = restart.nodes.iter().map(|name| named(&client, name));
+    let named = restart.nodes.iter().map(|name| find_node(&client, name));
     let nodes: Vec<&NodeConfig> = match restart.all {
         true => config.nodes.iter().collect(),
         false => named.collect::<anyhow::Result<_>>()?,
@@ -81,8 +84,8 @@ pub(super) fn run(global: &Global, restart: &Restart) -> anyhow::Result<ExitCode
         for node in &nodes {
             let one = restart_one(&client, &progress, node, restart.accept_risk).await?;
             if !global.json && !global.quiet {
-                let shown = progress.aside(|| output::line(&one.line()));
-                shown.map_err(|error| Stopped::before(error.into()))?;
+                let shown = progress.suspend(|| output::line(&one.line()));
+                shown.map_err(|error| RestartAborted::before_restart(error.into()))?;
             }
             restarted.push(one);
         }
@@ -94,10 +97,14 @@ pub(super) fn run(global: &Global, restart: &Restart) -> anyhow::Result<ExitCode
         .skip(restarted.len() + 1)
         .map(|node| node.name.as_str())
         .collect();
-    if let Err(Stopped { is_missed, error }) = stopped {
+    if let Err(RestartAborted {
+        is_node_unrecovered: is_missed,
+        error,
+    }) = stopped
+    {
         let error = match left[..] {
             [] => error,
-            _ => anyhow!("{error:#}; {}", left_alone(&left)),
+            _ => anyhow!("{error:#}; {}", describe_untouched_nodes(&left)),
         };
         if restarted.is_empty() && !is_missed {
             return Err(error);
@@ -106,7 +113,7 @@ pub(super) fn run(global: &Global, restart: &Restart) -> anyhow::Result<ExitCode
         if global.json {
             output::json(&restarted)?;
         }
-        return Ok(FOUND.into());
+        return Ok(NEEDS_ATTENTION.into());
     }
     if global.json {
         output::json(&restarted)?;
@@ -114,7 +121,7 @@ pub(super) fn run(global: &Global, restart: &Restart) -> anyhow::Result<ExitCode
     Ok(ExitCode::SUCCESS)
 }
 
-fn left_alone(nodes: &[&str]) -> String {
+fn describe_untouched_nodes(nodes: &[&str]) -> String {
     match nodes {
         [node] => format!("{node} was left as it was"),
         nodes => format!("{} were left as they were", nodes.join(", ")),
@@ -127,24 +134,24 @@ async fn restart_one(
     progress: &Progress,
     node: &NodeConfig,
     accept_risk: bool,
-) -> Result<Restarted, Stopped> {
+) -> Result<Restarted, RestartAborted> {
     let name = node.name.as_str();
-    let before = spared(client, progress, name, accept_risk)
+    let old_pid = wait_until_sparable(client, progress, name, accept_risk)
         .await
-        .map_err(Stopped::before)?;
+        .map_err(RestartAborted::before_restart)?;
     let began = Instant::now();
-    progress.say(format!("restarting {name}"));
+    progress.set_message(format!("restarting {name}"));
     match client.call(node, &RestartNode {}).await {
         // It may have stopped before it could answer.
-        Err(error) if !error.is_uncertain() => return Err(Stopped::before(error.into())),
+        Err(error) if !error.is_uncertain() => return Err(RestartAborted::before_restart(error.into())),
         Ok(_) | Err(_) => {}
     }
-    let mut told = BTreeSet::new();
+    let mut reported = BTreeSet::new();
     loop {
         let cluster = status::gather(client).await;
         let took = began.elapsed();
-        match look(&cluster, name, before) {
-            Look::Serves(version) => {
+        match restart_state(&cluster, name, old_pid) {
+            RestartState::Serving(version) => {
                 return Ok(Restarted {
                     node: name.to_owned(),
                     version,
@@ -152,36 +159,46 @@ async fn restart_one(
                 });
             }
             found if took >= RESTARTED_WITHIN => {
-                let (is_missed, error) = (true, anyhow!(found.complaint(name)));
-                return Err(Stopped { is_missed, error });
+                let (is_missed, error) = (true, anyhow!(found.timeout_message(name)));
+                return Err(RestartAborted {
+                    is_node_unrecovered: is_missed,
+                    error,
+                });
             }
-            Look::Away => {}
-            Look::Settles => progress.say(format!("{name} is back; waiting until the cluster is healthy")),
+            RestartState::NotBack => {}
+            RestartState::Settling => {
+                progress.set_message(format!("{name} is back; waiting until the cluster is healthy"))
+            }
         }
-        note_probations(&cluster, progress, &mut told);
+        note_probations(&cluster, progress, &mut reported);
         sleep(LOOK_EVERY).await;
     }
 }
 
 /// Waits until the cluster can spare the node. Returns its current process id.
-async fn spared(client: &AdminClient, progress: &Progress, name: &str, accept_risk: bool) -> anyhow::Result<u32> {
-    let (began, mut told) = (Instant::now(), BTreeSet::new());
+async fn wait_until_sparable(
+    client: &AdminClient,
+    progress: &Progress,
+    name: &str,
+    accept_risk: bool,
+) -> anyhow::Result<u32> {
+    let (began, mut reported) = (Instant::now(), BTreeSet::new());
     loop {
         let cluster = status::gather(client).await;
         match readiness(&cluster, name, began.elapsed(), accept_risk)? {
             Some(pid) => return Ok(pid),
-            None => progress.say(format!("waiting until {name} can be spared: holdfast status")),
+            None => progress.set_message(format!("waiting until {name} can be spared: holdfast status")),
         }
-        note_probations(&cluster, progress, &mut told);
+        note_probations(&cluster, progress, &mut reported);
         sleep(LOOK_EVERY).await;
     }
 }
 
 /// Reports once each probation that delays the restart. A probation may outlast this command's timeout.
-fn note_probations(cluster: &ClusterStatus, progress: &Progress, told: &mut BTreeSet<String>) {
+fn note_probations(cluster: &ClusterStatus, progress: &Progress, reported: &mut BTreeSet<String>) {
     for line in shelf::probations(cluster) {
-        if told.insert(line.clone()) {
-            progress.aside(|| note(&output::escaped(&line)));
+        if reported.insert(line.clone()) {
+            progress.suspend(|| note(&output::escaped(&line)));
         }
     }
 }
@@ -192,17 +209,17 @@ fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration, accept_risk:
     ensure!(
         cluster.nodes.iter().filter(running).all(|node| node.knows.is_some()),
         "{}",
-        upgrade::all_at_once()
+        upgrade::full_restart_required_message()
     );
     let pid = cluster
         .nodes
         .iter()
         .find(|node| node.name == name)
         .and_then(|node| node.pid);
-    match pid.filter(|_| cluster.can_spare(name) || accept_risk && cluster.is_in_order()) {
+    match pid.filter(|_| cluster.can_stop_node(name) || accept_risk && cluster.is_healthy()) {
         Some(pid) => Ok(Some(pid)),
         // Waiting would not change that.
-        None if cluster.is_in_order() => bail!(
+        None if cluster.is_healthy() => bail!(
             "{name} was not restarted: some groups have no majority without it, so their accounts would have to wait. To \
              restart it anyway, add --accept-risk"
         ),
@@ -213,34 +230,34 @@ fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration, accept_risk:
 
 /// The state of a node that was asked to restart.
 #[derive(Debug, PartialEq, Eq)]
-enum Look {
+enum RestartState {
     /// It does not answer, or the old process does.
-    Away,
+    NotBack,
     /// A new process answers, but the cluster is not healthy yet.
-    Settles,
+    Settling,
     /// The cluster is healthy, and the node runs this version.
-    Serves(String),
+    Serving(String),
 }
 
-impl Look {
+impl RestartState {
     /// The error message after the timeout.
-    fn complaint(&self, name: &str) -> String {
+    fn timeout_message(&self, name: &str) -> String {
         match self {
-            Self::Away => format!("{name} did not come back: journalctl -u holdfast-node@{name}"),
-            Self::Settles | Self::Serves(_) => {
+            Self::NotBack => format!("{name} did not come back: journalctl -u holdfast-node@{name}"),
+            Self::Settling | Self::Serving(_) => {
                 format!("{name} is running again, but the cluster is not healthy: holdfast status")
             }
         }
     }
 }
 
-fn look(cluster: &ClusterStatus, name: &str, before: u32) -> Look {
+fn restart_state(cluster: &ClusterStatus, name: &str, old_pid: u32) -> RestartState {
     let node = cluster.nodes.iter().find(|node| node.name == name);
-    let node = node.filter(|node| node.state != NodeState::Down && node.pid != Some(before));
+    let node = node.filter(|node| node.state != NodeState::Down && node.pid != Some(old_pid));
     match node.and_then(|node| node.version.clone()) {
-        None => Look::Away,
-        Some(version) if cluster.is_in_order() => Look::Serves(version),
-        Some(_) => Look::Settles,
+        None => RestartState::NotBack,
+        Some(version) if cluster.is_healthy() => RestartState::Serving(version),
+        Some(_) => RestartState::Settling,
     }
 }
 
@@ -300,13 +317,13 @@ mod tests {
             let report = pid.map(|pid| report(replica, node, pid));
             (node.to_owned(), report.ok_or_else(|| "no answer".to_owned()))
         });
-        ClusterStatus::of(answers.collect(), 0)
+        ClusterStatus::from_reports(answers.collect(), 0)
     }
 
     const AT_ONCE: Duration = Duration::ZERO;
 
     #[test]
-    fn a_node_restarts_only_while_it_can_be_spared() {
+    fn node_restarts_only_if_all_groups_keep_a_majority() {
         let all = cluster([Some(7), Some(8), Some(9)]);
         assert_eq!(readiness(&all, "n2", AT_ONCE, false).unwrap(), Some(8));
         let without_n3 = cluster([Some(7), Some(8), None]);
@@ -319,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_is_always_needed_restarts_only_if_that_risk_is_accepted() {
+    fn restart_of_a_node_needed_for_majority_requires_accept_risk() {
         let mut all = cluster([Some(7), Some(8), Some(9)]);
         all.survival.service.nodes_not.push("n2".to_owned());
         let error = readiness(&all, "n2", AT_ONCE, false).unwrap_err().to_string();
@@ -330,7 +347,7 @@ mod tests {
     }
 
     #[test]
-    fn nodes_of_before_there_were_levels_are_not_restarted_one_by_one() {
+    fn rolling_restart_is_refused_for_nodes_that_predate_levels() {
         let mut old = cluster([Some(7), Some(8), Some(9)]);
         old.nodes[2].knows = None;
         let error = readiness(&old, "n1", AT_ONCE, false).unwrap_err().to_string();
@@ -341,25 +358,28 @@ mod tests {
     }
 
     #[test]
-    fn a_node_serves_again_when_another_process_answers_and_all_is_in_order() {
-        let of = |pids| look(&cluster(pids), "n2", 8);
+    fn restart_completes_with_new_pid_and_healthy_cluster() {
+        let of = |pids| restart_state(&cluster(pids), "n2", 8);
         assert_eq!(
             of([Some(7), Some(8), Some(9)]),
-            Look::Away,
+            RestartState::NotBack,
             "the old process is still there"
         );
-        assert_eq!(of([Some(7), None, Some(9)]), Look::Away);
-        assert_eq!(of([Some(7), Some(18), None]), Look::Settles);
-        assert_eq!(of([Some(7), Some(18), Some(9)]), Look::Serves("0.3.0".to_owned()));
+        assert_eq!(of([Some(7), None, Some(9)]), RestartState::NotBack);
+        assert_eq!(of([Some(7), Some(18), None]), RestartState::Settling);
+        assert_eq!(
+            of([Some(7), Some(18), Some(9)]),
+            RestartState::Serving("0.3.0".to_owned())
+        );
     }
 
     #[test]
-    fn what_did_not_work_is_told_with_what_was_left_alone() {
+    fn restart_errors_name_the_failure_and_the_untouched_nodes() {
         assert_eq!(
-            Look::Away.complaint("n2"),
+            RestartState::NotBack.timeout_message("n2"),
             "n2 did not come back: journalctl -u holdfast-node@n2"
         );
-        assert_eq!(left_alone(&["n3"]), "n3 was left as it was");
-        assert_eq!(left_alone(&["n3", "n4"]), "n3, n4 were left as they were");
+        assert_eq!(describe_untouched_nodes(&["n3"]), "n3 was left as it was");
+        assert_eq!(describe_untouched_nodes(&["n3", "n4"]), "n3, n4 were left as they were");
     }
 }

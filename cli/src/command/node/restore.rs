@@ -12,9 +12,10 @@ use clap::Args;
 use cluster_config::{ClusterConfig, Inventory, NodeConfig, PLAN_FILE, ShelfDir};
 use serde::Serialize;
 
+use crate::bootstrap;
+use crate::bootstrap::LostNodeState;
 use crate::command::Global;
-use crate::command::ca::{AuthorityData, no_node};
-use crate::found::{self, Lost};
+use crate::command::ca::{AuthorityData, unknown_node_message};
 
 #[derive(Args)]
 pub(in crate::command) struct Restore {
@@ -49,46 +50,49 @@ struct Restored {
 pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<()> {
     let config = global.cluster()?;
     let node = config.node(&restore.node);
-    let node = node.with_context(|| no_node(&config, &restore.node))?;
+    let node = node.with_context(|| unknown_node_message(&config, &restore.node))?;
     let shelves = restore.new_shelf.iter().map(|name| shelf(node, name));
     let shelves: Vec<&ShelfDir> = shelves.collect::<anyhow::Result<_>>()?;
     let state_dir = restore.out.as_deref().unwrap_or(&node.state_dir);
-    let from = restore.from.as_deref().or_else(|| copy_on_shelf(node));
-    let kept = AuthorityData::find(global, &config, from)?;
+    let from = restore.from.as_deref().or_else(|| shelf_with_plan(node));
+    let ca_data = AuthorityData::find(global, &config, from)?;
     // Check before prompting for the recovery key.
-    let id = kept.node(&restore.node)?;
+    let id = ca_data.node(&restore.node)?;
     // The shelves of a node that was removed while it was down do not record the removal.
-    let known = Inventory::load(&config.admin_dir).ok().flatten();
+    let inventory = Inventory::load(&config.admin_dir).ok().flatten();
     ensure!(
-        !known.is_some_and(|known| known.has_removed(id)),
+        !inventory.is_some_and(|inventory| inventory.has_removed(id)),
         "node {name} was removed or replaced, and cannot come back: empty its shelves, and use holdfast node replace {name}",
         name = node.name
     );
-    let lost = Lost {
+    let lost = LostNodeState {
         node,
         state_dir,
         shelves: &shelves,
     };
     // With --out this is another machine, whose own shelves may have the same paths.
     if restore.out.is_none() {
-        checks::ensure_own_shelves(node, &kept.inventory)?;
+        checks::ensure_own_shelves(node, &ca_data.inventory)?;
     }
     if !restore.accept_risk {
-        global.block_on(checks::ensure_silent(node, id, &kept))??;
+        global.block_on(checks::ensure_not_running(node, id, &ca_data))??;
     }
-    checks::ensure_no_files(&config, lost, &kept.inventory)?;
-    found::restore(
+    checks::ensure_no_files(&config, lost, &ca_data.inventory)?;
+    bootstrap::restore(
         &config,
-        (&kept.plan, &kept.inventory),
-        &kept.authority()?,
+        (&ca_data.plan, &ca_data.inventory),
+        &ca_data.authority()?,
         lost,
         SystemTime::now(),
     )?;
     let next = next_step(&config, node, restore.out.as_deref());
     let state_dir = state_dir.display().to_string();
-    let text = format!("{state_dir} is restored as the state directory of {}\n{next}", node.name);
+    let text = format!(
+        "{state_dir} is restored as the state directory of {}\n{next}",
+        node.name
+    );
     let node = node.name.to_string();
-    global.done(&text, &Restored { node, state_dir, next })
+    global.report_done(&text, &Restored { node, state_dir, next })
 }
 
 fn shelf<'n>(node: &'n NodeConfig, name: &str) -> anyhow::Result<&'n ShelfDir> {
@@ -97,7 +101,7 @@ fn shelf<'n>(node: &'n NodeConfig, name: &str) -> anyhow::Result<&'n ShelfDir> {
 }
 
 /// A shelf of the node that is on this machine, and has a copy of the plan.
-fn copy_on_shelf(node: &NodeConfig) -> Option<&Path> {
+fn shelf_with_plan(node: &NodeConfig) -> Option<&Path> {
     let mut dirs = node.shelves.iter().map(|shelf| shelf.path.as_path());
     dirs.find(|dir| dir.join(PLAN_FILE).is_file())
 }

@@ -9,8 +9,8 @@ use cluster_config::admin::{ChangeQueue, QueueAction, QueueChanged, QueueFilter,
 use super::NO_SUCH_MAIL;
 use super::list::{Listing, fetch};
 use crate::admin_client::AdminClient;
-use crate::command::{Global, note, parts};
-use crate::exit::FOUND;
+use crate::command::{Global, note, partial_results};
+use crate::exit::NEEDS_ATTENTION;
 use crate::output;
 
 pub(super) fn run(
@@ -21,23 +21,25 @@ pub(super) fn run(
     redirect: Option<&str>,
 ) -> anyhow::Result<ExitCode> {
     let Listing {
-        rows, listed_in_part, ..
+        rows,
+        truncated_groups: listed_in_part,
+        ..
     } = global.block_on(fetch(client, filter, false))??;
     // Skip groups without matching mail: one without a majority would fail, although it has nothing to do.
     let groups = rows.iter().map(|row| row.group).chain(listed_in_part).collect();
-    let (all, failed) = global.block_on(ask(client, groups, action, filter, redirect))??;
+    let (all, failed) = global.block_on(apply_to_groups(client, groups, action, filter, redirect))??;
     let is_unchanged = failed.is_none() && all == QueueChanged::default();
     if let Some(row) = rows.iter().find(|row| is_unchanged && !applies(action, row.reason())) {
         let text = format!("nothing is changed: {} waits for the reason {}", row.id, row.reason());
-        return global.done(&text, &all).map(|()| ExitCode::SUCCESS);
+        return global.report_done(&text, &all).map(|()| ExitCode::SUCCESS);
     }
     ensure!(!is_unchanged || *filter == QueueFilter::default(), "{NO_SUCH_MAIL}");
-    for trouble in BTreeSet::from_iter(&all.troubles) {
-        note(&output::escaped(trouble));
+    for problem in BTreeSet::from_iter(&all.troubles) {
+        note(&output::escaped(problem));
     }
-    global.done(&summary(&all), &all)?;
+    global.report_done(&summary(&all), &all)?;
     Ok(failed.unwrap_or(if all.waiting > 0 {
-        FOUND.into()
+        NEEDS_ATTENTION.into()
     } else {
         ExitCode::SUCCESS
     }))
@@ -58,7 +60,7 @@ fn applies(action: QueueAction, reason: QueueReason) -> bool {
     }
 }
 
-async fn ask(
+async fn apply_to_groups(
     client: &AdminClient,
     groups: BTreeSet<u32>,
     action: QueueAction,
@@ -70,7 +72,7 @@ async fn ask(
         let (filter, redirect) = (filter.clone(), redirect.map(str::to_owned));
         answers.push(
             client
-                .anywhere(&ChangeQueue {
+                .call_any(&ChangeQueue {
                     group,
                     action,
                     filter,
@@ -80,7 +82,7 @@ async fn ask(
         );
     }
     let mut all = QueueChanged::default();
-    let (replies, failed) = parts::replies(answers)?;
+    let (replies, failed) = partial_results::replies(answers)?;
     replies.into_iter().for_each(|reply| all.add(reply));
     Ok((all, failed))
 }

@@ -16,7 +16,7 @@ pub(super) struct Listing {
     /// Oldest first.
     pub(super) rows: Vec<QueueRow>,
     /// The groups that may have more queued mail.
-    pub(super) listed_in_part: Vec<u32>,
+    pub(super) truncated_groups: Vec<u32>,
     /// The number of all undeliverable messages, selected or not.
     undeliverable: u64,
 }
@@ -24,28 +24,32 @@ pub(super) struct Listing {
 pub(super) fn list(global: &Global, client: &AdminClient, filter: &QueueFilter, all: bool) -> anyhow::Result<ExitCode> {
     let Listing {
         mut rows,
-        listed_in_part,
+        truncated_groups: listed_in_part,
         undeliverable,
     } = global.block_on(fetch(client, filter, all))??;
-    let is_cut = output::is_terminal() && !global.json && !all && rows.len() > QUEUE_ROWS_SHOWN;
-    if is_cut {
+    let is_truncated = output::is_terminal() && !global.json && !all && rows.len() > QUEUE_ROWS_SHOWN;
+    if is_truncated {
         rows.truncate(QUEUE_ROWS_SHOWN);
     }
     if global.json {
         output::json(&rows)?;
     } else {
-        let row = if output::is_terminal() { for_people } else { for_scripts };
+        let row = if output::is_terminal() {
+            terminal_row
+        } else {
+            script_row
+        };
         output::rows(&Rows {
             kind: None,
             header: &["QUEUED (UTC)", "ID", "FROM", "TO", "REASON", "NEXT (UTC)"],
             rows: &rows.iter().map(row).collect::<Vec<_>>(),
-            none: "nothing waits",
+            empty_text: "nothing waits",
         })?;
     }
-    if is_cut || !listed_in_part.is_empty() {
+    if is_truncated || !listed_in_part.is_empty() {
         note("more mail is queued: holdfast queue summary counts it, and holdfast queue list --all lists it");
     }
-    if undeliverable > 0 && !global.json && !filter.asks_for_undeliverable() {
+    if undeliverable > 0 && !global.json && !filter.includes_undeliverable() {
         note("undeliverable mail is kept: holdfast queue list --reason undeliverable lists it");
     }
     Ok(ExitCode::SUCCESS)
@@ -78,7 +82,10 @@ pub(super) fn show(global: &Global, client: &AdminClient, filter: &QueueFilter) 
                 ("  reason", Some(format!("{reason}, in group {}", row.group))),
                 ("  attempts", Some(attempts.to_string())),
                 ("  last", row.last.clone()),
-                ("  next (UTC)", Some(next(row)).filter(|next| !next.is_empty())),
+                (
+                    "  next (UTC)",
+                    Some(format_next_attempt(row)).filter(|next| !next.is_empty()),
+                ),
                 ("  expires (UTC)", row.expires_ms.map(output::time)),
             ]);
         }
@@ -90,7 +97,7 @@ pub(super) fn show(global: &Global, client: &AdminClient, filter: &QueueFilter) 
         kind: None,
         header: &["FIELD", "VALUE"],
         rows: &fields.collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })?;
     Ok(ExitCode::SUCCESS)
 }
@@ -102,7 +109,7 @@ pub(super) async fn fetch(client: &AdminClient, filter: &QueueFilter, all: bool)
         let (filter, after) = (filter.clone(), None);
         let mut call = ListQueue { group, filter, after };
         loop {
-            let page = client.anywhere(&call).await?;
+            let page = client.call_any(&call).await?;
             rows.extend(page.rows);
             call.after = page.next.filter(|_| all);
             if call.after.is_none() {
@@ -117,32 +124,32 @@ pub(super) async fn fetch(client: &AdminClient, filter: &QueueFilter, all: bool)
     rows.sort_by(|one, other| (one.queued_ms, &one.id).cmp(&(other.queued_ms, &other.id)));
     Ok(Listing {
         rows,
-        listed_in_part,
+        truncated_groups: listed_in_part,
         undeliverable,
     })
 }
 
-fn next(row: &QueueRow) -> String {
+fn format_next_attempt(row: &QueueRow) -> String {
     match row.next_ms {
         0 => String::new(),
         ms => output::time(ms),
     }
 }
 
-fn for_people(row: &QueueRow) -> Vec<Cell> {
+fn terminal_row(row: &QueueRow) -> Vec<Cell> {
     let fields = [
         output::time(row.queued_ms),
         row.id.clone(),
         format!("<{}>", row.sender),
         format!("<{}>", row.recipient),
         row.reason().to_string(),
-        next(row),
+        format_next_attempt(row),
     ];
     fields.map(Cell::from).into()
 }
 
 /// Scripts depend on these columns, and on the two reason texts for local mail.
-fn for_scripts(row: &QueueRow) -> Vec<Cell> {
+fn script_row(row: &QueueRow) -> Vec<Cell> {
     let fields = [
         output::time(row.queued_ms),
         row.id.clone(),
@@ -156,7 +163,7 @@ fn for_scripts(row: &QueueRow) -> Vec<Cell> {
             reason => reason.to_string(),
         },
         row.attempts.to_string(),
-        next(row),
+        format_next_attempt(row),
     ];
     fields.into_iter().chain(row.last.clone()).map(Cell::from).collect()
 }

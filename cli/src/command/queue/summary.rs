@@ -8,7 +8,7 @@ use cluster_config::admin::{QueueFilter, QueueSum, SumBy, SumQueue};
 use futures::{StreamExt, stream};
 
 use crate::admin_client::AdminClient;
-use crate::command::{Global, check, note, parts};
+use crate::command::{Global, check, note, partial_results};
 use crate::limits::{QUEUE_ROWS_SHOWN, USAGE_CALLS_AT_ONCE};
 use crate::output::{self, Cell, Rows};
 
@@ -37,7 +37,7 @@ pub(super) fn run(
         kind: None,
         header: &["WAITING", name, "REASON", "SINCE (UTC)", "LAST WORDS"],
         rows: &sums.into_iter().map(row).collect::<Vec<_>>(),
-        none: "nothing waits",
+        empty_text: "nothing waits",
     })?;
     if !rest.is_empty() {
         let deliveries: u64 = rest.iter().map(|sum| sum.deliveries).sum();
@@ -57,10 +57,10 @@ async fn count(
 ) -> anyhow::Result<(Vec<QueueSum>, Option<ExitCode>)> {
     let ask = async |group| {
         let filter = filter.clone();
-        client.anywhere(&SumQueue { group, filter, by }).await
+        client.call_any(&SumQueue { group, filter, by }).await
     };
     let answers = stream::iter(check::mail_groups(client).await?).map(ask);
-    let (replies, failed) = parts::replies(answers.buffered(USAGE_CALLS_AT_ONCE).collect().await)?;
+    let (replies, failed) = partial_results::replies(answers.buffered(USAGE_CALLS_AT_ONCE).collect().await)?;
     let mut sums = BTreeMap::new();
     replies.into_iter().flatten().for_each(|sum| sum.add_to(&mut sums));
     let mut sums: Vec<_> = sums.into_values().collect();

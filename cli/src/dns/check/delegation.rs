@@ -9,11 +9,11 @@ use futures::future::join_all;
 use hickory_resolver::proto::rr::RecordType;
 use mail_model::Domain;
 
-use super::{Checker, Finding, Flaw, Outcome, Verdict, listed};
+use super::{Checker, Finding, Outcome, Problem, Verdict, comma_list};
 use crate::dns::Data;
 use crate::dns::resolver::{Answer, Dns, Via};
 
-pub(super) async fn all(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Vec<Finding> {
+pub(super) async fn check_zone(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Vec<Finding> {
     let nodes = checker
         .site
         .nodes
@@ -23,31 +23,31 @@ pub(super) async fn all(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Vec<F
         Finding::of(
             "name-server",
             &dns::ns_name(node, zone),
-            answers(checker, node, zone).await,
+            check_name_server(checker, node, zone).await,
         )
     });
-    let (delegated, servers) = futures::join!(delegated(checker, zone), join_all(servers));
+    let (delegated, servers) = futures::join!(check_delegation(checker, zone), join_all(servers));
     [vec![Finding::of("delegation", zone.as_str(), delegated)], servers].concat()
 }
 
-async fn delegated(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Outcome {
+async fn check_delegation(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Outcome {
     let referral = referral(checker, zone).await?;
     let servers = name_servers(&referral, zone.as_str());
     if servers.is_empty() {
         let why = "no resolver asks the nodes, so no name follows their health";
-        return Err(Verdict::Wrong.flaw("the zone above has no NS records for it", why));
+        return Err(Verdict::Wrong.problem("the zone above has no NS records for it", why));
     }
-    let nodes = dns::offering(&checker.site.nodes, &[Listener::Dns]);
+    let nodes = dns::nodes_offering(&checker.site.nodes, &[Listener::Dns]);
     let (own, mut reached) = (dns::addresses(&nodes), BTreeSet::new());
     for server in &servers {
-        let addresses: BTreeSet<IpAddr> = if dns::is_inside(server, zone) {
+        let addresses: BTreeSet<IpAddr> = if dns::is_within_zone(server, zone) {
             let glue = referral.iter().filter(|(name, _)| name == server);
             glue.filter_map(|(_, data)| data.address()).collect()
         } else {
             checker.host(server).await?.addresses
         };
         if addresses.is_empty() {
-            return Err(Verdict::Wrong.flaw(
+            return Err(Verdict::Wrong.problem(
                 format!("{server} has no address in the zone above"),
                 "resolvers cannot find that server",
             ));
@@ -55,9 +55,9 @@ async fn delegated(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Outcome {
         if !addresses.is_subset(&own) {
             let found = format!(
                 "{server} leads to {}, where no node is",
-                listed(addresses.difference(&own))
+                comma_list(addresses.difference(&own))
             );
-            return Err(Verdict::Wrong.flaw(
+            return Err(Verdict::Wrong.problem(
                 found,
                 "resolvers wait for that address, and whoever has it can redirect your mail",
             ));
@@ -67,7 +67,7 @@ async fn delegated(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Outcome {
     let is_left_out = |node: &&&PublicNode| node.addresses.iter().all(|address| !reached.contains(address));
     let left_out = Vec::from_iter(nodes.iter().filter(is_left_out).map(|node| &node.name));
     if left_out.is_empty() {
-        return Ok(listed(servers));
+        return Ok(comma_list(servers));
     }
     // Only nodes that reach a majority answer. If more than half of the nodes have NS records, every majority includes one of
     // them.
@@ -77,17 +77,17 @@ async fn delegated(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Outcome {
         Verdict::Wrong
     };
     let why = "while the nodes with NS records are down or cut off, nobody finds the others";
-    Err(verdict.flaw(format!("no NS record leads to {}", listed(left_out)), why))
+    Err(verdict.problem(format!("no NS record leads to {}", comma_list(left_out)), why))
 }
 
 /// Fetches the referral from a server of the parent zone. The resolver would return the nodes' own NS records instead.
-async fn referral(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Result<Answer, Flaw> {
-    let (mut above, mut servers) = (zone.as_str(), Vec::new());
+async fn referral(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Result<Answer, Problem> {
+    let (mut parent_zone, mut servers) = (zone.as_str(), Vec::new());
     while servers.is_empty()
-        && let Some((_, parent)) = above.split_once('.')
+        && let Some((_, parent)) = parent_zone.split_once('.')
     {
-        above = parent;
-        let answer = checker.resolve(above, RecordType::NS).await?;
+        parent_zone = parent;
+        let answer = checker.resolve(parent_zone, RecordType::NS).await?;
         // The answer for an alias is about another name.
         if !answer.iter().any(|data| matches!(data, Data::Cname(_))) {
             servers = answer;
@@ -103,14 +103,14 @@ async fn referral(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Result<Answ
             .unwrap_or_default()
         {
             let via = Via::Server((address, Listener::Dns.standard_port()).into(), Transport::Udp);
-            match checker.dns.ask(via, zone.as_str(), RecordType::NS).await {
+            match checker.dns.query(via, zone.as_str(), RecordType::NS).await {
                 Ok(answer) => return Ok(answer),
                 Err(error) => reason = format!("at {server}, {error}"),
             }
         }
     }
     let why = "the delegation was not checked; this machine may not be allowed to ask name servers directly";
-    Err(Verdict::Unknown.flaw(format!("the zone {above} cannot be asked: {reason}"), why))
+    Err(Verdict::Unknown.problem(format!("the zone {parent_zone} cannot be asked: {reason}"), why))
 }
 
 fn name_servers<'a>(answer: &'a Answer, zone: &str) -> BTreeSet<&'a str> {
@@ -121,19 +121,19 @@ fn name_servers<'a>(answer: &'a Answer, zone: &str) -> BTreeSet<&'a str> {
     servers.collect()
 }
 
-async fn answers(checker: &Checker<'_, impl Dns>, node: &PublicNode, zone: &Domain) -> Outcome {
+async fn check_name_server(checker: &Checker<'_, impl Dns>, node: &PublicNode, zone: &Domain) -> Outcome {
     let Some(port) = node.port(Listener::Dns) else {
         let why = "the zone sends nobody there; start the node, or set its public_addresses";
-        return Err(Verdict::Wrong.flaw(format!("node {} has registered no address", node.name), why));
+        return Err(Verdict::Wrong.problem(format!("node {} has registered no address", node.name), why));
     };
-    let places = Vec::from_iter(node.addresses.iter().map(|address| SocketAddr::from((*address, port))));
-    for (place, (transport, over)) in places
+    let endpoints = Vec::from_iter(node.addresses.iter().map(|address| SocketAddr::from((*address, port))));
+    for (endpoint, (transport, over)) in endpoints
         .iter()
-        .flat_map(|place| [(Transport::Udp, "UDP"), (Transport::Tcp, "TCP")].map(|way| (place, way)))
+        .flat_map(|endpoint| [(Transport::Udp, "UDP"), (Transport::Tcp, "TCP")].map(|way| (endpoint, way)))
     {
         let error = match checker
             .dns
-            .ask(Via::Server(*place, transport), zone.as_str(), RecordType::SOA)
+            .query(Via::Server(*endpoint, transport), zone.as_str(), RecordType::SOA)
             .await
         {
             Ok(answer)
@@ -147,7 +147,7 @@ async fn answers(checker: &Checker<'_, impl Dns>, node: &PublicNode, zone: &Doma
             Err(error) => error,
         };
         let why = "resolvers lose time here, and fail if the other nodes do; see holdfast status, the node's bind, and the firewall";
-        return Err(Verdict::Wrong.flaw(format!("at {place} over {over}, {error}"), why));
+        return Err(Verdict::Wrong.problem(format!("at {endpoint} over {over}, {error}"), why));
     }
-    Ok(listed(places))
+    Ok(comma_list(endpoints))
 }

@@ -48,18 +48,18 @@ pub(crate) struct Finding {
 }
 
 /// A problem that a check found.
-struct Flaw {
+struct Problem {
     verdict: Verdict,
     found: String,
     why: String,
 }
 
 /// The result of a check: a description of the correct records, or a problem.
-type Outcome = Result<String, Flaw>;
+type Outcome = Result<String, Problem>;
 
 impl Verdict {
-    fn flaw(self, found: impl Into<String>, why: impl Into<String>) -> Flaw {
-        Flaw {
+    fn problem(self, found: impl Into<String>, why: impl Into<String>) -> Problem {
+        Problem {
             verdict: self,
             found: found.into(),
             why: why.into(),
@@ -69,7 +69,7 @@ impl Verdict {
 
 impl Finding {
     fn of(check: &'static str, name: &str, outcome: Outcome) -> Self {
-        let Flaw { verdict, found, why } = outcome.map_or_else(|flaw| flaw, |found| Verdict::Ok.flaw(found, ""));
+        let Problem { verdict, found, why } = outcome.map_or_else(|flaw| flaw, |found| Verdict::Ok.problem(found, ""));
         Self {
             check,
             name: name.to_owned(),
@@ -84,23 +84,23 @@ impl Finding {
 pub(crate) async fn findings(site: &Site, dns: &impl Dns) -> Vec<Finding> {
     let (checker, names) = (Checker { site, dns }, site.names());
     let mut findings = match &site.service.zone {
-        Some(zone) => delegation::all(&checker, zone).await,
+        Some(zone) => delegation::check_zone(&checker, zone).await,
         None => Vec::new(),
     };
-    findings.extend(join_all(names.iter().map(|name| names::one(&checker, name))).await);
+    findings.extend(join_all(names.iter().map(|name| names::check_service_name(&checker, name))).await);
     let senders = site.sending.iter().flat_map(|sending| &sending.exits.senders);
     findings.extend(
-        join_all(senders.map(|one| sending::sender(&checker, one)))
+        join_all(senders.map(|one| sending::check_sender(&checker, one)))
             .await
             .concat(),
     );
     let domains = stream::iter(&site.domains).map(async |name| {
-        let mut findings = domain::all(&checker, name).await;
+        let mut findings = domain::check_domain(&checker, name).await;
         if let Some(policy) = site.mta_sts(name) {
-            findings.extend(mta_sts::all(&checker, policy, name).await);
+            findings.extend(mta_sts::check_policy_records(&checker, policy, name).await);
         }
         if let Some(sending) = &site.sending {
-            findings.extend(sending::domain(&checker, sending, name).await);
+            findings.extend(sending::check_domain(&checker, sending, name).await);
         }
         findings
     });
@@ -123,20 +123,20 @@ struct Host {
 
 impl<D: Dns> Checker<'_, D> {
     /// Queries the resolver. The result includes aliases.
-    async fn resolve(&self, name: &str, kind: RecordType) -> Result<Vec<Data>, Flaw> {
-        let answer = self.dns.ask(Via::Resolver, name, kind).await.map_err(|error| {
+    async fn resolve(&self, name: &str, kind: RecordType) -> Result<Vec<Data>, Problem> {
+        let answer = self.dns.query(Via::Resolver, name, kind).await.map_err(|error| {
             let why = "clients of this resolver get no answer either; if the name leads into the zone, fix the delegation first";
-            Verdict::Unknown.flaw(format!("{name} {kind}: {error}"), why)
+            Verdict::Unknown.problem(format!("{name} {kind}: {error}"), why)
         })?;
         Ok(answer.into_iter().map(|(_, data)| data).collect())
     }
 
-    async fn texts(&self, name: &str) -> Result<Vec<String>, Flaw> {
+    async fn texts(&self, name: &str) -> Result<Vec<String>, Problem> {
         let records = self.resolve(name, RecordType::TXT).await?;
         Ok(records.iter().filter_map(Data::text).collect())
     }
 
-    async fn host(&self, name: &str) -> Result<Host, Flaw> {
+    async fn host(&self, name: &str) -> Result<Host, Problem> {
         let (v4, v6) = futures::try_join!(self.resolve(name, RecordType::A), self.resolve(name, RecordType::AAAA))?;
         let all = || v4.iter().chain(&v6);
         let alias_of = all().rev().find_map(|data| match data {
@@ -148,23 +148,23 @@ impl<D: Dns> Checker<'_, D> {
     }
 
     /// Resolves a host that must point only to the cluster. `why` describes the consequence if it does not.
-    async fn own_host(&self, name: &str, why: &str) -> Result<Host, Flaw> {
+    async fn resolve_cluster_host(&self, name: &str, why: &str) -> Result<Host, Problem> {
         let (host, service) = (self.host(name).await?, &self.site.service);
         if host.addresses.is_empty() {
-            return Err(Verdict::Wrong.flaw(format!("{name} has no address"), why));
+            return Err(Verdict::Wrong.problem(format!("{name} has no address"), why));
         }
         let is_foreign = |address: &&IpAddr| {
             let mut of_nodes = self.site.nodes.iter().flat_map(|node| &node.addresses);
             let is_balancer = service.proxy_from.contains(**address);
             !(is_balancer || service.floating_addresses.contains(address) || of_nodes.any(|own| own == *address))
         };
-        match listed(host.addresses.iter().filter(is_foreign)) {
+        match comma_list(host.addresses.iter().filter(is_foreign)) {
             foreign if foreign.is_empty() => Ok(host),
-            foreign => Err(Verdict::Wrong.flaw(format!("{name} leads to {foreign}, where no node is"), why)),
+            foreign => Err(Verdict::Wrong.problem(format!("{name} leads to {foreign}, where no node is"), why)),
         }
     }
 }
 
-fn listed<T: Display>(all: impl IntoIterator<Item = T>) -> String {
+fn comma_list<T: Display>(all: impl IntoIterator<Item = T>) -> String {
     Vec::from_iter(all.into_iter().map(|one| one.to_string())).join(", ")
 }

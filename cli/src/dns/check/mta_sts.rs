@@ -5,21 +5,25 @@ use cluster_config::sending::tag;
 use mail_model::Domain;
 use spf::Dns as _;
 
-use super::{Checker, Finding, Outcome, Verdict, listed};
+use super::{Checker, Finding, Outcome, Verdict, comma_list};
 use crate::dns::resolver::Dns;
 
-const UNPROTECTED: &str = "other servers find no policy, and send without verified TLS";
+const NO_POLICY_IMPACT: &str = "other servers find no policy, and send without verified TLS";
 
-pub(super) async fn all(checker: &Checker<'_, impl Dns>, policy: &Policy, domain: &Domain) -> [Finding; 3] {
+pub(super) async fn check_policy_records(
+    checker: &Checker<'_, impl Dns>,
+    policy: &Policy,
+    domain: &Domain,
+) -> [Finding; 3] {
     let (record_name, host_name) = (format!("{RECORD_LABEL}.{domain}"), format!("{HOST_LABEL}.{domain}"));
     let (record, host, exchangers) = futures::join!(
         record(checker, policy, &record_name),
-        checker.own_host(&host_name, UNPROTECTED),
-        exchangers(checker, policy, domain),
+        checker.resolve_cluster_host(&host_name, NO_POLICY_IMPACT),
+        check_mx_hosts(checker, policy, domain),
     );
     [
         Finding::of("mta-sts", &record_name, record),
-        Finding::of("mta-sts", &host_name, host.map(|host| listed(host.addresses))),
+        Finding::of("mta-sts", &host_name, host.map(|host| comma_list(host.addresses))),
         Finding::of("mta-sts", domain.as_str(), exchangers),
     ]
 }
@@ -28,25 +32,25 @@ async fn record(checker: &Checker<'_, impl Dns>, policy: &Policy, name: &str) ->
     let mut records = checker.texts(name).await?;
     records.retain(|record| record.split(';').next().map(str::trim_end) == Some("v=STSv1"));
     match &records[..] {
-        [] => Err(Verdict::Wrong.flaw("there is no MTA-STS record", UNPROTECTED)),
+        [] => Err(Verdict::Wrong.problem("there is no MTA-STS record", NO_POLICY_IMPACT)),
         // The zone appends the day.
         [record] if tag(record, "id").is_some_and(|id| id.starts_with(&policy.id())) => Ok(record.clone()),
-        [_] => Err(Verdict::Wrong.flaw(
+        [_] => Err(Verdict::Wrong.problem(
             format!("the record does not have id={}", policy.id()),
             "other servers keep the policy that they have, until it expires",
         )),
-        _ => Err(Verdict::Wrong.flaw("there are several records, which count as none", UNPROTECTED)),
+        _ => Err(Verdict::Wrong.problem("there are several records, which count as none", NO_POLICY_IMPACT)),
     }
 }
 
-async fn exchangers(checker: &Checker<'_, impl Dns>, policy: &Policy, domain: &Domain) -> Outcome {
-    let hosts = checker.exchanges(domain.as_str()).await?;
+async fn check_mx_hosts(checker: &Checker<'_, impl Dns>, policy: &Policy, domain: &Domain) -> Outcome {
+    let hosts = checker.mx_hosts(domain.as_str()).await?;
     let (site, own) = (checker.site, checker.site.service.mx_host());
     // A relay has its own certificate. Ours covers the default MX host as soon as the policy lists it.
     let certified = [site.service.certificate_names(), site.relays.clone()].concat();
     let is_certified = |host: &String| *host == own || certified.iter().any(|name| name.as_str() == host);
-    let uncertified = listed(hosts.iter().filter(|host| !is_certified(host)));
-    let missing = listed(hosts.iter().filter(|host| !policy.allows(host)));
+    let uncertified = comma_list(hosts.iter().filter(|host| !is_certified(host)));
+    let missing = comma_list(hosts.iter().filter(|host| !policy.allows(host)));
     let (verdict, effect) = match policy.mode {
         Mode::None => return Ok("the policy is withdrawn".to_owned()),
         Mode::Testing => (
@@ -61,13 +65,13 @@ async fn exchangers(checker: &Checker<'_, impl Dns>, policy: &Policy, domain: &D
             Some(_) => format!("put {own} into the MX record"),
             None => format!("put {own} into the MX record, or add the host to names of [service]"),
         };
-        return Err(verdict.flaw(
+        return Err(verdict.problem(
             format!("the MX host {uncertified} is not among the names for the certificate"),
             format!("{effect}; {advice}; if this is your relay, name it with --relay"),
         ));
     }
     if !missing.is_empty() {
-        return Err(verdict.flaw(
+        return Err(verdict.problem(
             format!("the policy lacks the MX host {missing}"),
             format!("{effect}; add it to mx of [mta_sts]"),
         ));

@@ -3,49 +3,51 @@
 use cluster_config::dns;
 use mail_model::Domain;
 
-use super::{Checker, Finding, Outcome, Verdict, listed};
-use crate::dns::records::{PLAIN_LIMIT, lasting};
+use super::{Checker, Finding, Outcome, Verdict, comma_list};
+use crate::dns::records::{PLAIN_RECORDS_CAVEAT, undrained_nodes};
 use crate::dns::resolver::Dns;
 
-pub(super) async fn one(checker: &Checker<'_, impl Dns>, name: &Domain) -> Finding {
-    Finding::of("name", name.as_str(), judge(checker, name).await)
+pub(super) async fn check_service_name(checker: &Checker<'_, impl Dns>, name: &Domain) -> Finding {
+    Finding::of("name", name.as_str(), evaluate(checker, name).await)
 }
 
-async fn judge(checker: &Checker<'_, impl Dns>, name: &Domain) -> Outcome {
+async fn evaluate(checker: &Checker<'_, impl Dns>, name: &Domain) -> Outcome {
     let (site, why) = (
         checker.site,
         "mail clients that are given this name fail, or reach another server",
     );
-    let host = checker.own_host(name.as_str(), why).await?;
-    let (service, found) = (&site.service, listed(&host.addresses));
-    let moves = |address| service.floating_addresses.contains(address) || service.proxy_from.contains(*address);
+    let host = checker.resolve_cluster_host(name.as_str(), why).await?;
+    let (service, found) = (&site.service, comma_list(&host.addresses));
+    let is_failover_address =
+        |address| service.floating_addresses.contains(address) || service.proxy_from.contains(*address);
     if site
         .zone_of(host.alias_of.as_deref().unwrap_or(name.as_str()))
         .is_some()
-        || host.addresses.iter().all(moves)
+        || host.addresses.iter().all(is_failover_address)
     {
         return Ok(found);
     }
-    let has_better = !service.floating_addresses.is_empty() || service.zone.is_some() && !site.has_other_records(name);
-    if has_better {
+    let has_failover_option =
+        !service.floating_addresses.is_empty() || service.zone.is_some() && !site.has_other_records(name);
+    if has_failover_option {
         let why =
             "the name does not follow the health of the nodes: mail clients hang while one of these machines is silent";
-        return Err(Verdict::Wrong.flaw(format!("plain records for {found}"), why));
+        return Err(Verdict::Wrong.problem(format!("plain records for {found}"), why));
     }
-    let wanted = dns::addresses(&lasting(site, &service.listeners_of(name)));
+    let wanted = dns::addresses(&undrained_nodes(site, &service.listeners_of(name)));
     let (surplus, missing) = (
-        listed(host.addresses.difference(&wanted)),
-        listed(wanted.difference(&host.addresses)),
+        comma_list(host.addresses.difference(&wanted)),
+        comma_list(wanted.difference(&host.addresses)),
     );
     Err(if !surplus.is_empty() {
         let why = "that node is drained, or lacks the listener: mail clients fail there, now or once it is removed";
-        Verdict::Wrong.flaw(format!("it leads to {surplus}"), why)
+        Verdict::Wrong.problem(format!("it leads to {surplus}"), why)
     } else if !missing.is_empty() {
-        Verdict::Note.flaw(
+        Verdict::Note.problem(
             format!("it lacks {missing}"),
             "no mail client goes there, not even while the others are down",
         )
     } else {
-        Verdict::Note.flaw(found, PLAIN_LIMIT)
+        Verdict::Note.problem(found, PLAIN_RECORDS_CAVEAT)
     })
 }

@@ -6,14 +6,15 @@ use hickory_resolver::proto::rr::RecordType;
 use mail_model::Domain;
 
 use super::spf::{self, Decision};
-use super::{Checker, Finding, Flaw, Outcome, Verdict, listed};
+use super::{Checker, Finding, Outcome, Problem, Verdict, comma_list};
 use crate::dns::resolver::Dns;
 use crate::dns::{Data, Sending, reverse_name};
 
-const UNUSED: &str = "large providers refuse mail from such an address, so the node does not send from it";
-const UNAUTHORIZED: &str = "receivers refuse such mail, or treat it as spam";
+const UNUSED_ADDRESS_IMPACT: &str =
+    "large providers refuse mail from such an address, so the node does not send from it";
+const UNAUTHORIZED_IMPACT: &str = "receivers refuse such mail, or treat it as spam";
 
-pub(super) async fn sender(checker: &Checker<'_, impl Dns>, sender: &Sender) -> Vec<Finding> {
+pub(super) async fn check_sender(checker: &Checker<'_, impl Dns>, sender: &Sender) -> Vec<Finding> {
     let (helo, address) = (sender.helo.as_str(), sender.public.to_string());
     let ptr = async {
         let records = checker.resolve(&reverse_name(sender.public), RecordType::PTR).await?;
@@ -22,25 +23,30 @@ pub(super) async fn sender(checker: &Checker<'_, impl Dns>, sender: &Sender) -> 
             _ => None,
         }));
         match sender.ptr_problem(&names) {
-            Some(found) => Err(Verdict::Wrong.flaw(found, format!("{UNUSED}; ask whoever gave you the address"))),
+            Some(found) => Err(Verdict::Wrong.problem(
+                found,
+                format!("{UNUSED_ADDRESS_IMPACT}; ask whoever gave you the address"),
+            )),
             None if names.len() > 1 => {
-                Err(Verdict::Note.flaw(listed(names), "many receivers look at only one of them"))
+                Err(Verdict::Note.problem(comma_list(names), "many receivers look at only one of them"))
             }
-            None => Ok(listed(names)),
+            None => Ok(comma_list(names)),
         }
     };
     let forward = async {
         let addresses = Vec::from_iter(checker.host(helo).await?.addresses);
         let flaw = sender.helo_problem(&addresses);
-        flaw.map_or(Ok(address.clone()), |found| Err(Verdict::Wrong.flaw(found, UNUSED)))
+        flaw.map_or(Ok(address.clone()), |found| {
+            Err(Verdict::Wrong.problem(found, UNUSED_ADDRESS_IMPACT))
+        })
     };
     // Receivers use this record for mail with a null sender (RFC 7208 section 2.4).
     let spf = async {
-        match spf::decide(checker, helo, Some(sender)).await? {
+        match spf::evaluate(checker, helo, Some(sender)).await? {
             Decision::NoRecord => {
-                Err(Verdict::Note.flaw("there is no SPF record", "bounces from the cluster do not pass SPF"))
+                Err(Verdict::Note.problem("there is no SPF record", "bounces from the cluster do not pass SPF"))
             }
-            decision => allowed(decision, sender).map(|()| format!("allows {address}")),
+            decision => ensure_allowed(decision, sender).map(|()| format!("allows {address}")),
         }
     };
     let (ptr, forward, spf) = futures::join!(ptr, forward, spf);
@@ -51,7 +57,7 @@ pub(super) async fn sender(checker: &Checker<'_, impl Dns>, sender: &Sender) -> 
     ]
 }
 
-pub(super) async fn domain(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domain) -> Vec<Finding> {
+pub(super) async fn check_domain(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domain) -> Vec<Finding> {
     let keys = sending.exits.signatures.selectors().map(async |selector| {
         let outcome = dkim(checker, sending, domain, &selector).await;
         Finding::of("dkim", &dkim_name(&selector, domain), outcome)
@@ -65,7 +71,7 @@ pub(super) async fn domain(checker: &Checker<'_, impl Dns>, sending: &Sending, d
     [&[Finding::of("spf", domain.as_str(), spf)][..], &keys, &last].concat()
 }
 
-fn allowed(decision: Decision, sender: &Sender) -> Result<(), Flaw> {
+fn ensure_allowed(decision: Decision, sender: &Sender) -> Result<(), Problem> {
     let Sender { public, node, .. } = sender;
     let found = match decision {
         Decision::Allowed => return Ok(()),
@@ -73,23 +79,28 @@ fn allowed(decision: Decision, sender: &Sender) -> Result<(), Flaw> {
         Decision::NotAllowed(Some(term)) => format!("{public} of node {node} falls under {term}"),
         Decision::NotAllowed(None) => format!("no term names {public} of node {node}"),
     };
-    Err(Verdict::Wrong.flaw(found, UNAUTHORIZED))
+    Err(Verdict::Wrong.problem(found, UNAUTHORIZED_IMPACT))
 }
 
 async fn spf(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domain) -> Outcome {
     let exits = &sending.exits;
     for sender in &exits.senders {
-        allowed(spf::decide(checker, domain.as_str(), Some(sender)).await?, sender)?;
+        ensure_allowed(spf::evaluate(checker, domain.as_str(), Some(sender)).await?, sender)?;
     }
-    match spf::decide(checker, domain.as_str(), None).await {
-        Ok(Decision::NoRecord) => Err(Verdict::Wrong.flaw("there is no SPF record", UNAUTHORIZED)),
-        Ok(Decision::Allowed) => Err(Verdict::Wrong.flaw("it allows every address", "anybody can send as this domain")),
-        Ok(Decision::NotAllowed(_)) if exits.has_smarthost => Err(Verdict::Note.flaw(
+    match spf::evaluate(checker, domain.as_str(), None).await {
+        Ok(Decision::NoRecord) => Err(Verdict::Wrong.problem("there is no SPF record", UNAUTHORIZED_IMPACT)),
+        Ok(Decision::Allowed) => {
+            Err(Verdict::Wrong.problem("it allows every address", "anybody can send as this domain"))
+        }
+        Ok(Decision::NotAllowed(_)) if exits.has_smarthost => Err(Verdict::Note.problem(
             "the record is well formed",
             "only the smarthost's provider knows its addresses: see that the record has the term which they publish",
         )),
-        Ok(Decision::NotAllowed(_)) => Ok(format!("allows {}", listed(exits.senders.iter().map(|one| one.public)))),
-        Err(flaw) if flaw.verdict == Verdict::Wrong && !exits.has_smarthost => Err(Verdict::Note.flaw(
+        Ok(Decision::NotAllowed(_)) => Ok(format!(
+            "allows {}",
+            comma_list(exits.senders.iter().map(|one| one.public))
+        )),
+        Err(flaw) if flaw.verdict == Verdict::Wrong && !exits.has_smarthost => Err(Verdict::Note.problem(
             flaw.found,
             "the nodes pass, but for senders later in the record it is an error",
         )),
@@ -111,12 +122,14 @@ async fn dkim(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domai
             };
             let is_needed = key.is_newest || sending.selectors(domain).contains(&key.selector);
             return Err(match key.algorithm {
-                _ if !is_needed => Verdict::Note.flaw(found, "mail that still waits in a queue has lost its signature"),
+                _ if !is_needed => {
+                    Verdict::Note.problem(found, "mail that still waits in a queue has lost its signature")
+                }
                 Algorithm::Rsa => {
-                    Verdict::Wrong.flaw(found, "this key cannot sign, and large providers refuse unsigned mail")
+                    Verdict::Wrong.problem(found, "this key cannot sign, and large providers refuse unsigned mail")
                 }
                 Algorithm::Ed25519 => {
-                    Verdict::Note.flaw(found, "this key cannot sign; the RSA key is enough for today")
+                    Verdict::Note.problem(found, "this key cannot sign; the RSA key is enough for today")
                 }
             });
         }
@@ -125,14 +138,14 @@ async fn dkim(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domai
             .any(|text| tag(text, "p").is_some_and(|key| !key.is_empty())) =>
         {
             let why = "whoever has that key can sign for the domain; remove the record";
-            return Err(Verdict::Wrong.flaw("a key that the cluster does not have", why));
+            return Err(Verdict::Wrong.problem("a key that the cluster does not have", why));
         }
         None => "no key at present",
     };
     let is_served = |data: &Data| matches!(data, Data::Cname(target) if site.zone_of(target).is_some());
     if site.service.zone.is_some() && site.zone_of(&name).is_none() && !records.iter().any(is_served) {
         let why = "the next keys will not sign until you publish them";
-        return Err(Verdict::Note.flaw("it is no alias into the zone", why));
+        return Err(Verdict::Note.problem("it is no alias into the zone", why));
     }
     Ok(found.to_owned())
 }
@@ -140,18 +153,18 @@ async fn dkim(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domai
 /// Checks the applicable DMARC record: that of the domain, or of its nearest parent.
 async fn dmarc(checker: &Checker<'_, impl Dns>, domain: &Domain) -> Outcome {
     let why = "large providers demand a DMARC policy, if only p=none";
-    for above in with_parents(domain.as_str()) {
-        let mut records = checker.texts(&format!("_dmarc.{above}")).await?;
+    for candidate in with_parents(domain.as_str()) {
+        let mut records = checker.texts(&format!("_dmarc.{candidate}")).await?;
         records.retain(|record| is_dmarc(record));
         let is_policy = |policy: String| ["none", "quarantine", "reject"].contains(&policy.as_str());
         return match &records[..] {
             [] => continue,
             [record] if tag(&record.to_lowercase(), "p").is_some_and(is_policy) => Ok(record.clone()),
-            [_] => Err(Verdict::Wrong.flaw(format!("the record of {above} has no valid p="), why)),
-            _ => Err(Verdict::Wrong.flaw(format!("{above} has several records, which count as none"), why)),
+            [_] => Err(Verdict::Wrong.problem(format!("the record of {candidate} has no valid p="), why)),
+            _ => Err(Verdict::Wrong.problem(format!("{candidate} has several records, which count as none"), why)),
         };
     }
-    Err(Verdict::Wrong.flaw("there is no DMARC record", why))
+    Err(Verdict::Wrong.problem("there is no DMARC record", why))
 }
 
 /// Whether DKIM and SPF align with the From domain, as DMARC requires. `keys` are the findings for its selectors.
@@ -164,7 +177,7 @@ fn alignment(
 ) -> Outcome {
     if sending.exits.signatures == Signatures::None {
         let why = "unless a smarthost signs it, mail fails DMARC once somebody forwards it";
-        return Err(Verdict::Note.flaw("the cluster file turns signing off", why));
+        return Err(Verdict::Note.problem("the cluster file turns signing off", why));
     }
     let verifies = |selector: &&String| {
         let name = dkim_name(selector, domain);
@@ -181,7 +194,7 @@ fn alignment(
             true => "only SPF vouches for the From field, so mail fails DMARC once somebody forwards it",
             false => "nothing is known to vouch for the From field, so mail fails DMARC",
         };
-        return Err(Verdict::Wrong.flaw(format!("mail has no valid RSA signature: {lack}"), why));
+        return Err(Verdict::Wrong.problem(format!("mail has no valid RSA signature: {lack}"), why));
     }
     let host = &checker.site.service.names[0];
     let is_strict = dmarc
@@ -190,7 +203,7 @@ fn alignment(
     let is_own = |name: &&str| sending.dkim.domains.iter().any(|row| row.domain == *name);
     if is_strict && host != domain && with_parents(host.as_str()).find(is_own) == Some(domain.as_str()) {
         let why = format!("bounces come from {host} with the signature of {domain}, and fail DMARC");
-        return Err(Verdict::Note.flaw("the policy has adkim=s", why));
+        return Err(Verdict::Note.problem("the policy has adkim=s", why));
     }
     Ok(if has_spf { "by DKIM and SPF" } else { "by DKIM" }.to_owned())
 }

@@ -6,7 +6,7 @@ use cluster_config::sending::Sender;
 use hickory_resolver::proto::rr::RecordType;
 use spf::{Error, Qualifier};
 
-use super::{Checker, Flaw, Verdict};
+use super::{Checker, Problem, Verdict};
 use crate::dns::resolver::Dns;
 use crate::dns::{Data, reverse_name};
 
@@ -22,18 +22,18 @@ pub(super) enum Decision {
 }
 
 /// Evaluates the record of `name` for a sender. `None` stands for an unrelated host.
-pub(super) async fn decide(
+pub(super) async fn evaluate(
     checker: &Checker<'_, impl Dns>,
     name: &str,
     sender: Option<&Sender>,
-) -> Result<Decision, Flaw> {
-    let asking = spf::Sender {
+) -> Result<Decision, Problem> {
+    let spf_sender = spf::Sender {
         client: sender.map_or(UNRELATED_ADDRESS, |sender| sender.public),
         hello: sender.map_or("stranger.invalid", |sender| sender.helo.as_str()),
         local: "postmaster",
         domain: name,
     };
-    match spf::check(checker, asking).await {
+    match spf::check(checker, spf_sender).await {
         Ok(None) => Ok(Decision::NoRecord),
         Ok(Some(spf::Decision {
             depends_on_local_part: true,
@@ -42,14 +42,14 @@ pub(super) async fn decide(
         | Err(Error::Permanent {
             depends_on_local_part: true,
             ..
-        }) => Err(Verdict::Note.flaw(
+        }) => Err(Verdict::Note.problem(
             "it depends on the local part of the sender",
             "this check cannot try each address: send a message, and read the receiver's Authentication-Results",
         )),
         Ok(Some(decision)) if decision.qualifier == Qualifier::Pass => Ok(Decision::Allowed),
         Ok(Some(decision)) => Ok(Decision::NotAllowed(decision.term)),
         Err(Error::Temporary(flaw)) => Err(flaw),
-        Err(Error::Permanent { invalid, .. }) => Err(Verdict::Wrong.flaw(
+        Err(Error::Permanent { invalid, .. }) => Err(Verdict::Wrong.problem(
             invalid.to_string(),
             "receivers treat that as a permanent error, and many refuse the mail",
         )),
@@ -57,13 +57,13 @@ pub(super) async fn decide(
 }
 
 impl<D: Dns> spf::Dns for Checker<'_, D> {
-    type Error = Flaw;
+    type Error = Problem;
 
-    async fn texts(&self, name: &str) -> Result<Vec<String>, Flaw> {
+    async fn txt_records(&self, name: &str) -> Result<Vec<String>, Problem> {
         Checker::texts(self, name).await
     }
 
-    async fn addresses(&self, name: &str, is_ipv6: bool) -> Result<Vec<IpAddr>, Flaw> {
+    async fn addresses(&self, name: &str, is_ipv6: bool) -> Result<Vec<IpAddr>, Problem> {
         let kind = if is_ipv6 { RecordType::AAAA } else { RecordType::A };
         Ok(self
             .resolve(name, kind)
@@ -73,11 +73,11 @@ impl<D: Dns> spf::Dns for Checker<'_, D> {
             .collect())
     }
 
-    async fn exchanges(&self, name: &str) -> Result<Vec<String>, Flaw> {
+    async fn mx_hosts(&self, name: &str) -> Result<Vec<String>, Problem> {
         self.resolve(name, RecordType::MX).await.map(hosts)
     }
 
-    async fn names(&self, address: IpAddr) -> Result<Vec<String>, Flaw> {
+    async fn ptr_names(&self, address: IpAddr) -> Result<Vec<String>, Problem> {
         self.resolve(&reverse_name(address), RecordType::PTR).await.map(hosts)
     }
 }

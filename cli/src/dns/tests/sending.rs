@@ -73,11 +73,11 @@ fn with_spf(site: &Site, records: &[&str]) -> String {
     table.set("other.example", &[txt("v=spf1 ip4:198.51.100.1 -all")]);
     table.set("loop.example", &[txt("v=spf1 include:loop.example")]);
     table.set("mx.example", &[Data::Mx(1, HELO.to_owned())]);
-    table.flaws(site).join("\n")
+    table.problems(site).join("\n")
 }
 
 #[test]
-fn what_is_shown_for_sending_passes_the_check() {
+fn shown_outbound_records_pass_the_check() {
     for (line, key) in [
         (DELEGATED, "CNAME hf1-rsa._domainkey.mail.example.org.".to_owned()),
         (
@@ -86,7 +86,7 @@ fn what_is_shown_for_sending_passes_the_check() {
         ),
     ] {
         let site = sending_site(line);
-        assert_eq!(table(&site).flaws(&site), [""; 0], "{line}");
+        assert_eq!(table(&site).problems(&site), [""; 0], "{line}");
         let text = Vec::from_iter(records::sections(&site).iter().map(ToString::to_string)).concat();
         assert!(
             text.contains(&key) && text.contains("\n7.2.0.192.in-addr.arpa. "),
@@ -96,7 +96,7 @@ fn what_is_shown_for_sending_passes_the_check() {
 }
 
 #[test]
-fn each_mistake_in_the_records_for_sending_is_found() {
+fn each_outbound_record_error_is_reported() {
     let (rsa, spare, dmarc) = (
         "hf1-rsa._domainkey.example.org",
         "hf2-rsa._domainkey.example.org",
@@ -177,24 +177,24 @@ fn each_mistake_in_the_records_for_sending_is_found() {
     for (name, data, expected) in cases {
         let mut table = table(&site);
         table.set(name, data);
-        let flaws = table.flaws(&site);
+        let flaws = table.problems(&site);
         let is_found = flaws.iter().zip(*expected).all(|(flaw, part)| flaw.contains(part));
         assert!(is_found && flaws.len() == expected.len(), "{expected:?}: {flaws:#?}");
     }
 }
 
 #[test]
-fn right_records_do_not_hide_that_the_cluster_does_not_sign() {
+fn unsigned_mail_is_reported_despite_correct_records() {
     let mut site = sending_site(FLOATING);
     let row = &mut site.sending.as_mut().unwrap().dkim.domains[0];
     row.selectors.remove(0);
     row.lack = Some("ns2 has no record".to_owned());
     let expected = "Wrong alignment example.org: mail has no valid RSA signature: ns2 has no record";
-    assert_eq!(table(&site).flaws(&site), [expected]);
+    assert_eq!(table(&site).problems(&site), [expected]);
 }
 
 #[test]
-fn signatures_that_the_cluster_file_turns_off_need_no_records() {
+fn disabled_dkim_signatures_need_no_records() {
     let off = "Note alignment example.org: the cluster file turns signing off";
     for (signatures, records, expected) in [(Signatures::Rsa, 1, &[][..]), (Signatures::None, 0, &[off])] {
         let mut site = sending_site(FLOATING);
@@ -205,7 +205,7 @@ fn signatures_that_the_cluster_file_turns_off_need_no_records() {
             names.filter(|name| name.ends_with("._domainkey.example.org")).count(),
             records
         );
-        assert_eq!(table.flaws(&site), expected);
+        assert_eq!(table.problems(&site), expected);
     }
 }
 
@@ -282,7 +282,7 @@ fn spf_is_evaluated_for_each_sender_address() {
 }
 
 #[test]
-fn with_a_smarthost_only_the_form_of_spf_can_be_known() {
+fn only_spf_syntax_is_checked_with_a_smarthost() {
     let mut site = sending_site(FLOATING);
     site.sending.as_mut().unwrap().exits = OutboundRoutes {
         senders: Vec::new(),

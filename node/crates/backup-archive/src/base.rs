@@ -27,7 +27,7 @@ pub type Row = (Bytes, Bytes);
 pub(crate) type Blob = (LogIndex, PieceName);
 
 /// Size of one blob's entry in a list, in bytes.
-const LISTED: usize = 24;
+const LIST_ENTRY_BYTES: usize = 24;
 
 #[derive(Encode, Decode)]
 pub(crate) struct Head {
@@ -59,7 +59,7 @@ pub(crate) struct Head {
 pub(crate) struct Audit {
     /// The previous base's `run_number` plus one. It selected the subset of packs that was verified.
     #[n(0)]
-    pub(crate) turn: u64,
+    pub(crate) run_number: u64,
     /// Number of blobs of which no replica had an intact copy.
     #[n(1)]
     pub(crate) lost_blobs: u64,
@@ -93,15 +93,16 @@ impl Base {
         let file = position.file(group);
         let (head, blobs) = (Head::read(archive, &file, key).await?, Vec::new());
         let mut base = Self { file, head, blobs };
-        let lists = PieceName::all_in(&base.head.lists);
-        base.expect(&lists, catalog)?;
+        let lists = PieceName::parse_all(&base.head.lists);
+        base.expect_pieces(&lists, catalog)?;
         for list in catalog.read(&lists, None).await? {
-            base.blobs.extend(list.as_chunks::<LISTED>().0.iter().map(|listed| {
-                let (mut listed, mut name) = (&listed[..], PieceName::NONE);
-                let index = LogIndex(listed.get_u64());
-                listed.copy_to_slice(&mut name.0);
-                (index, name)
-            }));
+            base.blobs
+                .extend(list.as_chunks::<LIST_ENTRY_BYTES>().0.iter().map(|listed| {
+                    let (mut listed, mut name) = (&listed[..], PieceName::NONE);
+                    let index = LogIndex(listed.get_u64());
+                    listed.copy_to_slice(&mut name.0);
+                    (index, name)
+                }));
         }
         Ok(base)
     }
@@ -109,7 +110,7 @@ impl Base {
     /// The names of all its pieces.
     pub(crate) fn pieces(&self) -> impl Iterator<Item = PieceName> {
         let blobs = self.blobs.iter().map(|(_, name)| *name);
-        let own = [&self.head.rows, &self.head.lists].map(|names| PieceName::all_in(names));
+        let own = [&self.head.rows, &self.head.lists].map(|names| PieceName::parse_all(names));
         let all = own.into_iter().flatten().chain(blobs);
         all.filter(|name| *name != PieceName::NONE)
     }
@@ -122,11 +123,11 @@ impl Base {
 
     /// Checks that some pack has each piece of its rows.
     pub(crate) fn expect_rows(&self, catalog: &Catalog) -> Result<(), ArchiveError> {
-        self.expect(&PieceName::all_in(&self.head.rows), catalog)
+        self.expect_pieces(&PieceName::parse_all(&self.head.rows), catalog)
     }
 
     /// Checks that the catalog has `pieces`. The fault counts all missing pieces of the base.
-    fn expect(&self, pieces: &[PieceName], catalog: &Catalog) -> Result<(), ArchiveError> {
+    fn expect_pieces(&self, pieces: &[PieceName], catalog: &Catalog) -> Result<(), ArchiveError> {
         match pieces.iter().all(|name| catalog.has(*name)) {
             true => Ok(()),
             false => self.expect_complete(catalog),
@@ -139,10 +140,10 @@ impl Base {
         if pieces == 0 {
             return Ok(());
         }
-        let there: HashSet<_> = catalog.packs().iter().map(|pack| pack.name.leaf()).collect();
-        let absent = self.head.packs.iter().filter(|pack| !there.contains(*pack));
+        let present: HashSet<_> = catalog.packs().iter().map(|pack| pack.name.leaf()).collect();
+        let absent = self.head.packs.iter().filter(|pack| !present.contains(*pack));
         let packs = absent.map(|pack| format!("packs/{}", pack.escape_debug())).collect();
-        Err(Flaw::LacksPieces { pieces, packs }.of(&self.file))
+        Err(Flaw::LacksPieces { pieces, packs }.into_error(&self.file))
     }
 }
 
@@ -152,11 +153,11 @@ pub(crate) fn count_lost(blobs: &[Blob]) -> u64 {
 }
 
 /// Splits blobs, in ascending order, into lists. The indexes decide where a list ends, so a change affects only one list.
-pub(crate) fn lists_of(blobs: &[Blob]) -> impl Iterator<Item = Vec<u8>> {
+pub(crate) fn encode_lists(blobs: &[Blob]) -> impl Iterator<Item = Vec<u8>> {
     let ends_list = |(index, _): &Blob| (index.0.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 32) % LIST_PIECE_BLOBS == 0;
     let lists = blobs.split_inclusive(ends_list);
     lists.flat_map(|list| list.chunks(LIST_PIECE_BLOBS_MAX)).map(|list| {
-        let mut bytes = Vec::with_capacity(list.len() * LISTED);
+        let mut bytes = Vec::with_capacity(list.len() * LIST_ENTRY_BYTES);
         for (index, name) in list {
             bytes.put_u64(index.0);
             bytes.put_slice(&name.0);

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::GroupId;
 
-use crate::error::{ArchiveError, Fault, Flaw, of_reading, or_fault, run_blocking};
+use crate::error::{ArchiveError, Fault, Flaw, map_read_error, run_blocking, split_fault};
 use crate::frame::Front;
 use crate::key::BackupKey;
 use crate::label::Archive;
@@ -62,7 +62,7 @@ impl Catalog {
     pub(crate) async fn load(archive: &Archive, group: GroupId) -> Result<Self, ArchiveError> {
         let read = |(name, bytes): (PackName, u64)| async move {
             let front = Front::read(archive.place(), &name.file(group), bytes).await;
-            or_fault(front.and_then(|front| Pack::of(name, bytes, &front))).map(|pack| (name, pack.ok()))
+            split_fault(front.and_then(|front| Pack::from_front(name, bytes, &front))).map(|pack| (name, pack.ok()))
         };
         let mut packs = BTreeMap::new();
         for _ in 0..2 {
@@ -77,7 +77,7 @@ impl Catalog {
     }
 
     /// Reloads the catalog from the archive.
-    pub(crate) async fn load_again(&self) -> Result<Self, ArchiveError> {
+    pub(crate) async fn reload(&self) -> Result<Self, ArchiveError> {
         Self::load(&self.archive, self.group).await
     }
 
@@ -112,17 +112,17 @@ impl Catalog {
     /// Returns the plaintext of pieces, in the order of `names`. If a copy is damaged or missing, tries the next one.
     pub(crate) async fn read(&self, names: &[PieceName], key: Option<&BackupKey>) -> Result<Vec<Bytes>, ArchiveError> {
         let mut plain = vec![Bytes::new(); names.len()];
-        let (mut left, mut faults, mut copy) = (Vec::from_iter(0..names.len()), HashMap::<usize, Fault>::new(), 0);
-        while !left.is_empty() {
+        let (mut remaining, mut faults, mut copy) = (Vec::from_iter(0..names.len()), HashMap::<usize, Fault>::new(), 0);
+        while !remaining.is_empty() {
             let mut wanted = Vec::new();
-            for number in left.drain(..) {
+            for number in remaining.drain(..) {
                 let Some(at) = self.copies(names[number]).nth(copy) else {
-                    let missing = || Flaw::Missing.of(&PackName::folder(self.group));
+                    let missing = || Flaw::Missing.into_error(&PackName::folder(self.group));
                     return Err(faults.remove(&number).map_or_else(missing, Into::into));
                 };
                 wanted.push((at, number));
             }
-            let fetched = stream::iter(self.reads(wanted)).map(|read| self.fetch(read, key.cloned()));
+            let fetched = stream::iter(self.plan_reads(wanted)).map(|read| self.fetch(read, key.cloned()));
             let mut fetched = fetched.buffer_unordered(ARCHIVE_READS_AT_ONCE).boxed();
             while let Some(pieces) = fetched.try_next().await? {
                 for (number, piece) in pieces {
@@ -133,7 +133,7 @@ impl Catalog {
                             if fault.flaw == Flaw::Missing || !faults.contains_key(&number) {
                                 faults.insert(number, fault);
                             }
-                            left.push(number);
+                            remaining.push(number);
                         }
                     }
                 }
@@ -144,7 +144,7 @@ impl Catalog {
     }
 
     /// Plans the read requests for these copies. Nearby pieces of a pack share one request.
-    fn reads(&self, mut wanted: Vec<((usize, usize), usize)>) -> Vec<Read> {
+    fn plan_reads(&self, mut wanted: Vec<((usize, usize), usize)>) -> Vec<Read> {
         wanted.sort_unstable();
         let mut reads: Vec<Read> = Vec::new();
         for ((pack, at), number) in wanted {
@@ -168,11 +168,11 @@ impl Catalog {
         let (file, envelopes) = (pack.name.file(self.group), pack.envelopes.clone());
         let start = read.pieces.first().map_or(0, |(_, _, slot)| slot.range().start);
         let part = self.archive.place().read(&file, Some(start..read.end())).await;
-        let part = or_fault(part.map_err(|error| of_reading(&file, error)))?;
+        let part = split_fault(part.map_err(|error| map_read_error(&file, error)))?;
         run_blocking(move || {
             let mut opener = Opener::new(&envelopes, key.as_ref())?;
             let mut open = |name, slot: Slot| {
-                let stored = slot.within(part.as_ref().map_err(Fault::clone)?, start);
+                let stored = slot.slice_of(part.as_ref().map_err(Fault::clone)?, start);
                 let plain = stored.and_then(|stored| opener.open(name, slot, stored));
                 plain.ok_or_else(|| Flaw::Damaged.in_file(&file))
             };
@@ -184,7 +184,7 @@ impl Catalog {
 }
 
 impl Pack {
-    pub(crate) fn of(name: PackName, bytes: u64, front: &Front) -> Result<Self, ArchiveError> {
+    pub(crate) fn from_front(name: PackName, bytes: u64, front: &Front) -> Result<Self, ArchiveError> {
         let (envelopes, pieces) = pack::contents(front)?;
         Ok(Self {
             name,

@@ -14,7 +14,7 @@ use tokio::time::sleep;
 
 use crate::base::{self, Base};
 use crate::catalog::{Catalog, Pack};
-use crate::error::{ArchiveError, Fault, Flaw, or_fault, run_blocking};
+use crate::error::{ArchiveError, Fault, Flaw, run_blocking, split_fault};
 use crate::frame::Front;
 use crate::history::{Gap, History};
 use crate::key::BackupKey;
@@ -28,7 +28,7 @@ use crate::segment;
 
 /// The result of [`check`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Checked {
+pub struct CheckReport {
     /// Number of group files read.
     pub files: u64,
     /// Their total size.
@@ -51,26 +51,26 @@ pub async fn check(
     archive: &Archive,
     key: Option<&BackupKey>,
     progress: &(dyn Fn(u64) + Sync),
-) -> Result<Checked, ArchiveError> {
+) -> Result<CheckReport, ArchiveError> {
     key.map(|key| archive.expect_key(&key.sealing_key()?)).transpose()?;
     let mut check = Check {
         archive,
         key,
         progress,
-        found: Checked::default(),
+        report: CheckReport::default(),
         expected: BTreeSet::from([GroupId::SYSTEM]),
     };
     for file in LABELS {
-        check.note(read_label(archive.place(), file).await)?;
+        check.record_fault(read_label(archive.place(), file).await)?;
     }
     let groups = archive.groups().await?;
     for group in &groups {
         check.group(*group).await?;
     }
     for group in check.expected.iter().filter(|group| !groups.contains(group)) {
-        check.found.faults.push(no_base(*group));
+        check.report.faults.push(no_base(*group));
     }
-    Ok(check.found)
+    Ok(check.report)
 }
 
 fn no_base(group: GroupId) -> Fault {
@@ -82,18 +82,20 @@ struct Check<'c> {
     archive: &'c Archive,
     key: Option<&'c BackupKey>,
     progress: &'c (dyn Fn(u64) + Sync),
-    found: Checked,
+    report: CheckReport,
     /// The groups that some base names.
     expected: BTreeSet<GroupId>,
 }
 
 impl Check<'_> {
-    fn note<T>(&mut self, outcome: Result<T, ArchiveError>) -> Result<Option<T>, ArchiveError> {
-        Ok(or_fault(outcome)?.map_err(|fault| self.found.faults.push(fault)).ok())
+    fn record_fault<T>(&mut self, outcome: Result<T, ArchiveError>) -> Result<Option<T>, ArchiveError> {
+        Ok(split_fault(outcome)?
+            .map_err(|fault| self.report.faults.push(fault))
+            .ok())
     }
 
     fn count(&mut self, bytes: u64) {
-        (self.found.files, self.found.bytes) = (self.found.files + 1, self.found.bytes + bytes);
+        (self.report.files, self.report.bytes) = (self.report.files + 1, self.report.bytes + bytes);
         (self.progress)(bytes);
     }
 
@@ -114,17 +116,19 @@ impl Check<'_> {
         self.read_all(group, receipt_files, open_receipt).await?;
         let bases = self.bases(group, bases, &catalog).await?;
 
-        self.found
+        self.report
             .faults
-            .extend(absences(group, &listed, &receipts, &bases.gap_ends));
+            .extend(find_missing(group, &listed, &receipts, &bases.gap_ends));
         let due = segments.iter().filter(|(_, has_receipt)| *has_receipt);
         let due = due.map(|(name, _)| Receipt::Segment(*name)).chain(bases.receipts);
         let unlisted = due.filter(|receipt| !receipt.is_covered_by(&receipts));
         self.expect_receipts(group, unlisted.collect()).await?;
 
-        let whole = History::new(bases.whole, names(&segments)).with_receipts(&receipts);
-        self.found.gaps.extend(whole.gaps().into_iter().map(|gap| (group, gap)));
-        self.found.latest.extend(whole.latest().map(|latest| (group, latest)));
+        let intact = History::new(bases.complete, names(&segments)).with_receipts(&receipts);
+        self.report
+            .gaps
+            .extend(intact.gaps().into_iter().map(|gap| (group, gap)));
+        self.report.latest.extend(intact.latest().map(|latest| (group, latest)));
         Ok(())
     }
 
@@ -135,25 +139,25 @@ impl Check<'_> {
         catalog: &Catalog,
     ) -> Result<Bases, ArchiveError> {
         if files.is_empty() {
-            self.found.faults.push(no_base(group));
+            self.report.faults.push(no_base(group));
         }
         let sealing = self.key.map(BackupKey::sealing_key).transpose()?;
         let (mut bases, mut latest) = (Bases::default(), None);
         for (position, bytes) in files {
             self.count(bytes);
             let base = Base::read(self.archive, catalog, (group, position), sealing.as_ref()).await;
-            let Some(base) = self.note(base)? else { continue };
+            let Some(base) = self.record_fault(base)? else { continue };
             self.expected.extend(&base.head.groups);
             bases.gap_ends.extend(base.head.ends_gap.then_some(position));
             bases.receipts.extend(base.head.audit.map(|_| Receipt::Base(position)));
             bases
-                .whole
-                .extend(self.note(base.expect_complete(catalog))?.map(|()| position));
+                .complete
+                .extend(self.record_fault(base.expect_complete(catalog))?.map(|()| position));
             latest = Some((position, base::count_lost(&base.blobs)));
         }
         if let Some((position, lost)) = latest.filter(|(_, lost)| *lost > 0) {
-            self.found.lost_blobs += lost;
-            self.found
+            self.report.lost_blobs += lost;
+            self.report
                 .faults
                 .push(Flaw::LacksBodies(lost).in_file(&position.file(group)));
         }
@@ -161,18 +165,18 @@ impl Check<'_> {
     }
 
     /// Lists again to find receipts that the first listing lacked. A node may have been about to write them.
-    async fn expect_receipts(&mut self, group: GroupId, mut lacking: Vec<Receipt>) -> Result<(), ArchiveError> {
+    async fn expect_receipts(&mut self, group: GroupId, mut missing: Vec<Receipt>) -> Result<(), ArchiveError> {
         for pause in [Duration::ZERO, RECEIPT_TIMEOUT] {
-            if !lacking.is_empty() {
+            if !missing.is_empty() {
                 sleep(pause).await;
-                let there = names(&self.archive.files::<Receipt>(group).await?);
-                lacking.retain(|receipt| !receipt.is_covered_by(&there));
+                let present = names(&self.archive.files::<Receipt>(group).await?);
+                missing.retain(|receipt| !receipt.is_covered_by(&present));
             }
         }
-        let faults = lacking
+        let faults = missing
             .iter()
             .map(|receipt| Flaw::Missing.in_file(&receipt.file(group)));
-        self.found.faults.extend(faults);
+        self.report.faults.extend(faults);
         Ok(())
     }
 
@@ -203,12 +207,12 @@ impl Check<'_> {
             Ok::<_, ArchiveError>((bytes, opened))
         };
         let mut read = stream::iter(files).map(read).buffered(ARCHIVE_READS_AT_ONCE).boxed();
-        let mut whole = Vec::new();
+        let mut intact = Vec::new();
         while let Some((bytes, opened)) = read.try_next().await? {
             self.count(bytes);
-            whole.extend(self.note(opened)?);
+            intact.extend(self.record_fault(opened)?);
         }
-        Ok(whole)
+        Ok(intact)
     }
 }
 
@@ -216,7 +220,7 @@ impl Check<'_> {
 #[derive(Default)]
 struct Bases {
     /// The bases that have all their pieces.
-    whole: Vec<LogPosition>,
+    complete: Vec<LogPosition>,
     /// The bases that end a gap caused by the cluster itself.
     gap_ends: Vec<LogPosition>,
     /// The receipts that the bases should have.
@@ -237,11 +241,11 @@ struct File<N> {
 }
 
 fn open_pack(file: File<PackName>) -> Result<Pack, ArchiveError> {
-    let pack = Pack::of(file.name, file.bytes, &file.front)?;
+    let pack = Pack::from_front(file.name, file.bytes, &file.front)?;
     if file.key.is_some() {
         let (mut opener, start) = (Opener::new(&pack.envelopes, file.key.as_ref())?, file.front.body().0);
         for (name, slot) in &pack.pieces {
-            let stored = slot.within(&file.body, start as u64);
+            let stored = slot.slice_of(&file.body, start as u64);
             let plain = stored.and_then(|stored| opener.open(*name, *slot, stored));
             plain.ok_or_else(|| file.front.damaged())?;
         }
@@ -263,12 +267,15 @@ fn open_receipt(file: File<Receipt>) -> Result<(), ArchiveError> {
 }
 
 /// Finds missing files and entries from the names of a group's files and receipts.
-fn absences(group: GroupId, listed: &History, receipts: &[Receipt], gap_ends: &[LogPosition]) -> Vec<Fault> {
-    let there: HashSet<_> = Receipt::all_of(listed).collect();
-    let holes = listed.gaps().into_iter().filter_map(|gap| hole(listed, gap, gap_ends));
+fn find_missing(group: GroupId, listed: &History, receipts: &[Receipt], gap_ends: &[LogPosition]) -> Vec<Fault> {
+    let present: HashSet<_> = Receipt::expected_for(listed).collect();
+    let holes = listed
+        .gaps()
+        .into_iter()
+        .filter_map(|gap| missing_range(listed, gap, gap_ends));
     let mut holes = Vec::from_iter(holes);
-    let last = there.iter().map(|file| file.entry()).max();
-    if let Some((last, written)) = last.zip(listed.written()).filter(|(last, written)| last < written) {
+    let last = present.iter().map(|file| file.entry()).max();
+    if let Some((last, written)) = last.zip(listed.last_written()).filter(|(last, written)| last < written) {
         holes.push((last.index.0.saturating_add(1), written.index.0));
     }
     holes.retain(|(first, last)| first <= last);
@@ -289,7 +296,7 @@ fn absences(group: GroupId, listed: &History, receipts: &[Receipt], gap_ends: &[
         Receipt::Segment(_) => listed.bases().first().is_some_and(|base| receipt.is_before(base.entry)),
         Receipt::Base(_) | Receipt::Stall(_) => oldest.is_some_and(|oldest| receipt.is_before(oldest)),
     };
-    let is_missing = |receipt: &&Receipt| !there.contains(*receipt) && !is_pruned(receipt) && !is_in_hole(receipt);
+    let is_missing = |receipt: &&Receipt| !present.contains(*receipt) && !is_pruned(receipt) && !is_in_hole(receipt);
     let missing = receipts.iter().filter(is_missing).filter_map(|one| one.subject(group));
     faults.extend(missing.map(|file| Flaw::Missing.in_file(&file)));
     faults
@@ -297,7 +304,7 @@ fn absences(group: GroupId, listed: &History, receipts: &[Receipt], gap_ends: &[
 
 /// Returns the first and last missing entry of a gap. `None` if the cluster itself caused the gap, by a recovery or a failure to
 /// write.
-fn hole(history: &History, gap: Gap, gap_ends: &[LogPosition]) -> Option<(u64, u64)> {
+fn missing_range(history: &History, gap: Gap, gap_ends: &[LogPosition]) -> Option<(u64, u64)> {
     let end = gap.after.entry;
     let next_base = history.bases().iter().find(|base| base.entry > end);
     if next_base.is_some_and(|base| gap_ends.contains(base)) {

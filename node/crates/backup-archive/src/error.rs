@@ -79,7 +79,7 @@ pub enum Flaw {
     #[error("was not written with this backup key")]
     Forged,
     /// A base needs pieces that no intact pack holds.
-    #[error("lacks {pieces} of its pieces{}", absent(packs))]
+    #[error("lacks {pieces} of its pieces{}", describe_missing_packs(packs))]
     LacksPieces {
         /// How many, at least.
         pieces: u64,
@@ -102,7 +102,7 @@ pub enum Flaw {
     LacksBodies(u64),
 }
 
-fn absent(packs: &[String]) -> String {
+fn describe_missing_packs(packs: &[String]) -> String {
     match packs {
         [] => String::new(),
         [pack] => format!(", which were in {pack}"),
@@ -112,7 +112,7 @@ fn absent(packs: &[String]) -> String {
 
 impl Flaw {
     /// The error of a file that has this flaw.
-    pub(crate) fn of(self, file: &str) -> ArchiveError {
+    pub(crate) fn into_error(self, file: &str) -> ArchiveError {
         self.in_file(file).into()
     }
 
@@ -124,15 +124,15 @@ impl Flaw {
 }
 
 /// Converts an error from reading a file that should exist.
-pub(crate) fn of_reading(file: &str, error: PlaceError) -> ArchiveError {
+pub(crate) fn map_read_error(file: &str, error: PlaceError) -> ArchiveError {
     match error.kind {
-        PlaceErrorKind::NotFound => Flaw::Missing.of(file),
+        PlaceErrorKind::NotFound => Flaw::Missing.into_error(file),
         _ => error.into(),
     }
 }
 
 /// Separates a fault, after which work can often continue, from fatal errors.
-pub(crate) fn or_fault<T>(outcome: Result<T, ArchiveError>) -> Result<Result<T, Fault>, ArchiveError> {
+pub(crate) fn split_fault<T>(outcome: Result<T, ArchiveError>) -> Result<Result<T, Fault>, ArchiveError> {
     match outcome {
         Ok(value) => Ok(Ok(value)),
         Err(ArchiveError::Fault(fault)) => Ok(Err(fault)),

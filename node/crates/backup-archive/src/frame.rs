@@ -15,7 +15,7 @@
 use bytes::{BufMut, Bytes};
 use minicbor::{Decode, Encode};
 
-use crate::error::{ArchiveError, Flaw, of_reading};
+use crate::error::{ArchiveError, Flaw, map_read_error};
 use crate::key::SealingKey;
 use crate::limits::ARCHIVE_FILE_BYTES_MAX;
 use crate::place::{Place, PlaceErrorKind};
@@ -24,18 +24,18 @@ const MAGIC: &[u8; 8] = b"holdfast";
 const VERSION: u8 = 1;
 /// Offsets of the checksum of the lengths, and of the head.
 const LENGTHS_END: usize = 17;
-const HEAD_AT: usize = LENGTHS_END + 4;
-const HASH: usize = blake3::OUT_LEN;
+const HEAD_OFFSET: usize = LENGTHS_END + 4;
+const HASH_BYTES: usize = blake3::OUT_LEN;
 
 /// Encodes a file. With a key, adds an authentication tag.
-pub(crate) fn make(
+pub(crate) fn encode(
     file: &str,
     head: &impl Encode<()>,
     body: &[u8],
     key: Option<&SealingKey>,
 ) -> Result<Bytes, ArchiveError> {
     let head = minicbor::to_vec(head).map_err(|_| ArchiveError::Failed("encoding a file"))?;
-    let len = HEAD_AT + head.len() + 3 * HASH + body.len();
+    let len = HEAD_OFFSET + head.len() + 3 * HASH_BYTES + body.len();
     if len > ARCHIVE_FILE_BYTES_MAX {
         return Err(ArchiveError::Failed("encoding a file larger than 1 GiB"));
     }
@@ -45,11 +45,11 @@ pub(crate) fn make(
     bytes.put_uint(head.len() as u64, 4);
     bytes.put_uint(body.len() as u64, 4);
     let lengths = blake3::hash(&bytes);
-    bytes.put_slice(&lengths.as_bytes()[..HEAD_AT - LENGTHS_END]);
+    bytes.put_slice(&lengths.as_bytes()[..HEAD_OFFSET - LENGTHS_END]);
     bytes.put_slice(&head);
     bytes.put_slice(blake3::hash(body).as_bytes());
     let tag = key.map(|key| key.tag_of(&hash_with_name(file, &bytes)));
-    bytes.put_slice(&tag.map_or([0; HASH], Into::into));
+    bytes.put_slice(&tag.map_or([0; HASH_BYTES], Into::into));
     let checksum = hash_with_name(file, &bytes);
     bytes.put_slice(checksum.as_bytes());
     bytes.put_slice(body);
@@ -99,37 +99,40 @@ impl Front {
     pub(crate) async fn read(place: &dyn Place, file: &str, file_len: u64) -> Result<Self, ArchiveError> {
         let read = |len: usize| async move {
             let bytes = place.read(file, Some(0..file_len.min(len as u64))).await;
-            bytes.map_err(|error| of_reading(file, error))
+            bytes.map_err(|error| map_read_error(file, error))
         };
         let start = if file_len > 0 {
-            read(HEAD_AT).await?
+            read(HEAD_OFFSET).await?
         } else {
             Bytes::new()
         };
         let (front_len, _) = lengths(file, &start, file_len)?;
-        Self::of(file, &read(front_len).await?, file_len)
+        Self::parse(file, &read(front_len).await?, file_len)
     }
 
     /// Reads and checks a whole file. Returns its front and its body.
     pub(crate) async fn read_whole(place: &dyn Place, file: &str) -> Result<(Self, Bytes), ArchiveError> {
-        let bytes = place.read(file, None).await.map_err(|error| of_reading(file, error))?;
-        Self::of_whole(file, &bytes)
+        let bytes = place
+            .read(file, None)
+            .await
+            .map_err(|error| map_read_error(file, error))?;
+        Self::parse_whole(file, &bytes)
     }
 
     /// Like `read_whole`, for bytes that are already in memory.
-    pub(crate) fn of_whole(file: &str, bytes: &Bytes) -> Result<(Self, Bytes), ArchiveError> {
-        let front = Self::of(file, bytes, bytes.len() as u64)?;
+    pub(crate) fn parse_whole(file: &str, bytes: &Bytes) -> Result<(Self, Bytes), ArchiveError> {
+        let front = Self::parse(file, bytes, bytes.len() as u64)?;
         let body = bytes.slice(front.bytes.len()..);
         match blake3::hash(&body) == *front.hash(0) {
             true => Ok((front, body)),
-            false => Err(Flaw::Damaged.of(file)),
+            false => Err(Flaw::Damaged.into_error(file)),
         }
     }
 
-    fn of(file: &str, start: &Bytes, file_len: u64) -> Result<Self, ArchiveError> {
+    fn parse(file: &str, start: &Bytes, file_len: u64) -> Result<Self, ArchiveError> {
         let (front_len, body_len) = lengths(file, start, file_len)?;
         if start.len() < front_len {
-            return Err(Flaw::CutOff(start.len() as u64).of(file));
+            return Err(Flaw::CutOff(start.len() as u64).into_error(file));
         }
         let (file, bytes) = (file.to_owned(), start.slice(..front_len));
         let front = Self { file, bytes, body_len };
@@ -142,28 +145,28 @@ impl Front {
         }
     }
 
-    fn hash_at(&self, number: usize) -> usize {
-        self.bytes.len() - (3 - number) * HASH
+    fn hash_offset(&self, number: usize) -> usize {
+        self.bytes.len() - (3 - number) * HASH_BYTES
     }
 
     /// Returns one of the three hashes at the end of the front.
     fn hash(&self, number: usize) -> &[u8] {
-        &self.bytes[self.hash_at(number)..][..HASH]
+        &self.bytes[self.hash_offset(number)..][..HASH_BYTES]
     }
 
     fn hash_before(&self, number: usize) -> blake3::Hash {
-        hash_with_name(&self.file, &self.bytes[..self.hash_at(number)])
+        hash_with_name(&self.file, &self.bytes[..self.hash_offset(number)])
     }
 
     pub(crate) fn head<T: for<'b> Decode<'b, ()>>(&self) -> Result<T, ArchiveError> {
-        minicbor::decode(&self.bytes[HEAD_AT..self.hash_at(0)]).map_err(|_| self.damaged())
+        minicbor::decode(&self.bytes[HEAD_OFFSET..self.hash_offset(0)]).map_err(|_| self.damaged())
     }
 
     /// Checks that the writer of the file had this key.
     pub(crate) fn expect_tag(&self, key: &SealingKey) -> Result<(), ArchiveError> {
         match key.tag_of(&self.hash_before(1)) == *self.hash(1) {
             true => Ok(()),
-            false => Err(Flaw::Forged.of(&self.file)),
+            false => Err(Flaw::Forged.into_error(&self.file)),
         }
     }
 
@@ -173,23 +176,26 @@ impl Front {
     }
 
     pub(crate) fn damaged(&self) -> ArchiveError {
-        Flaw::Damaged.of(&self.file)
+        Flaw::Damaged.into_error(&self.file)
     }
 }
 
 /// Returns the lengths of front and body, and checks that they add up to `file_len`.
 fn lengths(file: &str, start: &[u8], file_len: u64) -> Result<(usize, usize), ArchiveError> {
-    let Some((fields, checksum)) = start.get(..HEAD_AT).map(|start| start.split_at(LENGTHS_END)) else {
-        return Err(Flaw::CutOff(start.len() as u64).of(file));
+    let Some((fields, checksum)) = start.get(..HEAD_OFFSET).map(|start| start.split_at(LENGTHS_END)) else {
+        return Err(Flaw::CutOff(start.len() as u64).into_error(file));
     };
     if !fields.starts_with(MAGIC) || !blake3::hash(fields).as_bytes().starts_with(checksum) {
-        return Err(Flaw::Damaged.of(file));
+        return Err(Flaw::Damaged.into_error(file));
     }
     let number = |at: usize| u32::from_be_bytes(std::array::from_fn(|byte| fields[at + byte])) as usize;
-    let (front_len, body_len) = (HEAD_AT + number(LENGTHS_END - 8) + 3 * HASH, number(LENGTHS_END - 4));
+    let (front_len, body_len) = (
+        HEAD_OFFSET + number(LENGTHS_END - 8) + 3 * HASH_BYTES,
+        number(LENGTHS_END - 4),
+    );
     match (front_len + body_len) as u64 {
-        len if len > file_len => Err(Flaw::CutOff(file_len).of(file)),
-        len if len < file_len || len > ARCHIVE_FILE_BYTES_MAX as u64 => Err(Flaw::Damaged.of(file)),
+        len if len > file_len => Err(Flaw::CutOff(file_len).into_error(file)),
+        len if len < file_len || len > ARCHIVE_FILE_BYTES_MAX as u64 => Err(Flaw::Damaged.into_error(file)),
         _ => Ok((front_len, body_len)),
     }
 }
@@ -200,7 +206,7 @@ mod tests {
     use crate::key::BackupKey;
 
     fn flaw(file: &str, bytes: &[u8]) -> Option<Flaw> {
-        match Front::of_whole(file, &Bytes::copy_from_slice(bytes)) {
+        match Front::parse_whole(file, &Bytes::copy_from_slice(bytes)) {
             Ok(_) => None,
             Err(ArchiveError::Fault(fault)) => Some(fault.flaw),
             Err(error) => panic!("{error}"),
@@ -208,9 +214,9 @@ mod tests {
     }
 
     #[test]
-    fn any_changed_byte_is_damage_and_any_cut_is_a_cut() {
-        let key = BackupKey::make().sealing_key().unwrap();
-        let whole = make("a", &"head", b"body", Some(&key)).unwrap();
+    fn corruption_and_truncation_are_detected_and_distinguished() {
+        let key = BackupKey::generate().sealing_key().unwrap();
+        let whole = encode("a", &"head", b"body", Some(&key)).unwrap();
         assert_eq!(flaw("a", &whole), None);
         assert_eq!(flaw("b", &whole), Some(Flaw::Damaged), "it was renamed");
         assert_eq!(flaw("a", &[&whole[..], b"x"].concat()), Some(Flaw::Damaged));
@@ -223,10 +229,10 @@ mod tests {
     }
 
     #[test]
-    fn only_the_key_makes_a_tag() {
-        let [key, other] = [(); 2].map(|()| BackupKey::make().sealing_key().unwrap());
+    fn tag_cannot_be_forged_without_the_key() {
+        let [key, other] = [(); 2].map(|()| BackupKey::generate().sealing_key().unwrap());
         for (by, expected) in [(Some(&key), true), (Some(&other), false), (None, false)] {
-            let (front, _) = Front::of_whole("a", &make("a", &1, b"", by).unwrap()).unwrap();
+            let (front, _) = Front::parse_whole("a", &encode("a", &1, b"", by).unwrap()).unwrap();
             assert_eq!(front.expect_tag(&key).is_ok(), expected);
         }
     }

@@ -19,9 +19,9 @@ pub struct History {
     bases: Vec<LogPosition>,
     segments: Vec<SegmentName>,
     /// The last entry of any file that was written, whether it is still there or not.
-    written: Option<EntryId>,
+    last_written: Option<EntryId>,
     /// The last entry after which the cluster has failed to archive the log.
-    stalled: Option<EntryId>,
+    stalled_after: Option<EntryId>,
 }
 
 /// A period for which the archive does not have the state of a group.
@@ -61,7 +61,7 @@ pub struct Step {
 }
 
 /// A segment that is reachable from a base.
-struct Reached {
+struct ReachableSegment {
     segment: SegmentName,
     /// The entry after which it is applied.
     from: EntryId,
@@ -70,7 +70,7 @@ struct Reached {
     before: Option<usize>,
 }
 
-impl Reached {
+impl ReachableSegment {
     fn leads_to(&self, entry: EntryId) -> bool {
         self.segment.has(entry) && self.from.index <= entry.index
     }
@@ -83,8 +83,8 @@ impl History {
         Self {
             bases,
             segments,
-            written: None,
-            stalled: None,
+            last_written: None,
+            stalled_after: None,
         }
     }
 
@@ -92,8 +92,8 @@ impl History {
     pub(crate) fn with_receipts(mut self, receipts: &[Receipt]) -> Self {
         for receipt in receipts {
             let end = match receipt {
-                Receipt::Base(_) | Receipt::Segment(_) => &mut self.written,
-                Receipt::Stall(_) => &mut self.stalled,
+                Receipt::Base(_) | Receipt::Segment(_) => &mut self.last_written,
+                Receipt::Stall(_) => &mut self.stalled_after,
             };
             *end = Some(receipt.entry()).max(*end);
         }
@@ -103,12 +103,12 @@ impl History {
     /// Whether the group has entries after this state that the cluster has failed to archive, and the archive has nothing later.
     #[must_use]
     pub fn is_stalled_after(&self, state: LogPosition) -> bool {
-        self.stalled >= Some(state.entry) && self.latest() == Some(state)
+        self.stalled_after >= Some(state.entry) && self.latest() == Some(state)
     }
 
     /// The last entry that receipts name.
-    pub(crate) fn written(&self) -> Option<EntryId> {
-        self.written
+    pub(crate) fn last_written(&self) -> Option<EntryId> {
+        self.last_written
     }
 
     /// The bases, ascending.
@@ -126,7 +126,7 @@ impl History {
     /// Excludes a damaged or incomplete base.
     pub(crate) fn forget_base(&mut self, base: LogPosition) {
         self.bases.retain(|other| *other != base);
-        self.written = self.written.max(Some(base.entry));
+        self.last_written = self.last_written.max(Some(base.entry));
     }
 
     /// Excludes everything after an entry, so that files added later do not change the route to it.
@@ -138,7 +138,10 @@ impl History {
     /// The latest state that can be restored.
     #[must_use]
     pub fn latest(&self) -> Option<LogPosition> {
-        let last = self.reach(u64::MAX).last().map(|reached| reached.segment.last);
+        let last = self
+            .reachable_segments(u64::MAX)
+            .last()
+            .map(|reached| reached.segment.last);
         last.max(self.bases.last().copied())
     }
 
@@ -146,7 +149,7 @@ impl History {
     #[must_use]
     pub fn at(&self, moment_ms: u64) -> Option<Route> {
         let latest_base = *self.bases.iter().rfind(|base| base.time_ms <= moment_ms)?;
-        let reached = self.reach(moment_ms);
+        let reached = self.reachable_segments(moment_ms);
         let (mut base, mut end, mut steps) = (latest_base, latest_base, Vec::new());
         if let Some(last) = reached.last().filter(|last| last.segment.last > latest_base) {
             (base, end) = (last.base, last.segment.last);
@@ -158,7 +161,7 @@ impl History {
             }
             steps.reverse();
         }
-        let gap = self.gap_after(end, &self.reach(u64::MAX));
+        let gap = self.gap_after(end, &self.reachable_segments(u64::MAX));
         let gap = gap.filter(|gap| gap.after.time_ms < moment_ms);
         Some(Route { base, steps, gap })
     }
@@ -166,7 +169,7 @@ impl History {
     /// All gaps after the oldest base, ascending.
     #[must_use]
     pub fn gaps(&self) -> Vec<Gap> {
-        let reached = self.reach(u64::MAX);
+        let reached = self.reachable_segments(u64::MAX);
         let ends = reached.iter().map(|reached| reached.segment.last);
         let mut ends: Vec<_> = ends.chain(self.bases.iter().copied()).collect();
         ends.sort_unstable();
@@ -178,21 +181,21 @@ impl History {
     /// Whether the files prove that the history of `entry` goes through the latest base.
     pub(crate) fn descends_from_latest_base(&self, entry: EntryId) -> bool {
         let Some(latest) = self.bases.last() else { return false };
-        let descends = |reached: &Reached| reached.base == *latest && reached.leads_to(entry);
-        latest.entry == entry || self.reach(u64::MAX).iter().any(descends)
+        let descends = |reached: &ReachableSegment| reached.base == *latest && reached.leads_to(entry);
+        latest.entry == entry || self.reachable_segments(u64::MAX).iter().any(descends)
     }
 
     /// The oldest base that is needed to restore any state from this moment on.
     pub(crate) fn oldest_needed(&self, moment_ms: u64) -> Option<LogPosition> {
-        let reached = self.reach(u64::MAX);
+        let reached = self.reachable_segments(u64::MAX);
         let later = reached.iter().filter(|one| one.segment.last.time_ms > moment_ms);
         later.map(|one| one.base).chain([self.at(moment_ms)?.base]).min()
     }
 
     /// Returns the segments that are reachable using only bases and entries up to a moment, ascending. Each is paired with the
     /// latest base that reaches it.
-    fn reach(&self, moment_ms: u64) -> Vec<Reached> {
-        let mut reached: Vec<Reached> = Vec::new();
+    fn reachable_segments(&self, moment_ms: u64) -> Vec<ReachableSegment> {
+        let mut reached: Vec<ReachableSegment> = Vec::new();
         for &segment in self.segments.iter().filter(|segment| segment.first_ms <= moment_ms) {
             let upto = self.bases.partition_point(|base| base.entry <= segment.last.entry);
             let near = self.bases[..upto].iter().rev();
@@ -204,7 +207,7 @@ impl History {
                 let (before, one) = near.find(|(_, one)| one.leads_to(segment.after))?;
                 Some((segment.after, one.base, Some(before)))
             });
-            reached.extend(start.map(|(from, base, before)| Reached {
+            reached.extend(start.map(|(from, base, before)| ReachableSegment {
                 segment,
                 from,
                 base,
@@ -215,10 +218,10 @@ impl History {
     }
 
     /// The gap after a state, if later files were written and none follows it.
-    fn gap_after(&self, end: LogPosition, reached: &[Reached]) -> Option<Gap> {
+    fn gap_after(&self, end: LogPosition, reached: &[ReachableSegment]) -> Option<Gap> {
         let segments = &self.segments[self.segments.partition_point(|one| one.last.entry <= end.entry)..];
         let bases = &self.bases[self.bases.partition_point(|base| base.entry <= end.entry)..];
-        let is_last = segments.is_empty() && bases.is_empty() && self.written <= Some(end.entry);
+        let is_last = segments.is_empty() && bases.is_empty() && self.last_written <= Some(end.entry);
         if is_last || segments.iter().any(|one| one.follows(end.entry)) {
             return None;
         }
@@ -260,23 +263,23 @@ mod tests {
     }
 
     /// The index of the base, and that of the last entry of each step.
-    fn way(history: &History, moment_ms: u64) -> Vec<u64> {
+    fn route_indexes(history: &History, moment_ms: u64) -> Vec<u64> {
         let route = history.at(moment_ms).unwrap();
         let steps = route.steps.iter().map(|step| step.upto.0);
         [route.base.entry.index.0].into_iter().chain(steps).collect()
     }
 
     #[test]
-    fn a_route_begins_at_the_latest_base_before_the_moment_and_passes_overlaps() {
+    fn route_starts_at_latest_earlier_base_and_handles_overlaps() {
         let log = [(10, 20), (20, 40), (25, 30), (30, 50), (50, 60)];
         let log = log.map(|(after, last)| segment((1, after), (1, last)));
         let history = History::new(vec![state(1, 10), state(1, 45)], log.into());
         assert_eq!(history.at(9), None);
-        assert_eq!(way(&history, 10), [10]);
-        assert_eq!(way(&history, 22), [10, 20, 40]);
-        assert_eq!(way(&history, 44), [10, 20, 30, 50]);
-        assert_eq!(way(&history, 45), [45, 50]);
-        assert_eq!(way(&history, 900), [45, 50, 60]);
+        assert_eq!(route_indexes(&history, 10), [10]);
+        assert_eq!(route_indexes(&history, 22), [10, 20, 40]);
+        assert_eq!(route_indexes(&history, 44), [10, 20, 30, 50]);
+        assert_eq!(route_indexes(&history, 45), [45, 50]);
+        assert_eq!(route_indexes(&history, 900), [45, 50, 60]);
         assert_eq!((history.gaps(), history.latest()), (vec![], Some(state(1, 60))));
         assert_eq!(history.oldest_needed(44), Some(state(1, 10)));
         assert_eq!(history.oldest_needed(45), Some(state(1, 45)));
@@ -285,7 +288,7 @@ mod tests {
 
     /// Writers overlap, leaders change and files get lost. Stepping through the log entry by entry is the oracle.
     #[test]
-    fn a_route_leads_to_the_last_entry_that_any_files_lead_to() {
+    fn route_ends_at_the_last_reachable_entry() {
         let term_of = |index: u64| 1 + index / 20;
         let state_at = |index| state(term_of(index), index);
         for seed in 0..300 {
@@ -328,7 +331,7 @@ mod tests {
     }
 
     #[test]
-    fn the_way_to_an_entry_passes_no_later_base_and_no_later_branch() {
+    fn route_to_an_entry_ignores_later_bases_and_branches() {
         let log = vec![
             segment((1, 10), (1, 20)),
             segment((1, 20), (1, 30)),
@@ -336,11 +339,11 @@ mod tests {
         ];
         let mut history = History::new(vec![state(1, 10), state(1, 26)], log);
         history.end_at(id(1, 25));
-        assert_eq!(way(&history, u64::MAX), [10, 20, 30]);
+        assert_eq!(route_indexes(&history, u64::MAX), [10, 20, 30]);
     }
 
     #[test]
-    fn a_moment_in_a_gap_gets_the_state_before_and_is_told() {
+    fn time_in_a_gap_yields_the_previous_state_and_reports_the_gap() {
         let log = vec![segment((1, 10), (1, 20)), segment((1, 30), (1, 40))];
         for (bases, until_ms) in [(vec![10], None), (vec![10, 35], Some(35))] {
             let history = History::new(bases.into_iter().map(|at| state(1, at)).collect(), log.clone());
@@ -348,19 +351,19 @@ mod tests {
             assert_eq!(history.gaps(), [Gap { after, until_ms }]);
             assert_eq!(history.at(20).unwrap().gap, None);
             assert_eq!(history.at(34).unwrap().gap, Some(Gap { after, until_ms }));
-            assert_eq!(way(&history, 34), [10, 20]);
+            assert_eq!(route_indexes(&history, 34), [10, 20]);
             assert_eq!(history.at(36).unwrap().gap.is_some(), until_ms.is_none());
         }
     }
 
     #[test]
-    fn after_a_recovery_each_moment_gets_the_branch_that_counted_then() {
+    fn route_after_recovery_follows_the_branch_current_at_that_time() {
         let lost = [segment((1, 10), (1, 20)), segment((1, 20), (1, 30))];
         let log = [&lost[..], &[segment((1, 15), (2, 25))]].concat();
         let history = History::new(vec![state(1, 10), state(1, 28)], log);
-        assert_eq!(way(&history, 25), [10, 20, 30]);
+        assert_eq!(route_indexes(&history, 25), [10, 20, 30]);
         assert_eq!(
-            way(&history, 1_020),
+            route_indexes(&history, 1_020),
             [10, 15, 25],
             "the later base is of the lost branch"
         );
@@ -370,6 +373,10 @@ mod tests {
         assert!(!history.descends_from_latest_base(id(2, 25)));
 
         let after_fork = History::new(vec![state(1, 18)], history.segments);
-        assert_eq!(way(&after_fork, 1_020), [18, 20, 30], "no base leads to the fork");
+        assert_eq!(
+            route_indexes(&after_fork, 1_020),
+            [18, 20, 30],
+            "no base leads to the fork"
+        );
     }
 }

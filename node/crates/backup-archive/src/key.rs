@@ -23,7 +23,7 @@ use rustls::crypto::hpke::{EncapsulatedSecret, Hpke, HpkePrivateKey, HpkePublicK
 use crate::error::ArchiveError;
 use crate::names::PieceName;
 
-const TEXT_BEGINS: &str = "holdfast-backup-key-1:";
+const TEXT_PREFIX: &str = "holdfast-backup-key-1:";
 const FILE_KEY_INFO: &[u8] = b"holdfast archive 1: key of a file";
 /// Lengths of a public key on each curve.
 const X25519_POINT: usize = 32;
@@ -37,8 +37,8 @@ pub struct BackupKey([u8; 32]);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidBackupKey {
     /// The text lacks the prefix of a backup key.
-    #[error("a backup key must begin with {TEXT_BEGINS}")]
-    OtherText,
+    #[error("a backup key must begin with {TEXT_PREFIX}")]
+    MissingPrefix,
     /// The prefix is right, but the rest is invalid.
     #[error("the backup key is cut off or mistyped")]
     Damaged,
@@ -47,12 +47,12 @@ pub enum InvalidBackupKey {
 impl BackupKey {
     /// Generates a random key.
     #[must_use]
-    pub fn make() -> Self {
+    pub fn generate() -> Self {
         Self(rand::random())
     }
 
     #[cfg(test)]
-    pub(crate) fn of_test(number: u8) -> Self {
+    pub(crate) fn for_test(number: u8) -> Self {
         Self([number; 32])
     }
 
@@ -120,7 +120,7 @@ fn open(suite: &dyn Hpke, private: &[u8], info: &[u8], (point, text): (&[u8], &[
 
 impl fmt::Display for BackupKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{TEXT_BEGINS}{}", URL_SAFE_NO_PAD.encode(self.with_checksum()))
+        write!(f, "{TEXT_PREFIX}{}", URL_SAFE_NO_PAD.encode(self.with_checksum()))
     }
 }
 
@@ -136,7 +136,7 @@ impl FromStr for BackupKey {
     /// Ignores whitespace.
     fn from_str(text: &str) -> Result<Self, InvalidBackupKey> {
         let text: String = text.split_whitespace().collect();
-        let encoded = text.strip_prefix(TEXT_BEGINS).ok_or(InvalidBackupKey::OtherText)?;
+        let encoded = text.strip_prefix(TEXT_PREFIX).ok_or(InvalidBackupKey::MissingPrefix)?;
         let bytes = URL_SAFE_NO_PAD.decode(encoded).map_err(|_| InvalidBackupKey::Damaged)?;
         let key = bytes.first_chunk().copied().map(Self);
         key.filter(|key| key.with_checksum() == bytes)
@@ -169,12 +169,12 @@ impl SealingKey {
     /// The fingerprint of this key and of its backup key.
     #[must_use]
     pub fn id(&self) -> KeyId {
-        KeyId(first_number(&blake3::hash(&self.to_bytes())))
+        KeyId(leading_u64(&blake3::hash(&self.to_bytes())))
     }
 
     /// The name of a sealed piece.
     pub(crate) fn name_of(&self, plain: &[u8]) -> PieceName {
-        PieceName::of(&self.hash(0, plain))
+        PieceName::from_hash(&self.hash(0, plain))
     }
 
     /// Proves that a node wrote the file that has this hash.
@@ -184,7 +184,7 @@ impl SealingKey {
 
     /// A pseudorandom number that depends only on this key and the key of a row.
     pub(crate) fn row_hash(&self, key: &[u8]) -> u64 {
-        first_number(&self.hash(2, key))
+        leading_u64(&self.hash(2, key))
     }
 
     /// The purpose is hashed last, so that the bytes keep their alignment.
@@ -197,7 +197,10 @@ impl SealingKey {
     pub(crate) fn file_key(&self) -> Result<(FileKey, Vec<u8>), ArchiveError> {
         let key = rand::random();
         let envelope = seal(DH_KEM_X25519_HKDF_SHA256_AES_256, &self.public, FILE_KEY_INFO, &key)?;
-        Ok((FileKey::of(&key).ok_or(ArchiveError::Failed("generating a key"))?, envelope))
+        Ok((
+            FileKey::of(&key).ok_or(ArchiveError::Failed("generating a key"))?,
+            envelope,
+        ))
     }
 }
 
@@ -207,7 +210,7 @@ impl fmt::Debug for SealingKey {
     }
 }
 
-fn first_number(hash: &blake3::Hash) -> u64 {
+fn leading_u64(hash: &blake3::Hash) -> u64 {
     u64::from_be_bytes(std::array::from_fn(|at| hash.as_bytes()[at]))
 }
 
@@ -260,20 +263,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_reads_back_from_its_text_and_a_slip_is_noticed() {
+    fn key_text_round_trips_and_typos_are_detected() {
         let key = BackupKey([7; 32]);
         let text = key.to_string();
         assert_eq!(format!(" {}\r\n{}\n", &text[..30], &text[30..]).parse(), Ok(key));
         for wrong in [text[..text.len() - 4].to_owned(), text.replace("Bwc", "Bwd")] {
             assert_eq!(wrong.parse::<BackupKey>(), Err(InvalidBackupKey::Damaged));
         }
-        assert_eq!("ABCD-EFGH".parse::<BackupKey>(), Err(InvalidBackupKey::OtherText));
+        assert_eq!("ABCD-EFGH".parse::<BackupKey>(), Err(InvalidBackupKey::MissingPrefix));
     }
 
     #[test]
-    fn the_key_of_the_ca_opens_the_backup_key_of_its_cluster_only() {
+    fn ca_key_opens_only_its_own_clusters_backup_key() {
         let make = || EcdsaKeyPair::generate(&ECDSA_P256_SHA256_ASN1_SIGNING).unwrap();
-        let (authority, key, cluster) = (make(), BackupKey::make(), ClusterId([1; 16]));
+        let (authority, key, cluster) = (make(), BackupKey::generate(), ClusterId([1; 16]));
         let sealed = key.seal_to_authority(cluster, authority.public_key().as_ref()).unwrap();
         let open = |cluster, by: &EcdsaKeyPair| {
             BackupKey::open_by_authority(cluster, by.to_pkcs8v1().unwrap().as_ref(), &sealed)

@@ -7,12 +7,12 @@ use mail_model::{ClusterId, GroupId, LogPosition};
 use minicbor::{Decode, Encode};
 
 use crate::base::Head;
-use crate::error::{ArchiveError, Fault, Flaw, or_fault};
+use crate::error::{ArchiveError, Fault, Flaw, split_fault};
 use crate::frame::{self, Front};
 use crate::history::History;
 use crate::key::{KeyId, SealingKey};
 use crate::names::{FileName, GROUPS, PackName, SegmentName};
-use crate::place::{LABELS, Place, Stored};
+use crate::place::{FileMetadata, LABELS, Place};
 use crate::receipt::Receipt;
 
 /// Identifies the cluster of an archive, and holds the data that the recovery key needs to open it.
@@ -54,9 +54,9 @@ impl Archive {
     /// # Errors
     /// [`ArchiveError::NotEmpty`], or an error of the place.
     pub async fn create(place: Arc<dyn Place>, label: Label) -> Result<Self, ArchiveError> {
-        let there = place.list("").await?;
+        let listing = place.list("").await?;
         // An empty file system has such a folder.
-        let is_empty = there.files.is_empty() && there.folders.iter().all(|folder| folder == "lost+found");
+        let is_empty = listing.files.is_empty() && listing.folders.iter().all(|folder| folder == "lost+found");
         let is_repeated = match Self::open(place.clone()).await {
             Ok(found) => *found.label == label,
             Err(ArchiveError::NoArchive | ArchiveError::Fault(_)) => false,
@@ -64,7 +64,7 @@ impl Archive {
         };
         if is_empty || is_repeated {
             for file in LABELS {
-                frame::create(&*place, file, frame::make(file, &label, &[], None)?).await?;
+                frame::create(&*place, file, frame::encode(file, &label, &[], None)?).await?;
             }
             // Two callers may have raced.
             let archive = Self::open(place).await?;
@@ -82,7 +82,7 @@ impl Archive {
     pub async fn open(place: Arc<dyn Place>) -> Result<Self, ArchiveError> {
         let mut error = ArchiveError::NoArchive;
         for file in LABELS {
-            match or_fault(read_label(&*place, file).await)? {
+            match split_fault(read_label(&*place, file).await)? {
                 Ok(label) => {
                     let label = Arc::new(label);
                     return Ok(Self { place, label });
@@ -103,7 +103,7 @@ impl Archive {
     /// If the place fails.
     pub async fn replaces_files(&self) -> Result<bool, ArchiveError> {
         let file = LABELS[0];
-        let bytes = frame::make(file, &*self.label, &[], None)?;
+        let bytes = frame::encode(file, &*self.label, &[], None)?;
         // The first write may find no file.
         Ok(frame::create(self.place(), file, bytes.clone()).await? && frame::create(self.place(), file, bytes).await?)
     }
@@ -134,7 +134,7 @@ impl Archive {
         let mut groups = BTreeSet::from_iter(self.groups().await?);
         groups.insert(GroupId::SYSTEM);
         if let Some((latest, _)) = self.files::<LogPosition>(GroupId::SYSTEM).await?.pop() {
-            let head = or_fault(Head::read(self, &latest.file(GroupId::SYSTEM), None).await)?;
+            let head = split_fault(Head::read(self, &latest.file(GroupId::SYSTEM), None).await)?;
             groups.extend(head.into_iter().flat_map(|head| head.groups));
         }
         Ok(groups.into_iter().collect())
@@ -175,12 +175,15 @@ impl Archive {
 
     /// Lists a group's files of one kind with their lengths, ascending. Ignores files with other names.
     pub(crate) async fn files<N: FileName>(&self, group: GroupId) -> Result<Vec<(N, u64)>, ArchiveError> {
-        let files = self.stored(group).await?.into_iter();
+        let files = self.files_with_metadata(group).await?.into_iter();
         Ok(files.map(|(name, file)| (name, file.bytes)).collect())
     }
 
     /// Like `files`, with all metadata that the place returns.
-    pub(crate) async fn stored<N: FileName>(&self, group: GroupId) -> Result<Vec<(N, Stored)>, ArchiveError> {
+    pub(crate) async fn files_with_metadata<N: FileName>(
+        &self,
+        group: GroupId,
+    ) -> Result<Vec<(N, FileMetadata)>, ArchiveError> {
         let listed = self.place.list(&N::folder(group)).await?.files.into_iter();
         let mut files: Vec<_> = listed
             .filter_map(|(leaf, file)| Some((N::parse(&leaf)?, file)))

@@ -41,14 +41,14 @@ mod verify;
 mod writer;
 
 pub use base::Row;
-pub use check::{Checked, check};
+pub use check::{CheckReport, check};
 pub use error::{ArchiveError, Fault, Flaw};
 pub use history::{Gap, History, Route, Step};
 pub use key::{BackupKey, InvalidBackupKey, KeyId, SealingKey};
 pub use label::{Archive, Label, Usage};
 pub use names::SegmentName;
 pub use place::{Place, PlaceError, PlaceErrorKind};
-pub use prune::{Pruned, prune};
+pub use prune::{PruneReport, prune};
 pub use reader::{BaseReader, Reader};
 pub use segment::Entry;
 pub use writer::{BaseStart, BaseWriter, Writer};

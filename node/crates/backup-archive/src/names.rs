@@ -22,11 +22,11 @@ pub(crate) trait FileName: Copy + Ord + Sized {
     fn leaf(&self) -> String;
 
     /// Parses the dash-separated parts of a leaf.
-    fn of_parts(parts: &[&str]) -> Option<Self>;
+    fn from_parts(parts: &[&str]) -> Option<Self>;
 
     /// Parses a leaf. Accepts only the canonical spelling.
     fn parse(leaf: &str) -> Option<Self> {
-        Self::of_parts(&leaf.split('-').collect::<Vec<_>>()).filter(|name| name.leaf() == leaf)
+        Self::from_parts(&leaf.split('-').collect::<Vec<_>>()).filter(|name| name.leaf() == leaf)
     }
 
     /// The folder of such files in the place.
@@ -40,7 +40,7 @@ pub(crate) trait FileName: Copy + Ord + Sized {
     }
 }
 
-fn entry_of(text: &str) -> Option<EntryId> {
+fn parse_entry(text: &str) -> Option<EntryId> {
     let mut numbers = text.split('.').map(|number| number.parse().ok());
     Some(EntryId {
         term: numbers.next()??,
@@ -49,8 +49,8 @@ fn entry_of(text: &str) -> Option<EntryId> {
     })
 }
 
-fn position_of(entry: &str, time: &str) -> Option<LogPosition> {
-    let (entry, time_ms) = (entry_of(entry)?, time.parse().ok()?);
+fn parse_position(entry: &str, time: &str) -> Option<LogPosition> {
+    let (entry, time_ms) = (parse_entry(entry)?, time.parse().ok()?);
     Some(LogPosition { entry, time_ms })
 }
 
@@ -62,9 +62,9 @@ impl FileName for LogPosition {
         format!("{}-{}", self.entry, self.time_ms)
     }
 
-    fn of_parts(parts: &[&str]) -> Option<Self> {
+    fn from_parts(parts: &[&str]) -> Option<Self> {
         let [entry, time] = parts else { return None };
-        position_of(entry, time)
+        parse_position(entry, time)
     }
 }
 
@@ -83,7 +83,7 @@ impl SegmentName {
     /// Whether the segment contains this entry.
     pub(crate) fn has(&self, entry: EntryId) -> bool {
         let last = self.last.entry;
-        entry.has_leader_of(last) && self.after.index < entry.index && entry.index <= last.index
+        entry.has_same_leader_and_term(last) && self.after.index < entry.index && entry.index <= last.index
     }
 
     /// Whether the segment can be applied to the state after this entry, from its start or from its middle.
@@ -100,13 +100,13 @@ impl FileName for SegmentName {
         format!("{after}-{}-{first_ms}-{}", last.entry, last.time_ms)
     }
 
-    fn of_parts(parts: &[&str]) -> Option<Self> {
+    fn from_parts(parts: &[&str]) -> Option<Self> {
         let [after, last, first_ms, last_ms] = parts else {
             return None;
         };
         let name = Self {
-            last: position_of(last, last_ms)?,
-            after: entry_of(after)?,
+            last: parse_position(last, last_ms)?,
+            after: parse_entry(after)?,
             first_ms: first_ms.parse().ok()?,
         };
         (name.after < name.last.entry && name.after.index < name.last.entry.index).then_some(name)
@@ -136,7 +136,7 @@ impl FileName for PackName {
         format!("{}-{}", self.time_ms, self.random)
     }
 
-    fn of_parts(parts: &[&str]) -> Option<Self> {
+    fn from_parts(parts: &[&str]) -> Option<Self> {
         let [time, random] = parts else { return None };
         let (time_ms, random) = (time.parse().ok()?, random.parse().ok()?);
         Some(Self { time_ms, random })
@@ -151,17 +151,17 @@ impl PieceName {
     /// Names no piece.
     pub(crate) const NONE: Self = Self([0; 16]);
 
-    pub(crate) fn of(hash: &blake3::Hash) -> Self {
+    pub(crate) fn from_hash(hash: &blake3::Hash) -> Self {
         Self(std::array::from_fn(|at| hash.as_bytes()[at]))
     }
 
     /// The name of a piece that is not sealed.
-    pub(crate) fn of_clear(bytes: &[u8]) -> Self {
-        Self::of(&blake3::hash(bytes))
+    pub(crate) fn from_unsealed(bytes: &[u8]) -> Self {
+        Self::from_hash(&blake3::hash(bytes))
     }
 
     /// Parses concatenated names.
-    pub(crate) fn all_in(bytes: &[u8]) -> Vec<Self> {
+    pub(crate) fn parse_all(bytes: &[u8]) -> Vec<Self> {
         bytes.as_chunks().0.iter().copied().map(Self).collect()
     }
 }

@@ -18,9 +18,9 @@ use crate::limits::PACK_BYTES;
 use crate::names::PieceName;
 
 /// The number of the key of a piece that is not sealed.
-const CLEAR: u32 = u32::MAX;
+const UNSEALED: u32 = u32::MAX;
 /// The length of a row of the table.
-const ROW: usize = 24;
+const TABLE_ROW_BYTES: usize = 24;
 
 #[derive(Default, Encode, Decode)]
 struct Head {
@@ -35,19 +35,19 @@ struct Head {
 pub(crate) struct Slot {
     key: u32,
     /// Offset from the beginning of the file.
-    at: u32,
+    offset: u32,
     len: u32,
 }
 
 impl Slot {
     /// The piece's byte range in the file.
     pub(crate) fn range(self) -> Range<u64> {
-        self.at.into()..u64::from(self.at) + u64::from(self.len)
+        self.offset.into()..u64::from(self.offset) + u64::from(self.len)
     }
 
     /// Returns the piece's bytes from a part of the file that begins at `start`; `None` if the part is too short.
-    pub(crate) fn within(self, part: &[u8], start: u64) -> Option<&[u8]> {
-        let at = usize::try_from(u64::from(self.at).checked_sub(start)?).ok()?;
+    pub(crate) fn slice_of(self, part: &[u8], start: u64) -> Option<&[u8]> {
+        let at = usize::try_from(u64::from(self.offset).checked_sub(start)?).ok()?;
         part.get(at..)?.get(..self.len as usize)
     }
 }
@@ -71,16 +71,23 @@ pub(crate) fn contents(front: &Front) -> Result<(Envelopes, Vec<(PieceName, Slot
     let Head { envelopes, table } = front.head()?;
     let (mut at, body_len) = front.body();
     let (end, mut pieces) = (at + body_len, Vec::new());
-    for row in table.as_chunks::<ROW>().0 {
+    for row in table.as_chunks::<TABLE_ROW_BYTES>().0 {
         let (mut row, mut name) = (&row[..], PieceName::NONE);
         row.copy_to_slice(&mut name.0);
         let (key, len) = (row.get_u32(), row.get_u32());
-        let has_key = key == CLEAR || (key as usize) < envelopes.len();
+        let has_key = key == UNSEALED || (key as usize) < envelopes.len();
         let start = u32::try_from(at)
             .ok()
             .filter(|_| has_key)
             .ok_or_else(|| front.damaged())?;
-        pieces.push((name, Slot { key, at: start, len }));
+        pieces.push((
+            name,
+            Slot {
+                key,
+                offset: start,
+                len,
+            },
+        ));
         at += len as usize;
     }
     match at == end {
@@ -93,7 +100,7 @@ pub(crate) fn contents(front: &Front) -> Result<(Envelopes, Vec<(PieceName, Slot
 pub(crate) struct Opener<'k> {
     envelopes: &'k Envelopes,
     keys: Option<(&'k BackupKey, SealingKey)>,
-    opened: HashMap<u32, Option<FileKey>>,
+    file_keys: HashMap<u32, Option<FileKey>>,
 }
 
 impl<'k> Opener<'k> {
@@ -102,18 +109,18 @@ impl<'k> Opener<'k> {
         Ok(Self {
             envelopes,
             keys: key.zip(key.map(BackupKey::sealing_key).transpose()?),
-            opened: HashMap::new(),
+            file_keys: HashMap::new(),
         })
     }
 
     /// The plain bytes of a piece, if they have this name.
     pub(crate) fn open(&mut self, name: PieceName, slot: Slot, stored: &[u8]) -> Option<Bytes> {
-        if slot.key == CLEAR {
-            return (PieceName::of_clear(stored) == name).then(|| Bytes::copy_from_slice(stored));
+        if slot.key == UNSEALED {
+            return (PieceName::from_unsealed(stored) == name).then(|| Bytes::copy_from_slice(stored));
         }
         let ((key, sealing), envelope) = (self.keys.as_ref()?, self.envelopes.0.get(slot.key as usize)?);
         let file_key = self
-            .opened
+            .file_keys
             .entry(slot.key)
             .or_insert_with(|| key.open_envelope(envelope));
         let plain = file_key.as_ref()?.open(name, stored)?;
@@ -127,9 +134,9 @@ pub(crate) struct Packer {
     head: Head,
     body: Vec<u8>,
     /// The number of each envelope.
-    numbers: HashMap<Vec<u8>, u32>,
+    envelope_numbers: HashMap<Vec<u8>, u32>,
     /// The key for new pieces, and its number.
-    own: Option<(FileKey, u32)>,
+    file_key: Option<(FileKey, u32)>,
 }
 
 impl Packer {
@@ -143,42 +150,42 @@ impl Packer {
 
     /// Seals and adds a piece. The pack must not contain it yet.
     pub(crate) fn seal(&mut self, name: PieceName, plain: &[u8], key: &SealingKey) -> Result<(), ArchiveError> {
-        let (file_key, number) = match self.own.take() {
+        let (file_key, number) = match self.file_key.take() {
             Some(own) => own,
             None => key.file_key().map(|(own, envelope)| (own, self.number_of(&envelope)))?,
         };
         let start = self.body.len();
         file_key.seal(name, plain, &mut self.body)?;
-        self.own = Some((file_key, number));
-        self.enter(name, number, start);
+        self.file_key = Some((file_key, number));
+        self.add_table_row(name, number, start);
         Ok(())
     }
 
     /// Adds an unencrypted piece.
-    pub(crate) fn add_clear(&mut self, name: PieceName, bytes: &[u8]) {
+    pub(crate) fn add_unsealed(&mut self, name: PieceName, bytes: &[u8]) {
         let start = self.body.len();
         self.body.put_slice(bytes);
-        self.enter(name, CLEAR, start);
+        self.add_table_row(name, UNSEALED, start);
     }
 
     /// Adds a piece as it is stored in another pack.
     pub(crate) fn copy(&mut self, name: PieceName, slot: Slot, stored: &[u8], envelopes: &Envelopes) {
         let envelope = envelopes.0.get(slot.key as usize);
-        let number = envelope.map_or(CLEAR, |envelope| self.number_of(envelope));
+        let number = envelope.map_or(UNSEALED, |envelope| self.number_of(envelope));
         let start = self.body.len();
         self.body.put_slice(stored);
-        self.enter(name, number, start);
+        self.add_table_row(name, number, start);
     }
 
     fn number_of(&mut self, envelope: &[u8]) -> u32 {
-        let next = u32::try_from(self.numbers.len()).unwrap_or(CLEAR);
-        *self.numbers.entry(envelope.to_vec()).or_insert_with(|| {
+        let next = u32::try_from(self.envelope_numbers.len()).unwrap_or(UNSEALED);
+        *self.envelope_numbers.entry(envelope.to_vec()).or_insert_with(|| {
             self.head.envelopes.push(envelope.to_vec().into());
             next
         })
     }
 
-    fn enter(&mut self, name: PieceName, key: u32, start: usize) {
+    fn add_table_row(&mut self, name: PieceName, key: u32, start: usize) {
         self.head.table.put_slice(&name.0);
         self.head.table.put_u32(key);
         self.head.table.put_uint((self.body.len() - start) as u64, 4);
@@ -186,6 +193,6 @@ impl Packer {
 
     /// Returns the bytes of the pack file.
     pub(crate) fn finish(self, file: &str) -> Result<Bytes, ArchiveError> {
-        frame::make(file, &self.head, &self.body, None)
+        frame::encode(file, &self.head, &self.body, None)
     }
 }

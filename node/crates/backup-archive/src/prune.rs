@@ -24,7 +24,7 @@ use mail_model::{GroupId, LogPosition};
 
 use crate::base::Base;
 use crate::catalog::{Catalog, Pack};
-use crate::error::{ArchiveError, or_fault};
+use crate::error::{ArchiveError, split_fault};
 use crate::frame::{self, Front};
 use crate::label::Archive;
 use crate::limits::ARCHIVE_READS_AT_ONCE;
@@ -35,7 +35,7 @@ use crate::receipt::Receipt;
 
 /// What pruning deleted from one group, or would delete in a dry run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Pruned {
+pub struct PruneReport {
     /// Bases that were deleted.
     pub bases: u64,
     /// Segments that were deleted.
@@ -47,7 +47,7 @@ pub struct Pruned {
 }
 
 /// The pieces of the retained bases, each with whether the latest base uses it.
-type Needed = HashMap<PieceName, bool>;
+type NeededPieces = HashMap<PieceName, bool>;
 
 /// Prunes a group, retaining every state from `keep_from_ms` on, in milliseconds since 1970. With `is_dry_run` it only counts.
 ///
@@ -57,9 +57,9 @@ pub async fn prune(
     archive: &Archive,
     group: GroupId,
     keep_from_ms: u64,
-    is_trial: bool,
-) -> Result<Pruned, ArchiveError> {
-    if !is_trial {
+    is_dry_run: bool,
+) -> Result<PruneReport, ArchiveError> {
+    if !is_dry_run {
         for folder in [
             LogPosition::folder,
             SegmentName::folder,
@@ -70,23 +70,23 @@ pub async fn prune(
         }
     }
     let (mut history, receipts) = archive.history_and_receipts(group).await?;
-    let bases = archive.stored::<LogPosition>(group).await?;
+    let bases = archive.files_with_metadata::<LogPosition>(group).await?;
     for (base, _) in bases.iter().filter(|(_, file)| file.written_ms > keep_from_ms) {
         history.forget_base(*base);
     }
     let catalog = Catalog::load(archive, group).await?;
     let oldest = loop {
         let Some(oldest) = history.oldest_needed(keep_from_ms) else {
-            return Ok(Pruned::default());
+            return Ok(PruneReport::default());
         };
         let base = Base::read(archive, &catalog, (group, oldest), None).await;
-        match or_fault(base.and_then(|base| base.expect_complete(&catalog)))? {
+        match split_fault(base.and_then(|base| base.expect_complete(&catalog)))? {
             Ok(()) => break oldest,
             Err(_) => history.forget_base(oldest),
         }
     };
     let (old_bases, bases) = bases.split_at(bases.partition_point(|(base, _)| *base < oldest));
-    let mut needed = Needed::new();
+    let mut needed = NeededPieces::new();
     for (position, _) in bases {
         let base = Base::read(archive, &catalog, (group, *position), None).await?;
         let is_latest = bases.last().is_some_and(|(latest, _)| latest == position);
@@ -99,7 +99,7 @@ pub async fn prune(
     let stale: Vec<_> = catalog.packs().iter().filter(is_stale).collect();
     let mut old_segments = archive.files::<SegmentName>(group).await?;
     old_segments.retain(|(segment, _)| segment.last.entry <= oldest.entry);
-    let pruned = Pruned {
+    let pruned = PruneReport {
         bases: old_bases.len() as u64,
         segments: old_segments.len() as u64,
         packs: stale.len() as u64,
@@ -108,7 +108,7 @@ pub async fn prune(
             .chain(stale.iter().map(|pack| unneeded_bytes(pack, &needed)))
             .sum(),
     };
-    if !is_trial {
+    if !is_dry_run {
         delete(archive, old_bases.iter().map(|(name, _)| name.file(group)).collect()).await?;
         delete(archive, old_segments.iter().map(|(name, _)| name.file(group)).collect()).await?;
         let old_receipts = receipts.iter().filter(|receipt| receipt.is_before(oldest.entry));
@@ -118,9 +118,12 @@ pub async fn prune(
     Ok(pruned)
 }
 
-fn unneeded_bytes(pack: &Pack, needed: &Needed) -> u64 {
-    let kept = pack.pieces.iter().filter(|(name, _)| needed.contains_key(name));
-    pack.bytes - kept.map(|(_, slot)| slot.range().end - slot.range().start).sum::<u64>()
+fn unneeded_bytes(pack: &Pack, needed: &NeededPieces) -> u64 {
+    let retained = pack.pieces.iter().filter(|(name, _)| needed.contains_key(name));
+    pack.bytes
+        - retained
+            .map(|(_, slot)| slot.range().end - slot.range().start)
+            .sum::<u64>()
 }
 
 async fn delete(archive: &Archive, files: Vec<String>) -> Result<(), ArchiveError> {
@@ -135,13 +138,18 @@ async fn delete(archive: &Archive, files: Vec<String>) -> Result<(), ArchiveErro
 }
 
 /// Replaces packs, oldest first, by new ones that hold their `needed` pieces. Identical copies are deduplicated.
-async fn replace(archive: &Archive, group: GroupId, stale: Vec<&Pack>, needed: &Needed) -> Result<(), ArchiveError> {
+async fn replace(
+    archive: &Archive,
+    group: GroupId,
+    stale: Vec<&Pack>,
+    needed: &NeededPieces,
+) -> Result<(), ArchiveError> {
     let is_needed = |pack: &&Pack| pack.pieces.iter().any(|(name, _)| needed.contains_key(name));
     let (stale, unneeded): (Vec<_>, Vec<_>) = stale.into_iter().partition(is_needed);
     // Delete these first, since a full place has no free space for copies.
     delete(archive, unneeded.iter().map(|pack| pack.name.file(group)).collect()).await?;
 
-    let (mut packers, mut copied, mut prints) = (<[Packer; 2]>::default(), Vec::new(), HashSet::new());
+    let (mut packers, mut copied, mut fingerprints) = (<[Packer; 2]>::default(), Vec::new(), HashSet::new());
     for (number, pack) in stale.iter().enumerate() {
         let file = pack.name.file(group);
         let (front, body) = Front::read_whole(archive.place(), &file).await?;
@@ -149,9 +157,9 @@ async fn replace(archive: &Archive, group: GroupId, stale: Vec<&Pack>, needed: &
             let Some(&is_of_latest) = needed.get(&name) else {
                 continue;
             };
-            let stored = slot.within(&body, front.body().0 as u64);
+            let stored = slot.slice_of(&body, front.body().0 as u64);
             let stored = stored.ok_or_else(|| front.damaged())?;
-            if prints.insert(pack.envelopes.fingerprint_of(name, slot, stored)) {
+            if fingerprints.insert(pack.envelopes.fingerprint_of(name, slot, stored)) {
                 packers[usize::from(is_of_latest)].copy(name, slot, stored, &pack.envelopes);
             }
         }

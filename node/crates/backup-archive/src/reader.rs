@@ -14,7 +14,7 @@ use tokio::sync::Mutex;
 
 use crate::base::{Base, Row};
 use crate::catalog::Catalog;
-use crate::error::{ArchiveError, Fault, Flaw, or_fault, run_blocking};
+use crate::error::{ArchiveError, Fault, Flaw, run_blocking, split_fault};
 use crate::frame::Front;
 use crate::history::{History, Route};
 use crate::key::BackupKey;
@@ -89,7 +89,7 @@ impl Reader {
             }
             history.forget_base(route.base);
             let base = Base::read(&self.archive, &catalog, (group, route.base), Some(&sealing)).await;
-            match or_fault(base.and_then(|base| base.expect_rows(&catalog).map(|()| base)))? {
+            match split_fault(base.and_then(|base| base.expect_rows(&catalog).map(|()| base)))? {
                 Ok(base) if base.expect_complete(&catalog).is_ok() => {
                     best = Ok((route, base));
                     break;
@@ -102,14 +102,14 @@ impl Reader {
             }
         }
         let (route, base) = best?;
-        if base.head.level.level > Level::KNOWN {
+        if base.head.level.level > Level::MAX_SUPPORTED {
             return Err(ArchiveError::NewerLevel(base.head.level));
         }
         let reader = BaseReader {
             group,
             key: self.key.clone(),
-            rows: PieceName::all_in(&base.head.rows),
-            lacking: base.pieces().filter(|name| !catalog.has(*name)).collect(),
+            rows: PieceName::parse_all(&base.head.rows),
+            missing_pieces: base.pieces().filter(|name| !catalog.has(*name)).collect(),
             catalog: Mutex::new(Arc::new(catalog)),
             base,
         };
@@ -135,7 +135,7 @@ pub struct BaseReader {
     base: Base,
     rows: Vec<PieceName>,
     /// The bodies that no pack held when the base was opened.
-    lacking: HashSet<PieceName>,
+    missing_pieces: HashSet<PieceName>,
 }
 
 impl BaseReader {
@@ -147,8 +147,8 @@ impl BaseReader {
 
     /// The number of body pieces of the base that are in no pack.
     #[must_use]
-    pub fn lacking(&self) -> usize {
-        self.lacking.len()
+    pub fn missing_piece_count(&self) -> usize {
+        self.missing_pieces.len()
     }
 
     /// The number of pages of rows in the base.
@@ -166,7 +166,7 @@ impl BaseReader {
         let (pieces, group) = (self.read(names).await?, self.group);
         run_blocking(move || {
             let rows: Option<Vec<_>> = pieces.iter().map(|piece| pairs::unpack(piece)).collect();
-            let rows = rows.ok_or_else(|| Flaw::Damaged.of(&PackName::folder(group)))?;
+            let rows = rows.ok_or_else(|| Flaw::Damaged.into_error(&PackName::folder(group)))?;
             Ok(rows.into_iter().flatten().collect())
         })
         .await
@@ -178,11 +178,11 @@ impl BaseReader {
     /// # Errors
     /// A fault of a pack, [`ArchiveError::Gone`], or an error of the place.
     pub async fn blobs(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, ArchiveError> {
-        let is_there = |name: &PieceName| *name != PieceName::NONE && !self.lacking.contains(name);
-        let name_of = |index: &LogIndex| self.base.blob(*index).filter(is_there);
+        let is_present = |name: &PieceName| *name != PieceName::NONE && !self.missing_pieces.contains(name);
+        let name_of = |index: &LogIndex| self.base.blob(*index).filter(is_present);
         let names: Vec<_> = indexes.iter().map(name_of).collect();
-        let there: Vec<_> = names.iter().flatten().copied().collect();
-        let mut records = self.read(&there).await?.into_iter();
+        let present: Vec<_> = names.iter().flatten().copied().collect();
+        let mut records = self.read(&present).await?.into_iter();
         Ok(names.iter().map(|name| name.and_then(|_| records.next())).collect())
     }
 
@@ -196,9 +196,9 @@ impl BaseReader {
                 outcome => return outcome,
             }
             // Only the first of several concurrent reads reloads the catalog.
-            let mut kept = self.catalog.lock().await;
-            if Arc::ptr_eq(&kept, &catalog) {
-                *kept = Arc::new(catalog.load_again().await?);
+            let mut cached = self.catalog.lock().await;
+            if Arc::ptr_eq(&cached, &catalog) {
+                *cached = Arc::new(catalog.reload().await?);
             }
         }
         Err(ArchiveError::Gone)

@@ -40,11 +40,11 @@ impl FileName for Receipt {
         }
     }
 
-    fn of_parts(parts: &[&str]) -> Option<Self> {
+    fn from_parts(parts: &[&str]) -> Option<Self> {
         match parts {
-            ["base", rest @ ..] => LogPosition::of_parts(rest).map(Self::Base),
-            ["log", rest @ ..] => SegmentName::of_parts(rest).map(Self::Segment),
-            ["stall", rest @ ..] => LogPosition::of_parts(rest).map(Self::Stall),
+            ["base", rest @ ..] => LogPosition::from_parts(rest).map(Self::Base),
+            ["log", rest @ ..] => SegmentName::from_parts(rest).map(Self::Segment),
+            ["stall", rest @ ..] => LogPosition::from_parts(rest).map(Self::Stall),
             _ => None,
         }
     }
@@ -57,7 +57,7 @@ impl FileName for Receipt {
 
 impl Receipt {
     /// The receipts that the files of a history should have.
-    pub(crate) fn all_of(history: &History) -> impl Iterator<Item = Self> {
+    pub(crate) fn expected_for(history: &History) -> impl Iterator<Item = Self> {
         let bases = history.bases().iter().copied().map(Self::Base);
         bases.chain(history.segments().iter().copied().map(Self::Segment))
     }
@@ -99,7 +99,7 @@ impl Receipt {
     /// Writes the receipt, unless it exists.
     pub(crate) async fn write(self, archive: &Archive, group: GroupId, key: &SealingKey) -> Result<(), ArchiveError> {
         let file = self.file(group);
-        let bytes = frame::make(&file, &(), &[], Some(key))?;
+        let bytes = frame::encode(&file, &(), &[], Some(key))?;
         frame::create(archive.place(), &file, bytes).await.map(drop)
     }
 }

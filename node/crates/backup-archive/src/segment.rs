@@ -24,7 +24,7 @@ struct Head {
     has_receipt: Option<bool>,
 }
 
-pub(crate) fn make(file: &str, entries: &[Entry], key: &SealingKey) -> Result<Bytes, ArchiveError> {
+pub(crate) fn encode(file: &str, entries: &[Entry], key: &SealingKey) -> Result<Bytes, ArchiveError> {
     let mut plain = Vec::new();
     for (entry, blob) in entries {
         pairs::push(&mut plain, entry, blob.as_deref().unwrap_or_default());
@@ -33,7 +33,7 @@ pub(crate) fn make(file: &str, entries: &[Entry], key: &SealingKey) -> Result<By
     let mut body = Vec::new();
     file_key.seal(PieceName::NONE, &pairs::compress(&plain)?, &mut body)?;
     let has_receipt = Some(true);
-    frame::make(file, &Head { envelope, has_receipt }, &body, Some(key))
+    frame::encode(file, &Head { envelope, has_receipt }, &body, Some(key))
 }
 
 pub(crate) fn has_receipt(front: &Front) -> Result<bool, ArchiveError> {

@@ -16,7 +16,7 @@ use mail_model::GroupId;
 
 use crate::base::Base;
 use crate::catalog::Catalog;
-use crate::error::{ArchiveError, of_reading, or_fault, run_blocking};
+use crate::error::{ArchiveError, map_read_error, run_blocking, split_fault};
 use crate::frame::Front;
 use crate::label::Archive;
 use crate::limits::{VERIFY_PACKS_AT_ONCE, VERIFY_RUNS};
@@ -35,7 +35,7 @@ pub(crate) struct ReusableData {
 #[derive(Clone, Copy)]
 pub(crate) struct VerifySelection {
     /// Counts the bases of the group.
-    pub(crate) turn: u64,
+    pub(crate) run_number: u64,
     /// If the packs total at most this many bytes, all are verified.
     pub(crate) all_up_to_bytes: u64,
 }
@@ -45,28 +45,28 @@ impl ReusableData {
     pub(crate) async fn verify(
         self: &Arc<Self>,
         (archive, group): (&Archive, GroupId),
-        share: VerifySelection,
+        selection: VerifySelection,
         progress: &(dyn Fn() + Sync),
     ) -> Result<HashMap<PieceName, PackName>, ArchiveError> {
         let (mut verified, mut damaged) = (HashSet::new(), HashSet::new());
         loop {
-            let (stock, avoided) = (self.clone(), damaged.clone());
+            let (reusable, avoided) = (self.clone(), damaged.clone());
             let (pieces, mut due) = run_blocking(move || {
-                let pieces = stock.pieces(&avoided);
-                let due = stock.due(&pieces, share);
+                let pieces = reusable.pieces(&avoided);
+                let due = reusable.packs_to_verify(&pieces, selection);
                 Ok((pieces, due))
             })
             .await?;
             due.retain(|pack| verified.insert(*pack));
-            let known = damaged.len();
-            let read = |pack: PackName| async move { is_whole(archive, pack.file(group)).await.map(|is| (pack, is)) };
+            let damaged_before = damaged.len();
+            let read = |pack: PackName| async move { is_intact(archive, pack.file(group)).await.map(|is| (pack, is)) };
             let mut packs = stream::iter(due).map(read).buffered(VERIFY_PACKS_AT_ONCE).boxed();
-            while let Some((pack, is_whole)) = packs.try_next().await? {
-                damaged.extend((!is_whole).then_some(pack));
+            while let Some((pack, is_intact_pack)) = packs.try_next().await? {
+                damaged.extend((!is_intact_pack).then_some(pack));
                 progress();
             }
             // Other copies replace a damaged pack, and their packs may need verification too.
-            if damaged.len() == known {
+            if damaged.len() == damaged_before {
                 return Ok(pieces);
             }
         }
@@ -77,30 +77,30 @@ impl ReusableData {
         let pack_of = |name| self.catalog.packs_of(name).find(|pack| !damaged.contains(pack));
         let named = self.latest.iter().flat_map(|base| base.pieces());
         let named = named.filter_map(|name| Some((name, pack_of(name)?)));
-        let young = self.catalog.packs().iter();
-        let young = young.filter(|pack| pack.name.time_ms >= self.latest_ms && !damaged.contains(&pack.name));
-        let young = young.flat_map(|pack| pack.pieces.iter().map(|(name, _)| (*name, pack.name)));
-        named.chain(young).collect()
+        let recent = self.catalog.packs().iter();
+        let recent = recent.filter(|pack| pack.name.time_ms >= self.latest_ms && !damaged.contains(&pack.name));
+        let recent = recent.flat_map(|pack| pack.pieces.iter().map(|(name, _)| (*name, pack.name)));
+        named.chain(recent).collect()
     }
 
     /// The packs of these pieces that are to be verified now.
-    fn due(&self, pieces: &HashMap<PieceName, PackName>, share: VerifySelection) -> Vec<PackName> {
+    fn packs_to_verify(&self, pieces: &HashMap<PieceName, PackName>, selection: VerifySelection) -> Vec<PackName> {
         let used: BTreeSet<_> = pieces.values().copied().collect();
         let packs = self.catalog.packs().iter().filter(|pack| used.contains(&pack.name));
-        let is_small = packs.map(|pack| pack.bytes).sum::<u64>() <= share.all_up_to_bytes;
+        let is_small = packs.map(|pack| pack.bytes).sum::<u64>() <= selection.all_up_to_bytes;
         let named: HashSet<_> = self.latest.iter().flat_map(|base| &base.head.packs).collect();
-        let has_turn = |pack: &PackName| pack.random % VERIFY_RUNS == share.turn % VERIFY_RUNS;
-        let is_due = |pack: &PackName| is_small || has_turn(pack) || !named.contains(&pack.leaf());
+        let is_selected = |pack: &PackName| pack.random % VERIFY_RUNS == selection.run_number % VERIFY_RUNS;
+        let is_due = |pack: &PackName| is_small || is_selected(pack) || !named.contains(&pack.leaf());
         used.into_iter().filter(is_due).collect()
     }
 }
 
-async fn is_whole(archive: &Archive, file: String) -> Result<bool, ArchiveError> {
+async fn is_intact(archive: &Archive, file: String) -> Result<bool, ArchiveError> {
     let checked = match archive.place().read(&file, None).await {
-        Ok(bytes) => run_blocking(move || Front::of_whole(&file, &bytes).map(drop)).await,
-        Err(error) => Err(of_reading(&file, error)),
+        Ok(bytes) => run_blocking(move || Front::parse_whole(&file, &bytes).map(drop)).await,
+        Err(error) => Err(map_read_error(&file, error)),
     };
-    let checked = or_fault(checked)?;
+    let checked = split_fault(checked)?;
     if let Err(fault) = &checked {
         tracing::warn!(%fault, "a pack of the backup failed verification, will write its pieces again");
     }

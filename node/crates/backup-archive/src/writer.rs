@@ -19,7 +19,7 @@ use tokio::task::JoinSet;
 
 use crate::base::{self, Audit, Base, Blob, Head, Row};
 use crate::catalog::Catalog;
-use crate::error::{ArchiveError, or_fault, run_blocking};
+use crate::error::{ArchiveError, run_blocking, split_fault};
 use crate::history::History;
 use crate::key::SealingKey;
 use crate::label::{Archive, read_label};
@@ -79,7 +79,7 @@ impl Writer {
     pub async fn segment(&self, group: GroupId, name: SegmentName, entries: Vec<Entry>) -> Result<u64, ArchiveError> {
         let (file, key) = (name.file(group), self.key.clone());
         let (file, bytes) =
-            run_blocking(move || segment::make(&file, &entries, &key).map(|bytes| (file, bytes))).await?;
+            run_blocking(move || segment::encode(&file, &entries, &key).map(|bytes| (file, bytes))).await?;
         let added = frame::put(self.archive.place(), &file, bytes, Some(&self.key)).await?;
         Receipt::Segment(name).write(&self.archive, group, &self.key).await?;
         Ok(added)
@@ -89,7 +89,7 @@ impl Writer {
     ///
     /// # Errors
     /// If the place fails.
-    pub async fn note_stall(&self, group: GroupId, after: LogPosition) -> Result<(), ArchiveError> {
+    pub async fn record_stall(&self, group: GroupId, after: LogPosition) -> Result<(), ArchiveError> {
         Receipt::Stall(after).write(&self.archive, group, &self.key).await
     }
 
@@ -98,7 +98,7 @@ impl Writer {
     ///
     /// # Errors
     /// A fault of one of these files, or an error of the place.
-    pub async fn read_back(&self, group: GroupId, base: LogPosition) -> Result<u64, ArchiveError> {
+    pub async fn verify_base(&self, group: GroupId, base: LogPosition) -> Result<u64, ArchiveError> {
         let (archive, key) = (&self.archive, Some(&self.key));
         if group == GroupId::SYSTEM {
             for file in LABELS {
@@ -127,14 +127,14 @@ impl Writer {
         let catalog = Catalog::load(archive, group).await?;
         let (position, mut latest) = (history.bases().last().copied(), None);
         if let Some(position) = position {
-            latest = or_fault(Base::read(archive, &catalog, (group, position), Some(&self.key)).await)?
+            latest = split_fault(Base::read(archive, &catalog, (group, position), Some(&self.key)).await)?
                 .ok()
                 .map(Arc::new);
         }
         let audit = latest.as_ref().and_then(|base| base.head.audit);
-        let share = VerifySelection {
+        let selection = VerifySelection {
             // While nodes of release 0.11.0 write some of the bases, the rotation must not always restart at the same subset.
-            turn: audit.map_or(start.position.entry.index.0, |audit| audit.turn.wrapping_add(1)),
+            run_number: audit.map_or(start.position.entry.index.0, |audit| audit.run_number.wrapping_add(1)),
             // Only a later base advances the rotation.
             all_up_to_bytes: match position < Some(start.position) {
                 true => self.verify_all_bytes,
@@ -147,14 +147,18 @@ impl Writer {
             latest,
             latest_ms,
         });
-        let kept = stock.verify((archive, group), share, progress).await?;
+        let reusable_pieces = stock.verify((archive, group), selection, progress).await?;
         let entry = start.position.entry;
         let is_descendant = run_blocking(move || Ok(history.descends_from_latest_base(entry))).await?;
         Ok(BaseWriter {
-            cutter: Some(Box::new(Chunker::new(self.key.clone(), kept, start.position.time_ms))),
+            chunker: Some(Box::new(Chunker::new(
+                self.key.clone(),
+                reusable_pieces,
+                start.position.time_ms,
+            ))),
             ancestor: stock.latest.clone().filter(|_| is_descendant),
-            stock,
-            turn: share.turn,
+            reusable: stock,
+            run_number: selection.run_number,
             writer: self.clone(),
             start,
             uploads: JoinSet::new(),
@@ -167,13 +171,14 @@ impl Writer {
         &self,
         group: GroupId,
         history: &History,
-        there: Vec<Receipt>,
+        existing: Vec<Receipt>,
         progress: &(dyn Fn() + Sync),
     ) -> Result<(), ArchiveError> {
-        let mut lacking = Vec::from_iter(Receipt::all_of(history).filter(|one| there.binary_search(one).is_err()));
-        lacking.sort_unstable_by_key(|receipt| Reverse(receipt.entry()));
-        lacking.truncate(RECEIPTS_ADDED_MAX);
-        let written = stream::iter(lacking).map(|receipt| receipt.write(&self.archive, group, &self.key));
+        let mut missing =
+            Vec::from_iter(Receipt::expected_for(history).filter(|one| existing.binary_search(one).is_err()));
+        missing.sort_unstable_by_key(|receipt| Reverse(receipt.entry()));
+        missing.truncate(RECEIPTS_ADDED_MAX);
+        let written = stream::iter(missing).map(|receipt| receipt.write(&self.archive, group, &self.key));
         let mut written = written.buffer_unordered(ARCHIVE_READS_AT_ONCE).boxed();
         while written.try_next().await?.is_some() {
             progress();
@@ -187,10 +192,10 @@ pub struct BaseWriter {
     writer: Writer,
     start: BaseStart,
     ancestor: Option<Arc<Base>>,
-    stock: Arc<ReusableData>,
-    turn: u64,
+    reusable: Arc<ReusableData>,
+    run_number: u64,
     /// `None` while it runs on a blocking thread.
-    cutter: Option<Box<Chunker>>,
+    chunker: Option<Box<Chunker>>,
     /// At most one upload, which runs while the next pack is built.
     uploads: JoinSet<Result<u64, ArchiveError>>,
     added_bytes: u64,
@@ -202,21 +207,21 @@ impl BaseWriter {
     /// # Errors
     /// If the place fails.
     pub async fn add_rows(&mut self, rows: Vec<Row>) -> Result<(), ArchiveError> {
-        self.work(move |cutter| rows.iter().try_for_each(|(key, value)| cutter.add_row(key, value)))
+        self.run_chunker(move |chunker| rows.iter().try_for_each(|(key, value)| chunker.add_row(key, value)))
             .await
     }
 
     /// Adds those blobs of the state that the archive is known to have. Returns the others, for [`BaseWriter::add_blobs`].
     pub fn add_known_blobs(&mut self, blobs: &[LogIndex]) -> Vec<LogIndex> {
-        let mut lacking = blobs.to_vec();
-        if let (Some(ancestor), Some(cutter)) = (&self.ancestor, &mut self.cutter) {
-            lacking.retain(|index| {
+        let mut missing = blobs.to_vec();
+        if let (Some(ancestor), Some(cutter)) = (&self.ancestor, &mut self.chunker) {
+            missing.retain(|index| {
                 let known = ancestor.blob(*index).filter(|name| cutter.relies_on(*name));
                 cutter.blobs.extend(known.map(|name| (*index, name)));
                 known.is_none()
             });
         }
-        lacking
+        missing
     }
 
     /// Whether the previous base already found that no replica has an intact copy of this blob.
@@ -234,16 +239,16 @@ impl BaseWriter {
     /// # Errors
     /// If the place fails.
     pub async fn add_blobs(&mut self, blobs: Vec<(LogIndex, Option<Bytes>)>) -> Result<(), ArchiveError> {
-        let last_copy = |index| self.earlier_name(index).filter(|name| self.stock.catalog.has(*name));
+        let last_copy = |index| self.earlier_name(index).filter(|name| self.reusable.catalog.has(*name));
         let lost = blobs.iter().filter(|(_, record)| record.is_none());
         let lost = Vec::from_iter(lost.map(|(index, _)| (*index, last_copy(*index).unwrap_or(PieceName::NONE))));
-        self.work(move |cutter| {
-            cutter.lost_blobs += lost.len() as u64;
-            cutter.blobs.extend(lost);
+        self.run_chunker(move |chunker| {
+            chunker.lost_blobs += lost.len() as u64;
+            chunker.blobs.extend(lost);
             for (index, record) in blobs {
                 if let Some(record) = record {
-                    let name = cutter.add_sealed(&record)?;
-                    cutter.blobs.push((index, name));
+                    let name = chunker.add_sealed(&record)?;
+                    chunker.blobs.push((index, name));
                 }
             }
             Ok(())
@@ -262,17 +267,17 @@ impl BaseWriter {
     /// # Errors
     /// An error of the place. If the name is taken: a fault of the existing file, or [`ArchiveError::NameTaken`].
     pub async fn finish(mut self) -> Result<u64, ArchiveError> {
-        let (start, turn) = (self.start.clone(), self.turn);
-        let head = self.work(move |cutter| cutter.finish(start, turn)).await?;
+        let (start, turn) = (self.start.clone(), self.run_number);
+        let head = self.run_chunker(move |cutter| cutter.finish(start, turn)).await?;
         self.wait_for_upload().await?;
         let (Writer { archive, key, .. }, BaseStart { group, position, .. }) = (&self.writer, &self.start);
         let file = position.file(*group);
-        let bytes = frame::make(&file, &head, &[], Some(key))?;
+        let bytes = frame::encode(&file, &head, &[], Some(key))?;
         let mut added = bytes.len() as u64;
         if !frame::create(archive.place(), &file, bytes).await? {
             // Only the pieces of this base are known to be there.
-            let there = Head::read(archive, &file, Some(key)).await?;
-            if there.rows != head.rows || there.lists != head.lists {
+            let existing = Head::read(archive, &file, Some(key)).await?;
+            if existing.rows != head.rows || existing.lists != head.lists {
                 return Err(ArchiveError::NameTaken(file));
             }
             added = 0;
@@ -282,13 +287,13 @@ impl BaseWriter {
     }
 
     /// Runs `work` on the `Chunker`, and uploads the packs that it has filled.
-    async fn work<T: Send + 'static>(
+    async fn run_chunker<T: Send + 'static>(
         &mut self,
         work: impl FnOnce(&mut Chunker) -> Result<T, ArchiveError> + Send + 'static,
     ) -> Result<T, ArchiveError> {
-        let mut cutter = self.cutter.take().ok_or(ArchiveError::Failed("an earlier step"))?;
-        let (outcome, mut cutter) = run_blocking(move || Ok((work(&mut cutter)?, cutter))).await?;
-        for (name, packer) in mem::take(&mut cutter.full) {
+        let mut chunker = self.chunker.take().ok_or(ArchiveError::Failed("an earlier step"))?;
+        let (outcome, mut chunker) = run_blocking(move || Ok((work(&mut chunker)?, chunker))).await?;
+        for (name, packer) in mem::take(&mut chunker.full_packs) {
             self.wait_for_upload().await?;
             let (archive, file) = (self.writer.archive.clone(), name.file(self.start.group));
             self.uploads.spawn(async move {
@@ -296,7 +301,7 @@ impl BaseWriter {
                 frame::put(archive.place(), &file, bytes, None).await
             });
         }
-        self.cutter = Some(cutter);
+        self.chunker = Some(chunker);
         Ok(outcome)
     }
 
@@ -312,10 +317,10 @@ impl BaseWriter {
 struct Chunker {
     key: SealingKey,
     /// The pieces that the base may rely on, and where they are.
-    kept: HashMap<PieceName, PackName>,
-    used: HashSet<PackName>,
-    open: (PackName, Packer),
-    full: Vec<(PackName, Packer)>,
+    reusable_pieces: HashMap<PieceName, PackName>,
+    used_packs: HashSet<PackName>,
+    open_pack: (PackName, Packer),
+    full_packs: Vec<(PackName, Packer)>,
     /// The rows that are in no piece yet.
     rows: Vec<u8>,
     row_pieces: Vec<u8>,
@@ -327,10 +332,10 @@ impl Chunker {
     fn new(key: SealingKey, kept: HashMap<PieceName, PackName>, time_ms: u64) -> Self {
         Self {
             key,
-            kept,
-            used: HashSet::new(),
-            open: (PackName::new(time_ms), Packer::default()),
-            full: Vec::new(),
+            reusable_pieces: kept,
+            used_packs: HashSet::new(),
+            open_pack: (PackName::new(time_ms), Packer::default()),
+            full_packs: Vec::new(),
             rows: Vec::new(),
             row_pieces: Vec::new(),
             blobs: Vec::new(),
@@ -340,8 +345,8 @@ impl Chunker {
 
     /// Whether a piece need not be written.
     fn relies_on(&mut self, name: PieceName) -> bool {
-        let pack = self.kept.get(&name).copied();
-        self.used.extend(pack);
+        let pack = self.reusable_pieces.get(&name).copied();
+        self.used_packs.extend(pack);
         pack.is_some()
     }
 
@@ -367,24 +372,24 @@ impl Chunker {
     fn add_sealed(&mut self, plain: &[u8]) -> Result<PieceName, ArchiveError> {
         let name = self.key.name_of(plain);
         if !self.relies_on(name) {
-            self.open.1.seal(name, plain, &self.key)?;
-            self.note_packed(name);
+            self.open_pack.1.seal(name, plain, &self.key)?;
+            self.record_packed(name);
         }
         Ok(name)
     }
 
-    fn note_packed(&mut self, name: PieceName) {
-        self.kept.insert(name, self.open.0);
-        self.used.insert(self.open.0);
-        if self.open.1.is_full() {
+    fn record_packed(&mut self, name: PieceName) {
+        self.reusable_pieces.insert(name, self.open_pack.0);
+        self.used_packs.insert(self.open_pack.0);
+        if self.open_pack.1.is_full() {
             self.end_pack();
         }
     }
 
     fn end_pack(&mut self) {
-        if !self.open.1.is_empty() {
-            let next = (PackName::new(self.open.0.time_ms), Packer::default());
-            self.full.push(mem::replace(&mut self.open, next));
+        if !self.open_pack.1.is_empty() {
+            let next = (PackName::new(self.open_pack.0.time_ms), Packer::default());
+            self.full_packs.push(mem::replace(&mut self.open_pack, next));
         }
     }
 
@@ -393,16 +398,16 @@ impl Chunker {
         self.end_rows()?;
         let (mut blobs, mut lists) = (mem::take(&mut self.blobs), Vec::new());
         blobs.sort_unstable();
-        for list in base::lists_of(&blobs) {
-            let name = PieceName::of_clear(&list);
+        for list in base::encode_lists(&blobs) {
+            let name = PieceName::from_unsealed(&list);
             if !self.relies_on(name) {
-                self.open.1.add_clear(name, &list);
-                self.note_packed(name);
+                self.open_pack.1.add_unsealed(name, &list);
+                self.record_packed(name);
             }
             lists.extend(name.0);
         }
         self.end_pack();
-        let packs: BTreeSet<_> = self.used.iter().map(PackName::leaf).collect();
+        let packs: BTreeSet<_> = self.used_packs.iter().map(PackName::leaf).collect();
         Ok(Head {
             level: start.level,
             groups: start.groups,
@@ -411,7 +416,7 @@ impl Chunker {
             lists,
             packs: packs.into_iter().collect(),
             audit: Some(Audit {
-                turn,
+                run_number: turn,
                 lost_blobs: self.lost_blobs,
             }),
         })

@@ -24,8 +24,8 @@ struct AccessEvent {
 }
 
 /// Emits an event that sessions of `account` may have to end.
-pub(super) fn announce(txn: &mut StateTxn<'_>, account: AccountId) {
-    txn.emit(ACCESS_TOPIC, record::seal(&AccessEvent { account }));
+pub(super) fn emit_access_event(txn: &mut StateTxn<'_>, account: AccountId) {
+    txn.emit(ACCESS_TOPIC, record::encode(&AccessEvent { account }));
 }
 
 /// An item of the [`AccessFeed`].
@@ -34,7 +34,7 @@ pub enum AccessUpdate {
     /// This account was disabled or removed, or its credentials changed.
     Account(AccountId),
     /// Events may have been missed: recheck every account.
-    Anything,
+    RecheckAll,
 }
 
 /// A subscription, see [`Directory::subscribe_access`].
@@ -45,7 +45,7 @@ pub struct AccessFeed {
 impl Directory {
     /// Subscribes to future events about accounts that are disabled, are removed or get new credentials.
     #[must_use]
-    pub fn follow_access(&self) -> AccessFeed {
+    pub fn subscribe_access(&self) -> AccessFeed {
         let feed = self.client().subscribe(GroupId::SYSTEM, ACCESS_TOPIC);
         AccessFeed { feed }
     }
@@ -55,10 +55,10 @@ impl AccessFeed {
     /// Returns the next update; `None` once the node shuts down. Cancel safe.
     pub async fn next(&mut self) -> Option<AccessUpdate> {
         Some(match self.feed.next().await? {
-            FeedEvent::Lagged => AccessUpdate::Anything,
+            FeedEvent::Lagged => AccessUpdate::RecheckAll,
             // An unreadable event from a newer program still means that something changed.
-            FeedEvent::Event { event, .. } => record::open::<AccessEvent>(&event)
-                .map_or(AccessUpdate::Anything, |event| AccessUpdate::Account(event.account)),
+            FeedEvent::Event { event, .. } => record::decode::<AccessEvent>(&event)
+                .map_or(AccessUpdate::RecheckAll, |event| AccessUpdate::Account(event.account)),
         })
     }
 }

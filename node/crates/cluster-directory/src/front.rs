@@ -14,13 +14,17 @@ use bytes::Bytes;
 use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark};
 use replication::{Command, GroupClient, ProposeError, Token};
 
-use super::command::{AddAccount, AddAnnouncement, Announce, ChangeReply, DirectoryCommand, GroupAtLevel, RaiseLevel};
+use super::command::{
+    AddAccount, AddAnnouncement, ChangeReply, DirectoryCommand, GroupAtLevel, RaiseLevel, ReportVersion,
+};
 use super::limits::{CHANGE_WITHIN, LOCAL_READ_WITHIN, PAGE_ROWS_MAX, READ_INDEX_WITHIN};
 use super::query::{
-    AccountSummary, AliasSummary, CertifiedNames, DomainSummary, JournalEntry, Keyring, ListRules, LoginRecord,
-    LoginReply, Page, RemovedSummary, Reply, Request, Resolution, Route, Topology, WhichLists,
+    AccountSummary, AliasSummary, CertificateRecords, DomainSummary, JournalEntry, Keyring, ListRules, ListSelector,
+    LoginRecord, LoginReply, Page, RemovedSummary, Reply, Request, Resolution, Route, Topology,
 };
-use super::record::{self, Account, Announcement, DkimDomain, DkimKeys, Orders, Outward, Policy, SecretName, Sending};
+use super::record::{
+    self, Account, Announcement, DkimDomain, DkimKeys, Orders, OutboundSettings, Policy, SecretName, SendAsState,
+};
 use super::rejection::Rejection;
 
 /// The directory cannot be read with the required consistency. Always temporary.
@@ -40,7 +44,7 @@ impl Unavailable {
 
 /// Why an address could not be resolved.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Unresolved {
+pub enum ResolveError {
     /// Permanent (5.1.1).
     #[error("there is no such user")]
     NoSuchUser,
@@ -55,7 +59,7 @@ pub enum Unresolved {
     NotReady,
     /// Temporary (4.3.5), so that no mail is lost until an administrator shortens the aliases.
     #[error("the address leads to too many others")]
-    TooMany,
+    TooManyTargets,
     /// Temporary (4.3.5): no account exists yet that could be the postmaster.
     #[error("no account takes mail for postmaster yet")]
     NoPostmaster,
@@ -64,7 +68,7 @@ pub enum Unresolved {
     Unavailable(#[from] Unavailable),
 }
 
-impl Unresolved {
+impl ResolveError {
     /// Whether a retry is pointless. True only for answers that ReadIndex confirmed.
     #[must_use]
     pub fn is_permanent(&self) -> bool {
@@ -129,14 +133,14 @@ impl Directory {
     /// When it was refused, or could not be committed in time.
     pub async fn change(&self, command: impl Into<DirectoryCommand>) -> Result<ChangeReply, ChangeError> {
         let command = command.into();
-        let payload = Bytes::from(record::seal(&command));
+        let payload = Bytes::from(record::encode(&command));
         let command = Command {
             payload,
             blob: None,
             level: command.level(),
         };
         let applied = self.client.propose(GroupId::SYSTEM, command, CHANGE_WITHIN).await?;
-        match record::open(&applied.reply) {
+        match record::decode(&applied.reply) {
             Ok(ChangeReply::Rejected(rejection)) => Err(rejection.into()),
             Ok(outcome) => Ok(outcome),
             Err(reason) => Err(ChangeError::Unreadable(reason)),
@@ -158,7 +162,9 @@ impl Directory {
                 group,
                 resumed,
             }),
-            other => Err(ChangeError::Unreadable(format!("unexpected reply to adding an account: {other:?}"))),
+            other => Err(ChangeError::Unreadable(format!(
+                "unexpected reply to adding an account: {other:?}"
+            ))),
         }
     }
 
@@ -166,10 +172,12 @@ impl Directory {
     ///
     /// # Errors
     /// When it was refused, or could not be committed in time.
-    pub async fn announce(&self, command: Announce) -> Result<LevelMark, ChangeError> {
+    pub async fn report_version(&self, command: ReportVersion) -> Result<LevelMark, ChangeError> {
         match self.change(command).await? {
             ChangeReply::AtLevel(mark) => Ok(mark),
-            other => Err(ChangeError::Unreadable(format!("unexpected reply to a version report: {other:?}"))),
+            other => Err(ChangeError::Unreadable(format!(
+                "unexpected reply to a version report: {other:?}"
+            ))),
         }
     }
 
@@ -186,7 +194,7 @@ impl Directory {
     ///
     /// # Errors
     /// When it was refused, or could not be committed in time.
-    pub async fn group_at_level(&self, group: GroupId, level: Level) -> Result<(), ChangeError> {
+    pub async fn record_group_level(&self, group: GroupId, level: Level) -> Result<(), ChangeError> {
         self.change(GroupAtLevel { group, level }).await.map(drop)
     }
 
@@ -194,7 +202,7 @@ impl Directory {
     ///
     /// # Errors
     /// When it resolves to nobody, permanently or temporarily.
-    pub async fn resolve(&self, address: &Address) -> Result<Route, Unresolved> {
+    pub async fn resolve(&self, address: &Address) -> Result<Route, ResolveError> {
         self.route(&Request::Resolve(address.clone())).await
     }
 
@@ -202,22 +210,22 @@ impl Directory {
     ///
     /// # Errors
     /// When it temporarily resolves to nobody.
-    pub async fn resolve_postmaster(&self) -> Result<Route, Unresolved> {
+    pub async fn resolve_postmaster(&self) -> Result<Route, ResolveError> {
         self.route(&Request::ResolvePostmaster).await
     }
 
-    async fn route(&self, request: &Request) -> Result<Route, Unresolved> {
-        let is_yes = |reply: &Reply| matches!(reply, Reply::Resolution(Resolution::Found(_)));
-        match self.settle(request, is_yes).await? {
+    async fn route(&self, request: &Request) -> Result<Route, ResolveError> {
+        let is_positive = |reply: &Reply| matches!(reply, Reply::Resolution(Resolution::Found(_)));
+        match self.query_confirming_negative(request, is_positive).await? {
             Reply::Resolution(resolution) => match resolution {
                 Resolution::Found(accounts) => Ok(accounts.into()),
-                Resolution::Leaves(route) => Ok(route),
-                Resolution::NoSuchUser => Err(Unresolved::NoSuchUser),
-                Resolution::NoSuchDomain => Err(Unresolved::NoSuchDomain),
-                Resolution::Disabled => Err(Unresolved::Disabled),
-                Resolution::NotReady => Err(Unresolved::NotReady),
-                Resolution::TooMany => Err(Unresolved::TooMany),
-                Resolution::NoPostmaster => Err(Unresolved::NoPostmaster),
+                Resolution::WithRemote(route) => Ok(route),
+                Resolution::NoSuchUser => Err(ResolveError::NoSuchUser),
+                Resolution::NoSuchDomain => Err(ResolveError::NoSuchDomain),
+                Resolution::Disabled => Err(ResolveError::Disabled),
+                Resolution::NotReady => Err(ResolveError::NotReady),
+                Resolution::TooManyTargets => Err(ResolveError::TooManyTargets),
+                Resolution::NoPostmaster => Err(ResolveError::NoPostmaster),
             },
             other => Err(unexpected(&other).into()),
         }
@@ -231,7 +239,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn login_record(&self, name: &str, read: Read) -> Result<Option<LoginRecord>, Unavailable> {
-        match self.ask(&Request::Login(name.to_owned()), read).await? {
+        match self.query(&Request::Login(name.to_owned()), read).await? {
             Reply::Login(LoginReply::Known(record)) => Ok(Some(record)),
             Reply::Login(LoginReply::Unknown) => Ok(None),
             other => Err(unexpected(&other)),
@@ -245,7 +253,10 @@ impl Directory {
     pub async fn may_send_as(&self, account: AccountId, address: &Address) -> Result<bool, Unavailable> {
         let address = address.clone();
         let request = Request::MaySendAs { account, address };
-        match self.settle(&request, |reply| *reply == Reply::MaySendAs(true)).await? {
+        match self
+            .query_confirming_negative(&request, |reply| *reply == Reply::MaySendAs(true))
+            .await?
+        {
             Reply::MaySendAs(may) => Ok(may),
             other => Err(unexpected(&other)),
         }
@@ -256,7 +267,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn identities(&self, account: AccountId, read: Read) -> Result<Vec<Address>, Unavailable> {
-        match self.ask(&Request::Identities(account), read).await? {
+        match self.query(&Request::Identities(account), read).await? {
             Reply::Identities(addresses) => Ok(addresses),
             other => Err(unexpected(&other)),
         }
@@ -266,9 +277,9 @@ impl Directory {
     ///
     /// # Errors
     /// When the directory cannot answer.
-    pub async fn sending(&self, account: AccountId, read: Read) -> Result<Sending, Unavailable> {
-        match self.ask(&Request::Sending(account), read).await? {
-            Reply::Sending(sending) => Ok(sending),
+    pub async fn send_as_state(&self, account: AccountId, read: Read) -> Result<SendAsState, Unavailable> {
+        match self.query(&Request::SendAsState(account), read).await? {
+            Reply::SendAsState(sending) => Ok(sending),
             other => Err(unexpected(&other)),
         }
     }
@@ -278,14 +289,14 @@ impl Directory {
     ///
     /// # Errors
     /// When the directory cannot answer.
-    pub async fn senders(
+    pub async fn send_as_states(
         &self,
         after: Option<AccountId>,
         read: Read,
-    ) -> Result<Page<(AccountId, Sending)>, Unavailable> {
+    ) -> Result<Page<(AccountId, SendAsState)>, Unavailable> {
         let limit = page_rows();
-        match self.ask(&Request::Senders { after, limit }, read).await? {
-            Reply::Senders(page) => Ok(page),
+        match self.query(&Request::SendAsStates { after, limit }, read).await? {
+            Reply::SendAsStates(page) => Ok(page),
             other => Err(unexpected(&other)),
         }
     }
@@ -294,9 +305,9 @@ impl Directory {
     ///
     /// # Errors
     /// When the directory cannot answer.
-    pub async fn outward(&self, account: AccountId, read: Read) -> Result<Outward, Unavailable> {
-        match self.ask(&Request::Outward(account), read).await? {
-            Reply::Outward(outward) => Ok(outward),
+    pub async fn outbound_settings(&self, account: AccountId, read: Read) -> Result<OutboundSettings, Unavailable> {
+        match self.query(&Request::OutboundSettings(account), read).await? {
+            Reply::OutboundSettings(outward) => Ok(outward),
             other => Err(unexpected(&other)),
         }
     }
@@ -305,13 +316,13 @@ impl Directory {
     ///
     /// # Errors
     /// When the directory cannot answer.
-    pub async fn outwards(
+    pub async fn outbound_settings_page(
         &self,
         after: Option<AccountId>,
         read: Read,
-    ) -> Result<Page<(AccountId, Outward)>, Unavailable> {
-        match self.ask(&Request::Outwards(after), read).await? {
-            Reply::Outwards(page) => Ok(page),
+    ) -> Result<Page<(AccountId, OutboundSettings)>, Unavailable> {
+        match self.query(&Request::OutboundSettingsPage(after), read).await? {
+            Reply::OutboundSettingsPage(page) => Ok(page),
             other => Err(unexpected(&other)),
         }
     }
@@ -330,7 +341,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn account(&self, id: AccountId, read: Read) -> Result<Option<Account>, Unavailable> {
-        match self.ask(&Request::Account(id), read).await? {
+        match self.query(&Request::Account(id), read).await? {
             Reply::Account(account) => Ok(account),
             other => Err(unexpected(&other)),
         }
@@ -341,7 +352,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn account_of(&self, address: &Address, read: Read) -> Result<Option<AccountId>, Unavailable> {
-        match self.ask(&Request::AccountOf(address.clone()), read).await? {
+        match self.query(&Request::AccountOf(address.clone()), read).await? {
             Reply::AccountOf(account) => Ok(account),
             other => Err(unexpected(&other)),
         }
@@ -353,7 +364,7 @@ impl Directory {
     /// When the directory cannot answer.
     pub async fn accounts(&self, after: Option<AccountId>, read: Read) -> Result<Page<AccountSummary>, Unavailable> {
         let limit = page_rows();
-        match self.ask(&Request::Accounts { after, limit }, read).await? {
+        match self.query(&Request::Accounts { after, limit }, read).await? {
             Reply::Accounts(page) => Ok(page),
             other => Err(unexpected(&other)),
         }
@@ -365,7 +376,7 @@ impl Directory {
     /// When the directory cannot answer.
     pub async fn domains(&self, after: Option<Domain>, read: Read) -> Result<Page<DomainSummary>, Unavailable> {
         let limit = page_rows();
-        match self.ask(&Request::Domains { after, limit }, read).await? {
+        match self.query(&Request::Domains { after, limit }, read).await? {
             Reply::Domains(page) => Ok(page),
             other => Err(unexpected(&other)),
         }
@@ -392,7 +403,7 @@ impl Directory {
     /// When the directory cannot answer.
     pub async fn aliases(&self, after: Option<Address>, read: Read) -> Result<Page<AliasSummary>, Unavailable> {
         let limit = page_rows();
-        match self.ask(&Request::Aliases { after, limit }, read).await? {
+        match self.query(&Request::Aliases { after, limit }, read).await? {
             Reply::Aliases(page) => Ok(page),
             other => Err(unexpected(&other)),
         }
@@ -402,9 +413,13 @@ impl Directory {
     ///
     /// # Errors
     /// When the directory cannot answer.
-    pub async fn removed(&self, after: Option<AccountId>, read: Read) -> Result<Page<RemovedSummary>, Unavailable> {
+    pub async fn removed_accounts(
+        &self,
+        after: Option<AccountId>,
+        read: Read,
+    ) -> Result<Page<RemovedSummary>, Unavailable> {
         let limit = page_rows();
-        match self.ask(&Request::Removed { after, limit }, read).await? {
+        match self.query(&Request::Removed { after, limit }, read).await? {
             Reply::Removed(page) => Ok(page),
             other => Err(unexpected(&other)),
         }
@@ -415,7 +430,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn topology(&self, read: Read) -> Result<Option<Topology>, Unavailable> {
-        match self.ask(&Request::Topology, read).await? {
+        match self.query(&Request::Topology, read).await? {
             Reply::Topology(topology) => Ok(topology),
             other => Err(unexpected(&other)),
         }
@@ -426,7 +441,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn sealed_authority_key(&self, read: Read) -> Result<Option<String>, Unavailable> {
-        match self.ask(&Request::AuthorityKey, read).await? {
+        match self.query(&Request::AuthorityKey, read).await? {
             Reply::AuthorityKey(sealed) => Ok(sealed),
             other => Err(unexpected(&other)),
         }
@@ -437,7 +452,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn keyring(&self, name: SecretName, read: Read) -> Result<Keyring, Unavailable> {
-        match self.ask(&Request::Keyring(name), read).await? {
+        match self.query(&Request::Keyring(name), read).await? {
             Reply::Keyring(keyring) => Ok(keyring),
             other => Err(unexpected(&other)),
         }
@@ -448,7 +463,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn orders(&self, read: Read) -> Result<Orders, Unavailable> {
-        match self.ask(&Request::Orders, read).await? {
+        match self.query(&Request::Orders, read).await? {
             Reply::Orders(orders) => Ok(orders),
             other => Err(unexpected(&other)),
         }
@@ -458,15 +473,15 @@ impl Directory {
     ///
     /// # Errors
     /// When the directory cannot answer.
-    pub async fn certified_names(&self, read: Read) -> Result<CertifiedNames, Unavailable> {
-        let mut all = CertifiedNames {
+    pub async fn certificate_records(&self, read: Read) -> Result<CertificateRecords, Unavailable> {
+        let mut all = CertificateRecords {
             changes: u64::MAX,
-            ..CertifiedNames::default()
+            ..CertificateRecords::default()
         };
         loop {
             let after = all.records.keys().next_back().cloned();
-            let part = match self.ask(&Request::CertifiedNames(after), read).await? {
-                Reply::CertifiedNames(part) => part,
+            let part = match self.query(&Request::CertificateRecords(after), read).await? {
+                Reply::CertificateRecords(part) => part,
                 other => return Err(unexpected(&other)),
             };
             all.changes = all.changes.min(part.changes);
@@ -482,7 +497,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn dkim_keys(&self, read: Read) -> Result<DkimKeys, Unavailable> {
-        match self.ask(&Request::DkimKeys, read).await? {
+        match self.query(&Request::DkimKeys, read).await? {
             Reply::DkimKeys(keys) => Ok(keys),
             other => Err(unexpected(&other)),
         }
@@ -496,7 +511,7 @@ impl Directory {
         let mut all = BTreeMap::new();
         loop {
             let after = all.keys().next_back().cloned();
-            let page = match self.ask(&Request::DkimDomains(after), read).await? {
+            let page = match self.query(&Request::DkimDomains(after), read).await? {
                 Reply::DkimDomains(page) => page,
                 other => return Err(unexpected(&other)),
             };
@@ -512,7 +527,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn list_changes(&self, read: Read) -> Result<u64, Unavailable> {
-        match self.ask(&Request::ListChanges, read).await? {
+        match self.query(&Request::ListChanges, read).await? {
             Reply::ListChanges(changes) => Ok(changes),
             other => Err(unexpected(&other)),
         }
@@ -522,14 +537,14 @@ impl Directory {
     ///
     /// # Errors
     /// When the directory cannot answer.
-    pub async fn list_rules(&self, which: WhichLists, read: Read) -> Result<ListRules, Unavailable> {
+    pub async fn list_rules(&self, which: ListSelector, read: Read) -> Result<ListRules, Unavailable> {
         let mut all = ListRules {
             changes: u64::MAX,
             rules: Vec::new(),
         };
         loop {
             let after = all.rules.last().map(|(name, _)| name.clone());
-            let (changes, page) = match self.ask(&Request::ListRules(which, after), read).await? {
+            let (changes, page) = match self.query(&Request::ListRules(which, after), read).await? {
                 Reply::ListRules(part) => part,
                 other => return Err(unexpected(&other)),
             };
@@ -546,7 +561,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn events(&self, after: Option<u64>, limit: u32, read: Read) -> Result<Page<JournalEntry>, Unavailable> {
-        match self.ask(&Request::Events { after, limit }, read).await? {
+        match self.query(&Request::Events { after, limit }, read).await? {
             Reply::Events(page) => Ok(page),
             other => Err(unexpected(&other)),
         }
@@ -570,7 +585,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn announcements(&self, read: Read) -> Result<Vec<Announcement>, Unavailable> {
-        match self.ask(&Request::Announcements, read).await? {
+        match self.query(&Request::Announcements, read).await? {
             Reply::Announcements(all) => Ok(all),
             other => Err(unexpected(&other)),
         }
@@ -581,23 +596,27 @@ impl Directory {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn policy(&self, read: Read) -> Result<Policy, Unavailable> {
-        match self.ask(&Request::Policy, read).await? {
+        match self.query(&Request::Policy, read).await? {
             Reply::Policy(policy) => Ok(policy),
             other => Err(unexpected(&other)),
         }
     }
 
     /// Returns a positive answer from a local read, or else the answer of a fresh read.
-    async fn settle(&self, request: &Request, is_yes: impl Fn(&Reply) -> bool) -> Result<Reply, Unavailable> {
-        if let Ok(reply) = self.ask(request, Read::Local).await
-            && is_yes(&reply)
+    async fn query_confirming_negative(
+        &self,
+        request: &Request,
+        is_positive: impl Fn(&Reply) -> bool,
+    ) -> Result<Reply, Unavailable> {
+        if let Ok(reply) = self.query(request, Read::Local).await
+            && is_positive(&reply)
         {
             return Ok(reply);
         }
-        self.ask(request, Read::Fresh).await
+        self.query(request, Read::Fresh).await
     }
 
-    async fn ask(&self, request: &Request, read: Read) -> Result<Reply, Unavailable> {
+    async fn query(&self, request: &Request, read: Read) -> Result<Reply, Unavailable> {
         let token = match read {
             Read::Local => Token(0),
             Read::Fresh => {
@@ -605,10 +624,10 @@ impl Directory {
                 index.await.map_err(Unavailable::new)?
             }
         };
-        let request = Bytes::from(record::seal(request));
+        let request = Bytes::from(record::encode(request));
         let answer = self.client.query(GroupId::SYSTEM, token, request, LOCAL_READ_WITHIN);
         let answer = answer.await.map_err(Unavailable::new)?;
-        record::open(&answer.reply).map_err(Unavailable::new)
+        record::decode(&answer.reply).map_err(Unavailable::new)
     }
 }
 
@@ -630,7 +649,7 @@ mod tests {
 
     use super::super::command::{ActivateAccount, AddAlias, DisableAccount, RemoveAccount};
     use super::super::record::Target;
-    use super::super::testing::{Replica, SystemGroup, address, announce, mark};
+    use super::super::testing::{Replica, SystemGroup, address, mark, version_report};
     use super::*;
 
     fn with_ann() -> (SystemGroup, Directory, AccountId) {
@@ -642,7 +661,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_local_yes_is_served_while_the_leader_is_unreachable() {
+    async fn positive_local_answer_is_served_without_a_leader() {
         let (client, directory, ann) = with_ann();
         client.set(GroupId::SYSTEM, Fault::NoLeader);
         let found = directory.resolve(&address("ann@a.org")).await.unwrap();
@@ -654,13 +673,13 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_no_becomes_temporary_while_the_leader_is_unreachable() {
+    async fn negative_answer_is_temporary_without_a_leader() {
         let (client, directory, ann) = with_ann();
         client.set(GroupId::SYSTEM, Fault::NoLeader);
         for name in ["bob@a.org", "ann@elsewhere.org"] {
             let error = directory.resolve(&address(name)).await.unwrap_err();
             assert!(
-                matches!(error, Unresolved::Unavailable(_)) && !error.is_permanent(),
+                matches!(error, ResolveError::Unavailable(_)) && !error.is_permanent(),
                 "{name}"
             );
         }
@@ -668,15 +687,15 @@ mod tests {
         assert!(directory.login_record("bob", Read::Fresh).await.is_err());
         client.heal();
         let error = directory.resolve(&address("bob@a.org")).await.unwrap_err();
-        assert_eq!(error, Unresolved::NoSuchUser);
+        assert_eq!(error, ResolveError::NoSuchUser);
         let error = directory.resolve(&address("ann@elsewhere.org")).await.unwrap_err();
-        assert_eq!(error, Unresolved::NoSuchDomain);
+        assert_eq!(error, ResolveError::NoSuchDomain);
         assert!(error.is_permanent());
         assert!(!directory.may_send_as(ann, &address("bob@a.org")).await.unwrap());
     }
 
     #[tokio::test]
-    async fn what_the_local_replica_does_not_know_yet_is_found_by_read_index() {
+    async fn stale_local_miss_is_resolved_by_read_index() {
         let (client, directory, ann) = with_ann();
         client.inner().freeze_local_replica(GroupId::SYSTEM);
         let command = AddAlias {
@@ -697,11 +716,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_disabled_account_is_a_permanent_no_once_confirmed() {
+    async fn disabled_account_is_a_permanent_failure_once_confirmed() {
         let (client, directory, account) = with_ann();
         directory.change(DisableAccount { account }).await.unwrap();
         let error = directory.resolve(&address("ann@a.org")).await.unwrap_err();
-        assert_eq!(error, Unresolved::Disabled);
+        assert_eq!(error, ResolveError::Disabled);
         assert!(error.is_permanent());
         client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(
@@ -714,7 +733,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_account_is_made_in_two_steps_and_waits_in_between() {
+    async fn account_is_not_ready_between_add_and_activate() {
         let (_, directory, _) = with_ann();
         let command = AddAccount {
             address: address("bob@a.org"),
@@ -724,7 +743,7 @@ mod tests {
         let new = directory.add_account(command.clone()).await.unwrap();
         assert!(!new.resumed);
         let error = directory.resolve(&address("bob@a.org")).await.unwrap_err();
-        assert!(error == Unresolved::NotReady && !error.is_permanent());
+        assert!(error == ResolveError::NotReady && !error.is_permanent());
         let again = directory.add_account(command).await.unwrap();
         assert_eq!((again.account, again.resumed), (new.account, true));
         let account = new.account;
@@ -740,7 +759,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_refused_change_says_why_and_a_lost_majority_is_uncertain() {
+    async fn rejected_change_has_a_reason_and_lost_quorum_is_uncertain() {
         let (client, directory, _) = with_ann();
         let account = AccountId(77);
         let refused = directory.change(RemoveAccount { account }).await.unwrap_err();
@@ -751,30 +770,30 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_cluster_goes_to_its_next_level_group_by_group() {
+    async fn level_upgrade_proceeds_group_by_group() {
         let (_, directory, _) = with_ann();
         for node in 1..=3 {
-            let at = directory.announce(announce(node, 1)).await.unwrap();
+            let at = directory.report_version(version_report(node, 1)).await.unwrap();
             assert_eq!(at, LevelMark::default());
         }
         directory.raise_level(mark(1)).await.unwrap();
         let again = directory.raise_level(mark(1)).await.unwrap_err();
         let level = Level(1);
         assert_eq!(again, ChangeError::Rejected(Rejection::NotTheNextLevel { level }));
-        assert_eq!(directory.announce(announce(3, 1)).await, Ok(mark(1)));
-        directory.group_at_level(GroupId(1), level).await.unwrap();
+        assert_eq!(directory.report_version(version_report(3, 1)).await, Ok(mark(1)));
+        directory.record_group_level(GroupId(1), level).await.unwrap();
         let topology = directory.topology(Read::Fresh).await.unwrap().unwrap();
-        assert_eq!(topology.behind(), [0, 2].map(GroupId));
+        assert_eq!(topology.groups_below_level(), [0, 2].map(GroupId));
     }
 
     #[tokio::test]
-    async fn lists_and_records_are_readable_from_both_sides() {
+    async fn listings_and_records_support_local_and_fresh_reads() {
         let (client, directory, ann) = with_ann();
         for read in [Read::Local, Read::Fresh] {
             assert_eq!(directory.accounts(None, read).await.unwrap().rows[0].account, ann);
             assert_eq!(directory.domains(None, read).await.unwrap().rows.len(), 1);
             assert!(directory.aliases(None, read).await.unwrap().rows.is_empty());
-            assert!(directory.removed(None, read).await.unwrap().rows.is_empty());
+            assert!(directory.removed_accounts(None, read).await.unwrap().rows.is_empty());
             assert_eq!(directory.topology(read).await.unwrap().unwrap().nodes.len(), 3);
             assert!(directory.policy(read).await.unwrap().default_domain.is_some());
             assert_eq!(directory.identities(ann, read).await.unwrap(), [address("ann@a.org")]);

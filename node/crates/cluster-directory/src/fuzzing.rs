@@ -39,7 +39,7 @@ pub fn record(kind: u8, bytes: &[u8]) {
     READERS[usize::from(kind) % READERS.len()](bytes);
 }
 
-fn twice<T: Encode<()> + for<'b> Decode<'b, ()>>(bytes: &[u8]) {
+fn check_round_trip<T: Encode<()> + for<'b> Decode<'b, ()>>(bytes: &[u8]) {
     if let Ok(value) = record::open::<T>(bytes) {
         let once = record::seal(&value);
         let again: T = record::open(&once).expect("what was written can be read");

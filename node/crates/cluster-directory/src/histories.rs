@@ -7,18 +7,18 @@ use proptest::prelude::*;
 use replication::{KeyRange, StateView};
 
 use super::command::{
-    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, Announce, BeginErasure, ChangeReply,
+    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, BeginErasure, ChangeReply,
     DirectoryCommand, DisableAccount, EnableAccount, EndErasure, GroupAtLevel, PolicyChange, RaiseLevel, RemoveAccount,
-    RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, RestoreAccount, SetCatchAll, SetCredentials,
-    SetPolicy,
+    RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, ReportVersion, RestoreAccount, SetCatchAll,
+    SetCredentials, SetPolicy,
 };
 use super::key;
-use super::naming;
 use super::query::{LoginReply, Reply, Request, Resolution};
 use super::record::{Account, AccountState, Alias, DomainKind, DomainRecord, Group, RemovedAccount, Target};
+use super::references;
 use super::rejection::Rejection;
 use super::rows;
-use super::testing::{Replica, address, announce, ask, credential, domain, mark, resolve};
+use super::testing::{Replica, address, ask, credential, domain, mark, resolve, version_report};
 
 // Few names, so that the commands of one history interact.
 const DOMAINS: [&str; 2] = ["a.org", "b.org"];
@@ -75,7 +75,7 @@ fn any_removal_command() -> impl Strategy<Value = DirectoryCommand> {
         2 => any_account()
             .prop_map(|account| RestoreAccount { account, credentials: vec![credential("z")] })
             .prop_map(DirectoryCommand::from),
-        1 => kept.prop_map(|(account, kept_ms)| BeginErasure { account, kept_ms }).prop_map(DirectoryCommand::from),
+        1 => kept.prop_map(|(account, kept_ms)| BeginErasure { account, retention_ms: kept_ms }).prop_map(DirectoryCommand::from),
         1 => any_account().prop_map(|account| EndErasure { account }).prop_map(DirectoryCommand::from),
     ]
 }
@@ -112,7 +112,7 @@ fn any_level_command() -> impl Strategy<Value = DirectoryCommand> {
     let at_level = (0..4_u32, 0..3_u32);
     prop_oneof![
         2 => announced
-            .prop_map(|(node, knows, seen)| Announce { seen: mark(seen), ..announce(node, knows) })
+            .prop_map(|(node, knows, seen)| ReportVersion { shelf_level: mark(seen), ..version_report(node, knows) })
             .prop_map(DirectoryCommand::from),
         1 => (0..4_u32).prop_map(|to| RaiseLevel { to: mark(to) }).prop_map(DirectoryCommand::from),
         2 => at_level
@@ -160,7 +160,7 @@ fn keys(view: &StateView, table: &[u8]) -> BTreeSet<Vec<u8>> {
 }
 
 /// The accounts whose groups may erase their mail, or have.
-fn beyond_recall(view: &StateView) -> BTreeSet<u64> {
+fn erased_accounts(view: &StateView) -> BTreeSet<u64> {
     let removed: BTreeMap<u64, RemovedAccount> = table(view, key::REMOVED, key::last_u64);
     let begun = removed.into_iter().filter(|(_, record)| record.is_erased);
     let ended = keys(view, key::ERASED)
@@ -187,19 +187,22 @@ fn check(view: &StateView) {
     let erased = keys(view, key::ERASED);
     let erased = erased.iter().map(|row| key::last_u64(row).expect("an id"));
     let next = rows::cluster(view).expect("reads").expect("founded").next_account.0;
-    let mut given: Vec<_> = accounts
+    let mut allocated: Vec<_> = accounts
         .keys()
         .map(|id| id.0)
         .chain(removed.into_keys())
         .chain(erased)
         .collect();
-    given.sort_unstable();
+    allocated.sort_unstable();
     let all: Vec<_> = (1..next).collect();
-    assert_eq!(given, all, "an id was skipped, lost, given twice, or is in two states");
+    assert_eq!(
+        allocated, all,
+        "an id was skipped, lost, given twice, or is in two states"
+    );
     let groups: BTreeMap<u32, Group> = table(view, key::GROUPS, key::last_u32);
     for (id, group) in groups {
-        let lives = accounts.values().filter(|account| account.group == GroupId(id)).count();
-        assert_eq!(group.accounts, lives as u64, "group {id}");
+        let account_count = accounts.values().filter(|account| account.group == GroupId(id)).count();
+        assert_eq!(group.accounts, account_count as u64, "group {id}");
     }
 }
 
@@ -246,10 +249,10 @@ fn check_addresses(view: &StateView, accounts: &BTreeMap<AccountId, Account>, al
 
 /// Every reference has its index row, no row is left over, and every target exists.
 fn check_naming(view: &StateView, aliases: &BTreeMap<Address, Alias>) {
-    let mut named: Vec<(Target, String, u8)> = Vec::new();
+    let mut references: Vec<(Target, String, u8)> = Vec::new();
     for (address, alias) in aliases {
         assert!(!alias.targets.is_empty(), "{address} names nobody");
-        named.extend(
+        references.extend(
             alias
                 .targets
                 .iter()
@@ -265,24 +268,24 @@ fn check_naming(view: &StateView, aliases: &BTreeMap<Address, Alias>) {
             ..
         } = record.kind
         {
-            named.push((target, name, 2));
+            references.push((target, name, 2));
         }
     }
     let postmaster = rows::policy(view).expect("reads").postmaster;
-    named.extend(postmaster.map(|target| (target, String::new(), 3)));
+    references.extend(postmaster.map(|target| (target, String::new(), 3)));
     let mut expected = BTreeSet::new();
-    for (target, namer, kind) in named {
+    for (target, referrer, kind) in references {
         let exists = match &target {
             Target::Account(id) => rows::account(view, *id).expect("reads").is_some(),
             Target::Address(address) => {
                 rows::owner(view, address).expect("reads").is_some() || aliases.contains_key(address)
             }
-            Target::Elsewhere(_) | Target::ElsewhereCased(..) => true,
+            Target::Remote(_) | Target::RemoteCased(..) => true,
         };
-        assert!(exists, "{namer} names {target}, which does not exist");
-        expected.insert(key::named(&target, kind, &namer));
+        assert!(exists, "{referrer} names {target}, which does not exist");
+        expected.insert(key::reference(&target, kind, &referrer));
     }
-    assert_eq!(keys(view, key::NAMED), expected);
+    assert_eq!(keys(view, key::REFERENCES), expected);
 }
 
 /// Resolving any address terminates, and yields only active accounts without duplicates.
@@ -307,7 +310,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 256, ..ProptestConfig::default() })]
 
     #[test]
-    fn no_history_leaves_a_dangling_address_or_gives_an_id_twice(
+    fn no_history_leaves_a_dangling_address_or_reuses_an_id(
         commands in prop::collection::vec(any_command(), 1..120),
     ) {
         let mut replica = Replica::with_domain("a.org");
@@ -321,7 +324,7 @@ proptest! {
             }
             let view = replica.view();
             check(&view);
-            let now_gone = beyond_recall(&view);
+            let now_gone = erased_accounts(&view);
             prop_assert!(gone.is_subset(&now_gone), "{:?} came back, {:?} are gone", gone, now_gone);
             gone = now_gone;
             let now = levels(&view);
@@ -332,7 +335,7 @@ proptest! {
     }
 
     #[test]
-    fn bytes_that_are_no_command_are_refused_and_change_nothing(
+    fn malformed_commands_are_rejected_without_changes(
         payload in prop::collection::vec(any::<u8>(), 0..64),
         versioned in any::<bool>(),
     ) {
@@ -346,16 +349,16 @@ proptest! {
     }
 
     #[test]
-    fn bytes_that_are_no_question_get_an_answer(request in prop::collection::vec(any::<u8>(), 0..64)) {
+    fn malformed_queries_get_a_reply(request in prop::collection::vec(any::<u8>(), 0..64)) {
         let view = Replica::with_domain("a.org").view();
-        let reply = super::query::answer(&view, mail_model::Level::KNOWN, &request).expect("answers");
-        prop_assert!(super::record::open::<Reply>(&reply).is_ok());
+        let reply = super::query::answer(&view, mail_model::Level::MAX_SUPPORTED, &request).expect("answers");
+        prop_assert!(super::record::decode::<Reply>(&reply).is_ok());
     }
 
     #[test]
-    fn commands_read_back_as_they_were_sent(command in any_command()) {
-        let sent = super::record::seal(&command);
-        prop_assert_eq!(super::record::open::<DirectoryCommand>(&sent), Ok(command));
+    fn commands_round_trip(command in any_command()) {
+        let sent = super::record::encode(&command);
+        prop_assert_eq!(super::record::decode::<DirectoryCommand>(&sent), Ok(command));
     }
 }
 
@@ -370,7 +373,10 @@ fn commands_of_version_1_stay_readable() {
     check(&DirectoryCommand::from(ActivateAccount { account }), "018206818107");
     let kept_ms = 5;
     check(
-        &DirectoryCommand::from(BeginErasure { account, kept_ms }),
+        &DirectoryCommand::from(BeginErasure {
+            account,
+            retention_ms: kept_ms,
+        }),
         "0182181981820705",
     );
     check(&DirectoryCommand::from(EndErasure { account }), "0182181a818107");
@@ -395,7 +401,10 @@ fn commands_of_version_1_stay_readable() {
     );
     let node = NodeId([7; 16]);
     check(
-        &DirectoryCommand::from(Announce { node, ..announce(1, 1) }),
+        &DirectoryCommand::from(ReportVersion {
+            node,
+            ..version_report(1, 1)
+        }),
         "0182181c818450070707070707070707070707070707070165302e312e30820060",
     );
     check(
@@ -439,16 +448,16 @@ fn i29_readers_see_the_old_directory_or_the_new_one() {
         for n in 0..200 {
             let name = format!("gen{n}");
             let credentials = vec![credential(&name), credential(&name)];
-            replica.done(SetCredentials { account, credentials });
-            replica.also(account, "second@a.org");
+            replica.apply_ok(SetCredentials { account, credentials });
+            replica.add_address(account, "second@a.org");
             replica.alias("info@a.org", &["second@a.org"]);
             let address = address("info@a.org");
-            replica.done(RemoveAlias {
+            replica.apply_ok(RemoveAlias {
                 address,
                 targets: Vec::new(),
             });
             let address = super::testing::address("second@a.org");
-            replica.done(RemoveAddress { account, address });
+            replica.apply_ok(RemoveAddress { account, address });
         }
         done.store(true, std::sync::atomic::Ordering::Release);
         assert!(reader.join().expect("the reader saw one directory or the other") > 0);
@@ -474,12 +483,12 @@ fn check_sending(view: &StateView, account: AccountId) {
 
 /// Incident i29 again, seen from before and after one command that touches five rows.
 #[test]
-fn i29_a_view_from_before_a_command_stays_whole() {
+fn i29_view_opened_before_a_command_stays_consistent() {
     let mut replica = Replica::with_domain("a.org");
     let account = replica.active("ann@a.org");
-    replica.also(account, "ann.b@a.org");
+    replica.add_address(account, "ann.b@a.org");
     let before = replica.view();
-    replica.done(RemoveAccount { account });
+    replica.apply_ok(RemoveAccount { account });
     for name in ["ann@a.org", "ann.b@a.org"] {
         assert!(matches!(resolve(&before, name), Resolution::Found(_)), "{name}");
         assert_eq!(replica.resolve(name), Resolution::NoSuchUser, "{name}");
@@ -490,17 +499,17 @@ fn i29_a_view_from_before_a_command_stays_whole() {
 }
 
 #[test]
-fn a_namer_that_changes_its_mind_leaves_no_row_behind() {
+fn changing_a_reference_leaves_no_stale_index_row() {
     let mut replica = Replica::with_domain("a.org");
     let ann = replica.active("ann@a.org");
     let bob = replica.active("bob@a.org");
     for target in [Some(ann), Some(bob), None] {
         let target = target.map(Target::Account);
         let changes = vec![PolicyChange::Postmaster(target.clone())];
-        replica.done(SetPolicy { changes });
-        let left: Vec<_> = keys(&replica.view(), key::NAMED).into_iter().collect();
-        let expected: Vec<_> = target.iter().map(|target| key::named(target, 3, "")).collect();
+        replica.apply_ok(SetPolicy { changes });
+        let left: Vec<_> = keys(&replica.view(), key::REFERENCES).into_iter().collect();
+        let expected: Vec<_> = target.iter().map(|target| key::reference(target, 3, "")).collect();
         assert_eq!(left, expected);
     }
-    assert!(naming::ensure_unreferenced(&replica.view(), &Target::Account(bob)).is_ok());
+    assert!(references::ensure_unreferenced(&replica.view(), &Target::Account(bob)).is_ok());
 }

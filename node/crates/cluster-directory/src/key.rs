@@ -22,7 +22,7 @@ pub(super) const ACCOUNTS: &[u8] = &[0x11];
 pub(super) const ADDRESSES: &[u8] = &[0x12];
 pub(super) const ALIASES: &[u8] = &[0x13];
 /// The reverse index from a target to its referrers, which prevents the removal of a referenced target.
-pub(super) const NAMED: &[u8] = &[0x14];
+pub(super) const REFERENCES: &[u8] = &[0x14];
 pub(super) const REMOVED: &[u8] = &[0x15];
 /// The domain aliases of a domain.
 pub(super) const DOMAIN_ALIASES: &[u8] = &[0x16];
@@ -42,13 +42,13 @@ pub(super) const SECRETS: &[u8] = &[0x25];
 /// The goal for seats and groups, and the groups that are forming.
 pub(super) const SEATS: &[u8] = &[0x28];
 /// Ranges of replica ids whose rows were deleted.
-pub(super) const GONE: &[u8] = &[0x29];
+pub(super) const DELETED_REPLICAS: &[u8] = &[0x29];
 /// The present or last rebalance.
 pub(super) const REBALANCE: &[u8] = &[0x30];
 /// The ACME account, and the order in progress.
 pub(super) const ORDERS: &[u8] = &[0x31];
 /// The certificate of each host name.
-pub(super) const CERTIFIED: &[u8] = &[0x32];
+pub(super) const CERTIFICATES: &[u8] = &[0x32];
 /// The keys that sign outgoing mail.
 pub(super) const DKIM_KEYS: &[u8] = &[0x48];
 /// Which of them sign for each domain.
@@ -60,9 +60,9 @@ pub(super) const GROUP_BACKUPS: &[u8] = &[0x61];
 /// The latest range of log entries that are all backup reports.
 pub(super) const BACKUP_REPORTS: &[u8] = &[0x62];
 /// The holder of the floating addresses, and its term.
-pub(super) const TURN: &[u8] = &[0x40];
+pub(super) const FLOATING_TERM: &[u8] = &[0x40];
 /// Forwarding and sending rate limit of an account.
-pub(super) const OUTWARD: &[u8] = &[0x44];
+pub(super) const OUTBOUND_SETTINGS: &[u8] = &[0x44];
 /// How many rules the allow and deny lists have, and how often they have changed.
 pub(super) const LISTS_HEAD: &[u8] = &[0x4C];
 /// The rules of the allow and deny lists.
@@ -72,9 +72,9 @@ pub(super) const LIST_RULES: &[u8] = &[0x4D];
 pub(super) const ANNOUNCEMENTS: &[u8] = &[0x38];
 
 const SEPARATOR: &[u8] = &[0];
-const NAMED_ADDRESS: &[u8] = &[1];
-const NAMED_ACCOUNT: &[u8] = &[2];
-const NAMED_ELSEWHERE: &[u8] = &[3];
+const TARGET_ADDRESS: &[u8] = &[1];
+const TARGET_ACCOUNT: &[u8] = &[2];
+const TARGET_REMOTE: &[u8] = &[3];
 
 pub(super) fn node(id: NodeId) -> Vec<u8> {
     [NODES, &id.0].concat()
@@ -108,8 +108,8 @@ pub(super) fn replica(id: ReplicaId) -> Vec<u8> {
     [REPLICAS, &id.0.to_be_bytes()].concat()
 }
 
-pub(super) fn gone(first: u64) -> Vec<u8> {
-    [GONE, &first.to_be_bytes()].concat()
+pub(super) fn deleted_replicas(first: u64) -> Vec<u8> {
+    [DELETED_REPLICAS, &first.to_be_bytes()].concat()
 }
 
 pub(super) fn event(number: u64) -> Vec<u8> {
@@ -120,8 +120,8 @@ pub(super) fn domain(name: &Domain) -> Vec<u8> {
     [DOMAINS, name.as_str().as_bytes()].concat()
 }
 
-pub(super) fn certified(name: &Domain) -> Vec<u8> {
-    [CERTIFIED, name.as_str().as_bytes()].concat()
+pub(super) fn certificate(name: &Domain) -> Vec<u8> {
+    [CERTIFICATES, name.as_str().as_bytes()].concat()
 }
 
 pub(super) fn dkim_domain(name: &Domain) -> Vec<u8> {
@@ -144,8 +144,8 @@ pub(super) fn sending(id: AccountId) -> Vec<u8> {
     [SENDING, &id.0.to_be_bytes()].concat()
 }
 
-pub(super) fn outward(id: AccountId) -> Vec<u8> {
-    [OUTWARD, &id.0.to_be_bytes()].concat()
+pub(super) fn outbound_settings(id: AccountId) -> Vec<u8> {
+    [OUTBOUND_SETTINGS, &id.0.to_be_bytes()].concat()
 }
 
 /// The key prefix of the rules of one list. Id 0, which no account has, means the site.
@@ -180,28 +180,28 @@ pub(super) fn alias(address: &Address) -> Vec<u8> {
 }
 
 /// The key prefix of the rows of `table` (addresses or aliases) in `domain`.
-pub(super) fn within(table: &[u8], domain: &Domain) -> Vec<u8> {
+pub(super) fn domain_prefix(table: &[u8], domain: &Domain) -> Vec<u8> {
     [table, domain.as_str().as_bytes(), SEPARATOR].concat()
 }
 
 /// The key prefix of all references to `target`.
-pub(super) fn naming(target: &Target) -> Vec<u8> {
+pub(super) fn reference_prefix(target: &Target) -> Vec<u8> {
     match target {
-        Target::Address(address) => [&of_address(&[NAMED, NAMED_ADDRESS].concat(), address), SEPARATOR].concat(),
-        Target::Account(id) => [NAMED, NAMED_ACCOUNT, &id.0.to_be_bytes()].concat(),
-        Target::Elsewhere(address) | Target::ElsewhereCased(address, _) => {
-            [&of_address(&[NAMED, NAMED_ELSEWHERE].concat(), address), SEPARATOR].concat()
+        Target::Address(address) => [&of_address(&[REFERENCES, TARGET_ADDRESS].concat(), address), SEPARATOR].concat(),
+        Target::Account(id) => [REFERENCES, TARGET_ACCOUNT, &id.0.to_be_bytes()].concat(),
+        Target::Remote(address) | Target::RemoteCased(address, _) => {
+            [&of_address(&[REFERENCES, TARGET_REMOTE].concat(), address), SEPARATOR].concat()
         }
     }
 }
 
 /// The key that records a reference from `referrer`, of the kind `kind`, to `target`.
-pub(super) fn named(target: &Target, kind: u8, namer: &str) -> Vec<u8> {
-    [naming(target).as_slice(), &[kind], namer.as_bytes()].concat()
+pub(super) fn reference(target: &Target, kind: u8, referrer: &str) -> Vec<u8> {
+    [reference_prefix(target).as_slice(), &[kind], referrer.as_bytes()].concat()
 }
 
 pub(super) fn domain_alias(of: &Domain, alias: &Domain) -> Vec<u8> {
-    [&within(DOMAIN_ALIASES, of), alias.as_str().as_bytes()].concat()
+    [&domain_prefix(DOMAIN_ALIASES, of), alias.as_str().as_bytes()].concat()
 }
 
 /// The number at the end of a key of accounts, groups or replicas; `None` when the key has another shape.
@@ -253,16 +253,16 @@ mod tests {
         assert_eq!(domain(ann().domain()), b"\x10example.org");
         assert_eq!(address(&ann()), b"\x12example.org\0ann");
         assert_eq!(alias(&ann()), b"\x13example.org\0ann");
-        let by_address = named(&Target::Address(ann()), 1, "x@y.z");
+        let by_address = reference(&Target::Address(ann()), 1, "x@y.z");
         assert_eq!(by_address, b"\x14\x01example.org\0ann\0\x01x@y.z");
-        let by_account = named(&Target::Account(AccountId(3)), 2, "y.z");
+        let by_account = reference(&Target::Account(AccountId(3)), 2, "y.z");
         assert_eq!(by_account, b"\x14\x02\0\0\0\0\0\0\0\x03\x02y.z");
         let alias_of = domain_alias(ann().domain(), &Domain::new("b.c").unwrap());
         assert_eq!(alias_of, b"\x16example.org\0b.c");
     }
 
     #[test]
-    fn what_a_key_says_reads_back() {
+    fn keys_round_trip() {
         assert_eq!(address_of(ALIASES, &alias(&ann())), Some(ann()));
         assert_eq!(domain_of(&domain(ann().domain())).as_ref(), Some(ann().domain()));
         assert_eq!(last_u64(&account(AccountId(9))), Some(9));
@@ -271,10 +271,12 @@ mod tests {
     }
 
     #[test]
-    fn one_address_is_no_prefix_of_another_where_it_matters() {
+    fn address_keys_do_not_collide_in_prefix_scans() {
         let longer = Address::new("annabel@example.org").unwrap();
-        assert!(!naming(&Target::Address(longer.clone())).starts_with(&naming(&Target::Address(ann()))));
+        assert!(
+            !reference_prefix(&Target::Address(longer.clone())).starts_with(&reference_prefix(&Target::Address(ann())))
+        );
         let other_domain = Address::new("ann@example.org.uk").unwrap();
-        assert!(!address(&other_domain).starts_with(&within(ADDRESSES, ann().domain())));
+        assert!(!address(&other_domain).starts_with(&domain_prefix(ADDRESSES, ann().domain())));
     }
 }

@@ -21,9 +21,9 @@ pub mod fuzzing;
 mod key;
 pub mod limits;
 mod machine;
-mod naming;
 mod query;
 mod record;
+mod references;
 mod rejection;
 mod rows;
 
@@ -34,45 +34,49 @@ pub mod testing;
 
 pub use access::{AccessFeed, AccessUpdate};
 pub use command::{
-    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, AdvanceReplica, Announce,
-    BeginErasure, ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount, EndErasure, FirstPolicy,
-    Found, GoOnFrom, GroupAtLevel, NewNode, NewReplica, NewShelf, NoteEvents, NoteForeignFrom, PolicyChange,
-    RaiseLevel, RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, ReplaceReplica,
-    RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota, SetSendAs, SteerRebalance,
+    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, AdvanceReplica, AppendEvents,
+    BeginErasure, BootstrapCluster, ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount,
+    EndErasure, GroupAtLevel, InitialPolicy, NewNode, NewReplica, NewShelf, PolicyChange, RaiseLevel,
+    RecordForeignFrom, RecoverFromReplica, RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias,
+    ReplaceReplica, ReportVersion, RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota,
+    SetSendAs, SteerRebalance,
 };
 pub use command::{AddAnnouncement, WithdrawAnnouncement};
-pub use command::{AddAppPassword, ChangePassword, NoteAppPasswordUse, RemoveAppPasswords, RenewCredentials};
+pub use command::{AddAppPassword, ChangePassword, RecordAppPasswordUse, RemoveAppPasswords, RenewCredentials};
 pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
 pub use command::{AdvanceDkim, DkimStep, RotateDkim};
-pub use command::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
+pub use command::{AdvanceOrder, ConfirmChallenges, OrderStep, RenewCertificates};
 pub use command::{
-    BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupPlace, StopBackup,
+    BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupDestination, StopBackup,
 };
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
 pub use command::{CountListHits, RemoveListRule, SetListRule};
-pub use command::{PassTurn, Refound, SetPublic};
+pub use command::{RebootstrapCluster, SetFloatingHolder, SetPublicEndpoints};
 pub use command::{SetAllowance, SetForwarding};
-pub use front::{ChangeError, Directory, NewAccount, Read, Unavailable, Unresolved};
+pub use front::{ChangeError, Directory, NewAccount, Read, ResolveError, Unavailable};
 pub use machine::DirectoryMachine;
 pub use query::BackupState;
-pub use query::CertifiedNames;
+pub use query::CertificateRecords;
 pub use query::{
     AccountSummary, AliasSummary, DomainSummary, GroupInfo, JournalEntry, Keyring, LoginRecord, NodeInfo, Page,
     Recipient, RemovedSummary, ReplicaInfo, ShelfInfo, Topology,
 };
 pub use query::{Forward, Forwarder, Route};
-pub use query::{ListRules, WhichLists};
+pub use query::{ListRules, ListSelector};
 pub use record::{
     Account, AccountState, Announcement, AppPassword, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node,
-    Policy, RemovedAccount, Replica, SendAs, Sending, Shelf, Subject, Target,
+    Policy, RemovedAccount, Replica, SendAs, SendAsState, Shelf, Subject, Target,
 };
 pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
-pub use record::{Allowance, Outward};
+pub use record::{Allowance, OutboundSettings};
 pub use record::{
-    Backup, BackupBase, BackupError, BackupGap, BackupPlace, BackupSchedule, GroupBackup, ReportEntries, RunningBase,
+    Backup, BackupBase, BackupDestination, BackupError, BackupGap, BackupSchedule, GroupBackup, ReportEntries,
+    RunningBase,
 };
 pub use record::{DkimDomain, DkimKey, DkimKeys, DkimPair};
-pub use record::{Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfTraits};
+pub use record::{
+    Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfAttributes,
+};
+pub use record::{FloatingTerm, PublicEndpoints};
 pub use record::{ListRule, RuleEffect, RuleName, RuleTerms};
-pub use record::{Public, Turn};
 pub use rejection::Rejection;

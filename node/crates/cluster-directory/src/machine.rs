@@ -7,12 +7,12 @@
 
 use bytes::Bytes;
 use mail_model::{Level, LogIndex, ReplicaId};
-use replication::{AppliedAt, GivenUp, ShelfError, StateMachine, StateTxn, StateView};
+use replication::{AppliedAt, GivenUpReplicas, ShelfError, StateMachine, StateTxn, StateView};
 
-use super::command::{ChangeReply, DirectoryCommand, GoOnFrom};
+use super::command::{ChangeReply, DirectoryCommand, RecoverFromReplica};
 use super::query;
 use super::record;
-use super::rejection::{Refused, Rejection};
+use super::rejection::{CommandError, Rejection};
 
 /// The state machine of the system group. It has no state of its own: all is in rows.
 #[derive(Clone, Copy, Debug, Default)]
@@ -24,14 +24,14 @@ impl StateMachine for DirectoryMachine {
             // No command of the directory carries a blob, so nothing would ever refer to this one.
             txn.free_blob(at.index);
         }
-        let outcome = match record::open::<DirectoryCommand>(payload) {
+        let outcome = match record::decode::<DirectoryCommand>(payload) {
             Ok(command) => command.apply(txn, at),
             Err(reason) => Err(Rejection::Unreadable { reason }.into()),
         };
         match outcome {
-            Ok(outcome) => Ok(record::seal(&outcome)),
-            Err(Refused::Rejection(rejection)) => Ok(record::seal(&ChangeReply::Rejected(rejection))),
-            Err(Refused::Shelf(error)) => Err(error),
+            Ok(outcome) => Ok(record::encode(&outcome)),
+            Err(CommandError::Rejection(rejection)) => Ok(record::encode(&ChangeReply::Rejected(rejection))),
+            Err(CommandError::Shelf(error)) => Err(error),
         }
     }
 
@@ -49,11 +49,11 @@ impl StateMachine for DirectoryMachine {
     }
 
     fn first_after_recovery(&self, replica: ReplicaId) -> Option<Bytes> {
-        let command = DirectoryCommand::from(GoOnFrom { replica });
-        Some(record::seal(&command).into())
+        let command = DirectoryCommand::from(RecoverFromReplica { replica });
+        Some(record::encode(&command).into())
     }
 
-    fn given_up(&self, view: &StateView) -> Result<GivenUp, ShelfError> {
+    fn given_up(&self, view: &StateView) -> Result<GivenUpReplicas, ShelfError> {
         let topology = query::topology(view)?;
         Ok(topology.map(|topology| topology.given_up()).unwrap_or_default())
     }

@@ -21,11 +21,11 @@ pub enum Rejection {
     /// There is no cluster yet.
     #[n(1)]
     #[error("the cluster has not been founded yet; start its nodes once with the cluster file of `init`")]
-    NotFounded,
+    NotBootstrapped,
     /// The directory belongs to another cluster.
     #[n(2)]
     #[error("the directory belongs to cluster {cluster} already")]
-    FoundedAlready {
+    AlreadyBootstrapped {
         /// That cluster.
         #[n(0)]
         cluster: ClusterId,
@@ -33,7 +33,7 @@ pub enum Rejection {
     /// The bootstrap data is inconsistent.
     #[n(3)]
     #[error("the cluster cannot be founded: {reason}")]
-    BadFounding {
+    InvalidBootstrap {
         /// The inconsistency.
         #[n(0)]
         reason: String,
@@ -68,7 +68,7 @@ pub enum Rejection {
     /// The command needs a domain alias.
     #[n(7)]
     #[error("{domain} is a domain, not a domain alias")]
-    DomainIsNoAlias {
+    DomainIsNotAlias {
         /// The name.
         #[n(0)]
         domain: Domain,
@@ -109,7 +109,7 @@ pub enum Rejection {
     /// The account has no such address.
     #[n(11)]
     #[error("account {account} has no address {address}")]
-    NotItsAddress {
+    AddressNotOfAccount {
         /// The account.
         #[n(0)]
         account: AccountId,
@@ -131,7 +131,7 @@ pub enum Rejection {
     /// The target to remove is still referenced.
     #[n(13)]
     #[error("{what} is referenced by {by}; change that first")]
-    StillNamed {
+    StillReferenced {
         /// The target to remove.
         #[n(0)]
         what: Target,
@@ -181,7 +181,7 @@ pub enum Rejection {
     /// The alias does not have this target.
     #[n(19)]
     #[error("the alias {address} has no target {target}")]
-    NotItsTarget {
+    TargetNotOfAlias {
         /// The alias.
         #[n(0)]
         address: Address,
@@ -211,7 +211,7 @@ pub enum Rejection {
     /// The forwarding would form a mail loop.
     #[n(100)]
     #[error("{target} leads back to the account")]
-    ForwardedBack {
+    ForwardingLoop {
         /// The target.
         #[n(0)]
         target: Target,
@@ -296,7 +296,7 @@ pub enum Rejection {
     /// The retention period, in which the account can be restored, has not ended.
     #[n(32)]
     #[error("the mail of account {account} is still kept")]
-    MailKept {
+    MailStillRetained {
         /// The account.
         #[n(0)]
         account: AccountId,
@@ -311,8 +311,8 @@ pub enum Rejection {
     },
     /// The programs of some nodes do not support the level.
     #[n(34)]
-    #[error("a newer release is needed on {}: the one there does not know this level{}", .nodes.join(", "), also_below(.groups))]
-    LevelUnknownTo {
+    #[error("a newer release is needed on {}: the one there does not know this level{}", .nodes.join(", "), groups_below_suffix(.groups))]
+    LevelUnsupported {
         /// The names of their nodes.
         #[n(0)]
         nodes: Vec<String>,
@@ -322,7 +322,7 @@ pub enum Rejection {
     },
     /// Groups are below the present level.
     #[n(35)]
-    #[error("the present level is not in force yet in {}", list(.groups))]
+    #[error("the present level is not in force yet in {}", format_groups(.groups))]
     GroupsBelowLevel {
         /// Those groups.
         #[n(0)]
@@ -426,7 +426,7 @@ pub enum Rejection {
     /// Another node has begun the next term of the floating addresses.
     #[n(90)]
     #[error("the floating addresses have changed their holder meanwhile")]
-    TurnPassed,
+    FloatingTermChanged,
     /// No group has this id.
     #[n(38)]
     #[error("there is no group {group}")]
@@ -499,35 +499,35 @@ impl Rejection {
     }
 }
 
-fn list(groups: &[GroupId]) -> String {
+fn format_groups(groups: &[GroupId]) -> String {
     let what = if groups.len() == 1 { "group" } else { "groups" };
     let groups: Vec<String> = groups.iter().map(GroupId::to_string).collect();
     format!("{what} {}", groups.join(", "))
 }
 
-fn also_below(groups: &[GroupId]) -> String {
+fn groups_below_suffix(groups: &[GroupId]) -> String {
     if groups.is_empty() {
         return String::new();
     }
-    format!("; and the present one is not in force yet in {}", list(groups))
+    format!("; and the present one is not in force yet in {}", format_groups(groups))
 }
 
 /// Why `apply` of a command ended early. Nothing has been written in that case.
 #[derive(Debug)]
-pub(super) enum Refused {
+pub(super) enum CommandError {
     /// The command is rejected, which is a normal reply.
     Rejection(Rejection),
     /// The shelf cannot be read: the replica stops.
     Shelf(ShelfError),
 }
 
-impl From<Rejection> for Refused {
+impl From<Rejection> for CommandError {
     fn from(rejection: Rejection) -> Self {
         Self::Rejection(rejection)
     }
 }
 
-impl From<ShelfError> for Refused {
+impl From<ShelfError> for CommandError {
     fn from(error: ShelfError) -> Self {
         Self::Shelf(error)
     }
@@ -539,7 +539,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rejections_say_what_to_do() {
+    fn rejection_messages_suggest_a_fix() {
         let address = Address::new("ann@b.c").unwrap();
         let text = Rejection::LastAddress {
             account: AccountId(7),
@@ -554,7 +554,7 @@ mod tests {
 
     #[test]
     fn rejections_of_version_1_stay_readable() {
-        golden::check(&Rejection::NotFounded, "01820180");
+        golden::check(&Rejection::NotBootstrapped, "01820180");
         golden::check(&Rejection::too_many("x", 5), "01821682617805");
         golden::check(&Rejection::AccountRemoved { account: AccountId(7) }, "01820f8107");
         let groups = vec![GroupId(3), GroupId(7)];
@@ -564,22 +564,22 @@ mod tests {
         );
         let nodes = vec!["n".to_owned()];
         golden::check(
-            &Rejection::LevelUnknownTo {
+            &Rejection::LevelUnsupported {
                 nodes: nodes.clone(),
                 groups: Vec::new(),
             },
             "018218228181616e",
         );
-        golden::check(&Rejection::LevelUnknownTo { nodes, groups }, "018218228281616e820307");
+        golden::check(&Rejection::LevelUnsupported { nodes, groups }, "018218228281616e820307");
         golden::check(&Rejection::NotTheNextLevel { level: Level(1) }, "018218248101");
     }
 
     #[test]
-    fn all_who_hold_a_level_back_are_named() {
+    fn level_rejection_names_all_blocking_nodes_and_groups() {
         let held_back = |nodes: &[&str], groups: &[u32]| {
             let nodes = nodes.iter().map(|name| (*name).to_owned()).collect();
             let groups = groups.iter().copied().map(GroupId).collect();
-            Rejection::LevelUnknownTo { nodes, groups }.to_string()
+            Rejection::LevelUnsupported { nodes, groups }.to_string()
         };
         let nodes = "a newer release is needed on n1, n2: the one there does not know this level";
         assert_eq!(held_back(&["n1", "n2"], &[]), nodes);

@@ -11,14 +11,14 @@ use replication::{KeyRange, RowVisitor, ShelfError, StateTxn, StateView};
 use super::key;
 use super::record::{
     self, Account, AddressOwner, Alias, Announcements, AuthorityKey, Cluster, DomainKind, DomainRecord, Event, Group,
-    ListsHead, Node, Outward, Policy, RemovedAccount, Replica, Sending, Shelf, Target,
+    ListsHead, Node, OutboundSettings, Policy, RemovedAccount, Replica, SendAsState, Shelf, Target,
 };
 
 /// Read access to rows, so that commands and queries share the same lookup code.
 pub(super) trait Rows {
     fn row(&self, key: &[u8]) -> Result<Option<Bytes>, ShelfError>;
-    fn each(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError>;
-    fn each_back(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError>;
+    fn scan_rows(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError>;
+    fn scan_rows_reverse(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError>;
 }
 
 impl Rows for StateView {
@@ -26,11 +26,11 @@ impl Rows for StateView {
         self.get(key)
     }
 
-    fn each(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
+    fn scan_rows(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         self.scan(range, visit)
     }
 
-    fn each_back(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
+    fn scan_rows_reverse(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         self.scan_reverse(range, visit)
     }
 }
@@ -40,11 +40,11 @@ impl Rows for StateTxn<'_> {
         self.get(key)
     }
 
-    fn each(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
+    fn scan_rows(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         self.scan(range, visit)
     }
 
-    fn each_back(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
+    fn scan_rows_reverse(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         self.scan_reverse(range, visit)
     }
 }
@@ -54,11 +54,11 @@ pub(super) fn read<T: for<'b> Decode<'b, ()>>(rows: &dyn Rows, key: &[u8]) -> Re
 }
 
 pub(super) fn decode<T: for<'b> Decode<'b, ()>>(key: &[u8], row: &[u8]) -> Result<T, ShelfError> {
-    record::open(row).map_err(|reason| record::damaged(key, reason))
+    record::decode(row).map_err(|reason| record::damaged(key, reason))
 }
 
 pub(super) fn write<T: Encode<()>>(txn: &mut StateTxn<'_>, key: Vec<u8>, value: &T) {
-    txn.put(key, record::seal(value));
+    txn.put(key, record::encode(value));
 }
 
 /// The first `limit` rows of `range`, decoded, with their keys.
@@ -73,7 +73,7 @@ pub(super) fn list<T: for<'b> Decode<'b, ()>>(
     if limit == 0 {
         return Ok(found);
     }
-    rows.each(range, &mut |key, row| match decode(key, row) {
+    rows.scan_rows(range, &mut |key, row| match decode(key, row) {
         Ok(value) => {
             found.push((key.to_vec(), value));
             if found.len() < limit { Continue(()) } else { Break(()) }
@@ -89,7 +89,7 @@ pub(super) fn list<T: for<'b> Decode<'b, ()>>(
 /// The first key that starts with `prefix`.
 pub(super) fn first_key(rows: &dyn Rows, prefix: &[u8]) -> Result<Option<Vec<u8>>, ShelfError> {
     let mut first = None;
-    rows.each(&KeyRange::prefix(prefix), &mut |key, _| {
+    rows.scan_rows(&KeyRange::prefix(prefix), &mut |key, _| {
         first = Some(key.to_vec());
         std::ops::ControlFlow::Break(())
     })?;
@@ -99,7 +99,7 @@ pub(super) fn first_key(rows: &dyn Rows, prefix: &[u8]) -> Result<Option<Vec<u8>
 /// The number of the newest event; 0 before the first.
 pub(super) fn last_event(rows: &dyn Rows) -> Result<u64, ShelfError> {
     let mut last = None;
-    rows.each_back(&KeyRange::prefix(key::EVENTS), &mut |key, _| {
+    rows.scan_rows_reverse(&KeyRange::prefix(key::EVENTS), &mut |key, _| {
         last = key::last_u64(key);
         std::ops::ControlFlow::Break(())
     })?;
@@ -166,12 +166,12 @@ pub(super) fn account(rows: &dyn Rows, id: AccountId) -> Result<Option<Account>,
     read(rows, &key::account(id))
 }
 
-pub(super) fn sending(rows: &dyn Rows, id: AccountId) -> Result<Sending, ShelfError> {
+pub(super) fn send_as_state(rows: &dyn Rows, id: AccountId) -> Result<SendAsState, ShelfError> {
     Ok(read(rows, &key::sending(id))?.unwrap_or_default())
 }
 
-pub(super) fn outward(rows: &dyn Rows, id: AccountId) -> Result<Outward, ShelfError> {
-    Ok(read(rows, &key::outward(id))?.unwrap_or_default())
+pub(super) fn outbound_settings(rows: &dyn Rows, id: AccountId) -> Result<OutboundSettings, ShelfError> {
+    Ok(read(rows, &key::outbound_settings(id))?.unwrap_or_default())
 }
 
 pub(super) fn removed(rows: &dyn Rows, id: AccountId) -> Result<Option<RemovedAccount>, ShelfError> {

@@ -12,8 +12,8 @@ use replication::testing::{FaultyGroups, MemoryGroups, MemoryReplica};
 use replication::{ReplicaStore, StateMachine, StateView};
 
 use super::command::{
-    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, Announce, ChangeReply, DirectoryCommand, Found,
-    NewNode, NewReplica, NewShelf,
+    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, BootstrapCluster, ChangeReply, DirectoryCommand,
+    NewNode, NewReplica, NewShelf, ReportVersion,
 };
 use super::machine::DirectoryMachine;
 use super::query::{LoginRecord, LoginReply, Recipient, Reply, Request, Resolution, Topology};
@@ -43,7 +43,7 @@ pub fn domain(name: &str) -> Domain {
 /// # Panics
 /// When one is not an address.
 #[must_use]
-pub fn names(addresses: &[&str]) -> Vec<Target> {
+pub fn address_targets(addresses: &[&str]) -> Vec<Target> {
     addresses.iter().map(|text| Target::Address(address(text))).collect()
 }
 
@@ -58,7 +58,7 @@ pub fn credential(value: &str) -> Credential {
 
 /// Three nodes with a shelf each, and three groups of three replicas: the system group and two for mail.
 #[must_use]
-pub fn founding() -> Found {
+pub fn bootstrap_command() -> BootstrapCluster {
     let numbers = 1..=3u8;
     let node = |n: u8| NewNode {
         id: NodeId([n; 16]),
@@ -75,7 +75,7 @@ pub fn founding() -> Found {
         shelf: ShelfId([0x11 + n % 3; 16]),
         learner: false,
     });
-    Found {
+    BootstrapCluster {
         cluster: ClusterId([7; 16]),
         version: 1,
         nodes: numbers.clone().map(node).collect(),
@@ -90,15 +90,15 @@ pub fn founding() -> Found {
 
 /// A command that restores the cluster of [`bootstrap_command`] on one node.
 #[must_use]
-pub fn refounding() -> crate::Refound {
-    let (node, shelf, groups) = (NodeId([0x21; 16]), ShelfId([0x31; 16]), founding().groups);
+pub fn rebootstrap_command() -> crate::RebootstrapCluster {
+    let (node, shelf, groups) = (NodeId([0x21; 16]), ShelfId([0x31; 16]), bootstrap_command().groups);
     let replica = |group: &GroupId| NewReplica {
         id: ReplicaId(100 + u64::from(group.0)),
         group: *group,
         shelf,
         learner: false,
     };
-    let found = Found {
+    let found = BootstrapCluster {
         cluster: ClusterId([8; 16]),
         nodes: vec![NewNode {
             id: node,
@@ -111,16 +111,19 @@ pub fn refounding() -> crate::Refound {
         }],
         replicas: groups.iter().map(replica).collect(),
         sealed_authority_key: Some("sealed anew".to_owned()),
-        ..founding()
+        ..bootstrap_command()
     };
     let keeps_keys = true;
-    crate::Refound { found, keeps_keys }
+    crate::RebootstrapCluster {
+        bootstrap: found,
+        keeps_keys,
+    }
 }
 
 /// A command that adds a node with one shelf, numbered like those of [`bootstrap_command`].
 #[must_use]
-pub fn newcomer(n: u8) -> crate::AddNode {
-    let traits = crate::ShelfTraits {
+pub fn add_node_command(n: u8) -> crate::AddNode {
+    let traits = crate::ShelfAttributes {
         labels: placement::Labels {
             rack: Some(format!("r{n}")),
             ..Default::default()
@@ -138,7 +141,7 @@ pub fn newcomer(n: u8) -> crate::AddNode {
         shelves: vec![crate::AddedShelf {
             id: ShelfId([0x10 + n; 16]),
             name: "shelf1".to_owned(),
-            traits,
+            attributes: traits,
         }],
         replaces: None,
     }
@@ -156,12 +159,12 @@ pub fn mark(level: u32) -> LevelMark {
 
 /// The report of a node of [`bootstrap_command`] that starts on new shelves, with the release that introduces the level `knows`.
 #[must_use]
-pub fn announce(node: u8, knows: u32) -> Announce {
-    Announce {
+pub fn version_report(node: u8, knows: u32) -> ReportVersion {
+    ReportVersion {
         node: NodeId([node; 16]),
-        knows: Level(knows),
+        supported_level: Level(knows),
         program: format!("0.{knows}.0"),
-        seen: LevelMark::default(),
+        shelf_level: LevelMark::default(),
     }
 }
 
@@ -187,7 +190,7 @@ impl Replica {
         let mut memory = MemoryReplica::new(GroupId::SYSTEM);
         (memory.now_ms, memory.tick_ms) = (0, 1_000);
         memory.invariant = |effects| {
-            let is_refused = matches!(record::open(&effects.reply), Ok(ChangeReply::Rejected(_)));
+            let is_refused = matches!(record::decode(&effects.reply), Ok(ChangeReply::Rejected(_)));
             assert!(
                 !(is_refused && effects.has_written),
                 "a refused command wrote something"
@@ -199,9 +202,9 @@ impl Replica {
         }
     }
 
-    pub(crate) fn founded() -> Self {
+    pub(crate) fn bootstrapped() -> Self {
         let mut replica = Self::new();
-        replica.done(founding());
+        replica.apply_ok(bootstrap_command());
         replica
     }
 
@@ -211,7 +214,7 @@ impl Replica {
     /// When the name is not a domain.
     #[must_use]
     pub fn with_domain(name: &str) -> Self {
-        let mut replica = Self::founded();
+        let mut replica = Self::bootstrapped();
         replica.domain(name);
         replica
     }
@@ -237,15 +240,15 @@ impl Replica {
     }
 
     pub(crate) fn apply(&mut self, command: impl Into<DirectoryCommand>) -> ChangeReply {
-        let reply = self.apply_payload(&record::seal(&command.into()));
-        record::open(&reply).expect("an outcome")
+        let reply = self.apply_payload(&record::encode(&command.into()));
+        record::decode(&reply).expect("an outcome")
     }
 
-    pub(crate) fn done(&mut self, command: impl Into<DirectoryCommand>) {
+    pub(crate) fn apply_ok(&mut self, command: impl Into<DirectoryCommand>) {
         assert_eq!(self.apply(command), ChangeReply::Done);
     }
 
-    pub(crate) fn refusal(&mut self, command: impl Into<DirectoryCommand>) -> Rejection {
+    pub(crate) fn apply_rejected(&mut self, command: impl Into<DirectoryCommand>) -> Rejection {
         match self.apply(command) {
             ChangeReply::Rejected(rejection) => rejection,
             other => panic!("not refused: {other:?}"),
@@ -260,7 +263,7 @@ impl Replica {
     }
 
     pub(crate) fn domain(&mut self, name: &str) {
-        self.done(AddDomain { domain: domain(name) });
+        self.apply_ok(AddDomain { domain: domain(name) });
     }
 
     /// An account in state `Creating`.
@@ -279,18 +282,18 @@ impl Replica {
     /// When it is refused.
     pub fn active(&mut self, name: &str) -> AccountId {
         let account = self.add(name);
-        self.done(ActivateAccount { account });
+        self.apply_ok(ActivateAccount { account });
         account
     }
 
-    pub(crate) fn also(&mut self, account: AccountId, name: &str) {
+    pub(crate) fn add_address(&mut self, account: AccountId, name: &str) {
         let address = address(name);
-        self.done(AddAddress { account, address });
+        self.apply_ok(AddAddress { account, address });
     }
 
     pub(crate) fn alias(&mut self, name: &str, targets: &[&str]) {
-        let (address, targets) = (address(name), names(targets));
-        self.done(AddAlias { address, targets });
+        let (address, targets) = (address(name), address_targets(targets));
+        self.apply_ok(AddAlias { address, targets });
     }
 
     pub(crate) fn store(&self) -> ReplicaStore {
@@ -402,9 +405,9 @@ impl Replica {
 
 pub(super) fn ask(view: &StateView, request: &Request) -> Reply {
     let reply = DirectoryMachine
-        .query(view, Level::FIRST, &record::seal(request))
+        .query(view, Level::FIRST, &record::encode(request))
         .expect("answers");
-    record::open(&reply).expect("a reply")
+    record::decode(&reply).expect("a reply")
 }
 
 pub(super) fn resolve(view: &StateView, name: &str) -> Resolution {

@@ -28,8 +28,12 @@ pub(crate) async fn exchange(server: SocketAddr, request: DnsRequest, config: &C
     // The connection closes when `provider` and `tcp` are dropped.
     let provider = TokioRuntimeProvider::default();
     let tcp = TcpClientStream::exchange(server, None, config.timeout, None, provider.clone());
-    let tcp = Box::pin(tcp).await.map_err(failure)?;
-    tcp.send(request).next().await.ok_or(Failure::Timeout)?.map_err(failure)
+    let tcp = Box::pin(tcp).await.map_err(to_failure)?;
+    tcp.send(request)
+        .next()
+        .await
+        .ok_or(Failure::Timeout)?
+        .map_err(to_failure)
 }
 
 /// Sends up to `sends` datagrams, a third of a second apart and each from its own socket, and waits for a response to any.
@@ -43,7 +47,7 @@ async fn over_udp(
     let udp = UdpClientStream::builder(server, TokioRuntimeProvider::default());
     let mut udp = udp.with_timeout(Some(timeout)).with_max_retries(sends).build();
     let mut responses = udp.send_message(request.clone());
-    responses.next().await.ok_or(Failure::Timeout)?.map_err(failure)
+    responses.next().await.ok_or(Failure::Timeout)?.map_err(to_failure)
 }
 
 /// Keeps resending the request. A restarting server misses all the initial datagrams. Without retries the query would time out
@@ -58,7 +62,7 @@ async fn resend(server: SocketAddr, request: &DnsRequest) -> Result<DnsResponse,
     }
 }
 
-fn failure(error: NetError) -> Failure {
+fn to_failure(error: NetError) -> Failure {
     match error {
         NetError::Timeout => Failure::Timeout,
         other => Failure::Transport(other.to_string()),

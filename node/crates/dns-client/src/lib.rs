@@ -100,7 +100,7 @@ impl Client {
     /// # Errors
     /// Fails if no server gives such a response. SERVFAIL takes precedence over other failures, since it may indicate bogus
     /// records.
-    pub async fn ask(&self, query: &Query, is_checking_disabled: bool) -> Result<DnsResponse, Failure> {
+    pub async fn query(&self, query: &Query, is_checking_disabled: bool) -> Result<DnsResponse, Failure> {
         let question = (query.clone(), is_checking_disabled);
         let shared = {
             let mut in_flight = self.0.in_flight();
@@ -130,9 +130,9 @@ impl InFlightQuery {
     async fn run(&self) -> Outcome {
         let config = &self.0.config;
         let deadline = Instant::now() + config.timeout;
-        let (mut unasked, mut exchanges) = (config.servers.iter().copied(), FuturesUnordered::new());
-        for server in unasked.by_ref().take(DNS_SERVERS_AT_ONCE) {
-            exchanges.push(self.ask(server));
+        let (mut remaining_servers, mut exchanges) = (config.servers.iter().copied(), FuturesUnordered::new());
+        for server in remaining_servers.by_ref().take(DNS_SERVERS_AT_ONCE) {
+            exchanges.push(self.query_server(server));
         }
         let mut failure = Failure::Timeout;
         while Instant::now() < deadline {
@@ -143,14 +143,14 @@ impl InFlightQuery {
                 Ok(Some(Err(other))) => failure = other,
                 Ok(None) => break,
             }
-            if let Some(server) = unasked.next() {
-                exchanges.push(self.ask(server));
+            if let Some(server) = remaining_servers.next() {
+                exchanges.push(self.query_server(server));
             }
         }
         Err(failure)
     }
 
-    async fn ask(&self, server: SocketAddr) -> Outcome {
+    async fn query_server(&self, server: SocketAddr) -> Outcome {
         let (config, (query, is_checking_disabled)) = (&self.0.config, &self.1);
         let mut options = DnsRequestOptions::default();
         options.recursion_desired = config.is_recursive;

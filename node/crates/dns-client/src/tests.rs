@@ -84,12 +84,12 @@ fn client(servers: &[SocketAddr]) -> Client {
 
 /// The number of records in the answer.
 async fn ask(client: &Client) -> Result<usize, Failure> {
-    let response = client.ask(&Query::query(name(), RecordType::A), false).await?;
+    let response = client.query(&Query::query(name(), RecordType::A), false).await?;
     Ok(response.answers.len())
 }
 
 #[tokio::test]
-async fn an_empty_response_counts_only_from_a_server_that_can_know() {
+async fn empty_response_needs_a_recursive_or_authoritative_server() {
     for (words, expected) in [
         ("RA", Ok(0)),
         ("RA SOA NS", Ok(0)),
@@ -116,7 +116,7 @@ async fn nxdomain_with_ns_records_and_no_soa_is_an_answer() {
 /// The good server needs a second exchange over TCP, so the bad server's response arrives first. When the good server is third in
 /// the list, it is not even queried until then.
 #[tokio::test]
-async fn bad_servers_change_nothing_while_one_answers() {
+async fn bad_servers_are_ignored_if_one_server_answers() {
     let good = server(Some("RA TC")).await;
     let failures = ["REFUSED", "SERVFAIL", "NOTIMP", "", "NXDOMAIN", "NS"].map(Some);
     for words in failures.into_iter().chain([None]) {
@@ -162,7 +162,7 @@ async fn a_server_that_misses_the_first_datagrams_is_asked_again() {
 }
 
 #[tokio::test]
-async fn callers_share_an_exchange_and_nothing_is_kept_after_it() {
+async fn concurrent_queries_share_an_exchange_and_are_not_cached() {
     let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
     let (client, (ids, mut heard)) = (client(&[socket.local_addr().unwrap()]), mpsc::unbounded_channel());
     tokio::spawn(async move {

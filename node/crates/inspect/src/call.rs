@@ -40,7 +40,9 @@ pub async fn post<C: Call>(
     let body = Limited::new(response.into_body(), REPLY_BYTES_MAX).collect().await;
     let body = body.map_err(|error| anyhow::anyhow!(error))?.to_bytes();
     if status == StatusCode::OK {
-        return Ok(Ok(serde_json::from_slice(&body).context("failed to parse the response")?));
+        return Ok(Ok(
+            serde_json::from_slice(&body).context("failed to parse the response")?
+        ));
     }
     let failure = serde_json::from_slice(&body);
     failure

@@ -31,7 +31,7 @@ type ShelfName<'a> = (&'a str, &'a str);
 
 /// The survivable failures, either for service or for mail.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Survived {
+pub struct SurvivableFailures {
     /// Groups that already lack a majority, and so survive no failure.
     pub without_majority: Vec<u32>,
     /// How many arbitrary nodes can be lost at once.
@@ -52,9 +52,9 @@ pub struct Survived {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Survival {
     /// Without interrupting service: every group keeps a running majority.
-    pub service: Survived,
+    pub service: SurvivableFailures,
     /// Without losing acknowledged mail, provided that whatever is down returns with its data.
-    pub mail: Survived,
+    pub mail: SurvivableFailures,
 }
 
 impl Survival {
@@ -62,17 +62,17 @@ impl Survival {
     /// new voters, because it needs a majority of both.
     #[must_use]
     pub fn of(groups: &[(u32, Vec<Voter>)]) -> Self {
-        let mut back = groups.to_vec();
-        let voters = back.iter_mut().flat_map(|(_, voters)| voters);
+        let mut after_recovery = groups.to_vec();
+        let voters = after_recovery.iter_mut().flat_map(|(_, voters)| voters);
         voters.for_each(|voter| voter.is_live |= !voter.is_given_up);
         Self {
-            service: Survived::of(groups),
-            mail: Survived::of(&back),
+            service: SurvivableFailures::of(groups),
+            mail: SurvivableFailures::of(&after_recovery),
         }
     }
 }
 
-impl Survived {
+impl SurvivableFailures {
     fn of(groups: &[(u32, Vec<Voter>)]) -> Self {
         let mut without_majority: Vec<u32> = groups
             .iter()
@@ -97,7 +97,7 @@ impl Survived {
             shelves.iter().partition(|lost| survives(&|shelf| shelf == **lost));
         let named = |places: Vec<ShelfName>| places.iter().map(|(node, shelf)| format!("{node}/{shelf}")).collect();
         let owned = |names: Vec<&str>| names.into_iter().map(str::to_owned).collect();
-        let any = |part_of: fn(&Voter) -> ShelfName| voters().map(|voters| any_lost(voters, part_of)).min();
+        let any = |part_of: fn(&Voter) -> ShelfName| voters().map(|voters| max_tolerated_losses(voters, part_of)).min();
         Self {
             without_majority,
             nodes_any: any(|voter| (&voter.node, "")).unwrap_or(0),
@@ -111,7 +111,7 @@ impl Survived {
 }
 
 /// The sentence after "survives now:".
-impl fmt::Display for Survived {
+impl fmt::Display for SurvivableFailures {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if !self.without_majority.is_empty() {
             let lost = group_list(self.without_majority.iter().copied());
@@ -126,10 +126,13 @@ impl fmt::Display for Survived {
     }
 }
 
-impl Survived {
+impl SurvivableFailures {
     fn node_part(&self) -> Option<String> {
         match (self.nodes.as_slice(), self.nodes_not.as_slice()) {
-            _ if self.nodes_any > 1 => Some(format!("any {} nodes with all their shelves", in_words(self.nodes_any))),
+            _ if self.nodes_any > 1 => Some(format!(
+                "any {} nodes with all their shelves",
+                spell_number(self.nodes_any)
+            )),
             ([], _) => None,
             (_, []) => Some("any one node with all its shelves".to_owned()),
             (good, bad) => Some(format!("one node of {} (not {})", good.join(", "), bad.join(", "))),
@@ -140,7 +143,7 @@ impl Survived {
         match (self.shelves.as_slice(), self.shelves_not.as_slice()) {
             // Implied by the node part: a shelf is part of a node.
             _ if self.shelves_any <= self.nodes_any && self.nodes_any > 0 => None,
-            _ if self.shelves_any > 1 => Some(format!("any {} shelves", in_words(self.shelves_any))),
+            _ if self.shelves_any > 1 => Some(format!("any {} shelves", spell_number(self.shelves_any))),
             ([], _) => None,
             (_, []) => Some("any one shelf".to_owned()),
             (good, bad) => Some(format!("one shelf of {} (not {})", good.join(", "), bad.join(", "))),
@@ -148,7 +151,7 @@ impl Survived {
     }
 }
 
-fn in_words(number: usize) -> String {
+fn spell_number(number: usize) -> String {
     let words = ["no", "one", "two", "three", "four", "five"];
     words
         .get(number)
@@ -157,7 +160,7 @@ fn in_words(number: usize) -> String {
 
 /// How many arbitrary nodes or shelves this group can lose and keep its majority. The worst case loses those with the most voters
 /// first.
-fn any_lost(voters: &[Voter], place_of: fn(&Voter) -> ShelfName) -> usize {
+fn max_tolerated_losses(voters: &[Voter], place_of: fn(&Voter) -> ShelfName) -> usize {
     let mut at: BTreeMap<ShelfName, usize> = BTreeMap::new();
     for voter in voters.iter().filter(|voter| voter.is_live) {
         *at.entry(place_of(voter)).or_default() += 1;
@@ -211,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn with_nothing_down_service_and_mail_survive_the_same() {
+    fn service_and_mail_tolerance_are_equal_with_nothing_down() {
         let all_up = survival(&["n1/a n2/a n3/a", "n1/b n2/a n3/b"]);
         assert_eq!(all_up.service, all_up.mail);
         assert_eq!((all_up.mail.nodes_any, all_up.mail.shelves_any), (1, 1));
@@ -227,20 +230,20 @@ mod tests {
     }
 
     #[test]
-    fn a_voter_that_is_given_up_brings_no_mail_back() {
+    fn given_up_voter_counts_as_destroyed() {
         let short = survival(&["n1/a n2/a !removed/a"]);
         assert_eq!(short.mail.to_string(), "no loss of a node or shelf");
     }
 
     #[test]
-    fn without_a_majority_mail_is_still_there() {
+    fn mail_survives_while_a_majority_is_down() {
         let down = survival(&["n1/a !n2/a !n3/a"]);
         assert_eq!(down.service.without_majority, [1]);
         assert_eq!(down.mail.nodes_any, 1);
     }
 
     #[test]
-    fn what_any_so_many_losses_do_is_what_the_worst_of_them_does() {
+    fn tolerated_loss_count_matches_exhaustive_search() {
         // Try every set of nodes: the result must be the largest size at which no set does harm.
         let nodes = ["n1", "n2", "n3", "n4", "n5"];
         for groups in [
@@ -278,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn with_a_node_down_nothing_more_may_go() {
+    fn no_further_loss_is_tolerated_with_a_node_down() {
         assert_eq!(sentence(&["n1/a n2/a !n3/a"]), "no loss of a node or shelf");
     }
 
@@ -294,7 +297,7 @@ mod tests {
     }
 
     #[test]
-    fn two_shelves_may_go_where_no_group_has_both() {
+    fn two_shelves_can_be_lost_if_they_share_no_group() {
         // Four nodes, groups on disjoint shelves of n1: two shelves of n1 share no group, but n1/a and n2/a do.
         assert_eq!(
             sentence(&["n1/a n1/b n1/c n2/a n2/b", "n1/a n1/b n1/c n2/a n2/b"]),
@@ -303,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn what_must_not_go_is_named() {
+    fn critical_nodes_and_shelves_are_listed() {
         assert_eq!(
             sentence(&["n1/a n2/a n3/a", "n1/b !n2/b n3/b"]),
             "the loss of one node of n2 (not n1, n3), or of one shelf of n1/a, n2/a, n3/a (not n1/b, n3/b)"
@@ -311,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn a_group_without_a_majority_is_said_first() {
+    fn group_without_a_majority_is_reported_first() {
         assert_eq!(
             sentence(&["n1/a !n2/a !n3/a", "n1/a n2/a n3/a"]),
             "nothing; without a majority already: group 1"

@@ -42,12 +42,12 @@ struct Words {
     /// Offset in `text` of the last unquoted at sign.
     at_sign: Option<usize>,
     comment: Option<Vec<u8>>,
-    blank_before: bool,
+    space_before: bool,
 }
 
 impl Words {
     fn push(&mut self, bytes: &[u8]) {
-        if std::mem::take(&mut self.blank_before) && !self.text.is_empty() {
+        if std::mem::take(&mut self.space_before) && !self.text.is_empty() {
             self.text.push(b' ');
         }
         self.text.extend_from_slice(bytes);
@@ -76,7 +76,7 @@ impl ListReader<'_> {
     /// it.
     fn token<'b>(&mut self, byte: u8, rest: &'b [u8], after: &'b [u8]) -> &'b [u8] {
         match byte {
-            b' ' | b'\t' | b'\r' | b'\n' => self.words.blank_before = true,
+            b' ' | b'\t' | b'\r' | b'\n' => self.words.space_before = true,
             b'"' => {
                 let (text, len) = unquote(after);
                 self.words.push(&text);
@@ -87,7 +87,7 @@ impl ListReader<'_> {
                 let inside = rest.get(1..len).unwrap_or_default();
                 let inside = inside.strip_suffix(b")").unwrap_or(inside);
                 self.words.comment = Some(unescape(inside.trim_ascii()));
-                self.words.blank_before = true;
+                self.words.space_before = true;
                 return rest.get(len..).unwrap_or_default();
             }
             b'<' => {
@@ -130,7 +130,8 @@ impl ListReader<'_> {
             words.text
         };
         // A group takes two rows, so the end row is charged together with the start row.
-        if !self.budget.pay_above(self.reserve, ROW_VALUES, 0) || !self.row(None, None, Some(name), None) {
+        if !self.budget.charge_with_reserve(self.reserve, ROW_VALUES, 0) || !self.push_row(None, None, Some(name), None)
+        {
             self.full = true;
             return;
         }
@@ -149,7 +150,7 @@ impl ListReader<'_> {
         if let Some(angle) = self.angle.take() {
             let name = some(words.text).or_else(|| words.comment.and_then(some));
             if name.is_some() || !angle.mailbox.is_empty() || !angle.host.is_empty() {
-                self.row(name, angle.adl, Some(angle.mailbox), Some(angle.host));
+                self.push_row(name, angle.adl, Some(angle.mailbox), Some(angle.host));
             }
             return;
         }
@@ -161,15 +162,15 @@ impl ListReader<'_> {
                 let (mailbox, host) = words.text.split_at(at);
                 (
                     mailbox.trim_ascii().to_vec(),
-                    without_blanks(host.get(1..).unwrap_or_default()),
+                    strip_whitespace(host.get(1..).unwrap_or_default()),
                 )
             }
             None => (words.text, Vec::new()),
         };
-        self.row(words.comment.and_then(some), None, Some(mailbox), Some(host));
+        self.push_row(words.comment.and_then(some), None, Some(mailbox), Some(host));
     }
 
-    fn row(
+    fn push_row(
         &mut self,
         name: Option<Vec<u8>>,
         adl: Option<Vec<u8>>,
@@ -179,9 +180,9 @@ impl ListReader<'_> {
         let values = [&name, &adl, &mailbox, &host];
         let bytes = values.iter().map(|value| value.as_ref().map_or(0, Vec::len)).sum();
         let cost = ROW_VALUES + values.len();
-        let paid = !self.full && self.budget.pay_above(self.reserve, cost, bytes);
-        self.full |= !paid;
-        if paid {
+        let charged = !self.full && self.budget.charge_with_reserve(self.reserve, cost, bytes);
+        self.full |= !charged;
+        if charged {
             let keep = |value: Option<Vec<u8>>| value.map(|bytes| RawText::from(&*bytes));
             let (name, adl, mailbox, host) = (keep(name), keep(adl), keep(mailbox), keep(host));
             self.rows.push(EnvelopeAddress {
@@ -191,7 +192,7 @@ impl ListReader<'_> {
                 host,
             });
         }
-        paid
+        charged
     }
 }
 
@@ -241,7 +242,7 @@ fn angle_address(bytes: &[u8]) -> (Angle, usize) {
     (Angle { adl, mailbox, host }, at)
 }
 
-fn without_blanks(bytes: &[u8]) -> Vec<u8> {
+fn strip_whitespace(bytes: &[u8]) -> Vec<u8> {
     bytes
         .iter()
         .copied()
@@ -281,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_are_split_as_rfc_3501_shows_them() {
+    fn addresses_are_split_into_rfc_3501_envelope_rows() {
         let cases: [(&str, &[&str]); 26] = [
             (
                 "Terry Gray <gray@cac.washington.edu>",
@@ -328,7 +329,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_beyond_the_budget_is_cut_between_addresses_and_closed() {
+    fn list_over_budget_is_truncated_between_addresses_and_closed() {
         let mut rows = Vec::new();
         let value = format!("g:{}", "a@b.test,".repeat(1_000));
         let mut budget = Budget::new(15_000);

@@ -5,22 +5,22 @@ use crate::limits::BASE_SUBJECT_BYTES_MAX;
 
 /// The base subject of a raw Subject value.
 pub(crate) fn base_subject(value: &[u8]) -> String {
-    without_marks(value).0
+    strip_markers(value).0
 }
 
 /// Whether a raw Subject value has a reply or forward marker (RFC 5256 3).
 #[must_use]
 pub fn is_reply_or_forward(value: &[u8]) -> bool {
-    without_marks(value).1
+    strip_markers(value).1
 }
 
 /// The base subject, and whether a marker was removed.
-fn without_marks(value: &[u8]) -> (String, bool) {
+fn strip_markers(value: &[u8]) -> (String, bool) {
     let mut is_marked = false;
     let text = decode_text(value);
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     // Bound the text searched for markers, because a run of blobs is rescanned once per blob.
-    let mut rest = cut(&text, 4 * BASE_SUBJECT_BYTES_MAX).trim_end();
+    let mut rest = truncate(&text, 4 * BASE_SUBJECT_BYTES_MAX).trim_end();
     loop {
         // Step 2: trailers.
         while let Some(before) = strip_end(rest, "(fwd)") {
@@ -45,11 +45,11 @@ fn without_marks(value: &[u8]) -> (String, bool) {
             None => break,
         }
     }
-    (cut(rest, BASE_SUBJECT_BYTES_MAX).to_owned(), is_marked)
+    (truncate(rest, BASE_SUBJECT_BYTES_MAX).to_owned(), is_marked)
 }
 
 /// Truncates `text` to `bytes_max` at a character boundary.
-fn cut(text: &str, bytes_max: usize) -> &str {
+fn truncate(text: &str, bytes_max: usize) -> &str {
     let mut end = text.len().min(bytes_max);
     while !text.is_char_boundary(end) {
         end -= 1;
@@ -116,13 +116,13 @@ mod tests {
     }
 
     #[test]
-    fn a_long_subject_is_cut_between_characters() {
+    fn long_subject_is_truncated_at_char_boundary() {
         let base = base_subject("\u{20ac}".repeat(1_000).as_bytes());
         assert_eq!(base.len(), BASE_SUBJECT_BYTES_MAX / 3 * 3);
     }
 
     #[test]
-    fn many_marks_cost_no_more_than_their_length() {
+    fn many_reply_markers_are_stripped_in_linear_time() {
         assert_eq!(base_subject("Re: ".repeat(16_000).as_bytes()), "");
         assert_eq!(base_subject("[ab]".repeat(16_000).as_bytes()), "[ab]");
     }

@@ -16,12 +16,13 @@ pub(crate) enum Markup {
 
 impl Markup {
     pub(crate) fn of(mime: &MimeFields) -> Self {
-        let says = |name, value| param_value(&mime.params, name).is_some_and(|said| said.eq_ignore_ascii_case(value));
+        let has_param =
+            |name, value| param_value(&mime.params, name).is_some_and(|actual| actual.eq_ignore_ascii_case(value));
         let is = |subtype: &[u8]| mime.subtype.eq_ignore_ascii_case(subtype);
         if is(b"html") || is(b"x-amp-html") || is(b"watch-html") {
             Self::Html(HtmlText::default())
-        } else if says("format", "flowed") {
-            Self::Flowed(FlowedText::new(says("delsp", "yes")))
+        } else if has_param("format", "flowed") {
+            Self::Flowed(FlowedText::new(has_param("delsp", "yes")))
         } else {
             Self::Plain
         }

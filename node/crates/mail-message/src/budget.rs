@@ -7,13 +7,16 @@ use crate::part::RawText;
 /// The remaining and the spent bytes.
 #[derive(Debug)]
 pub(crate) struct Budget {
-    left: usize,
+    remaining: usize,
     spent: usize,
 }
 
 impl Budget {
     pub(crate) fn new(left: usize) -> Self {
-        Self { left, spent: 0 }
+        Self {
+            remaining: left,
+            spent: 0,
+        }
     }
 
     pub(crate) fn spent(&self) -> usize {
@@ -21,29 +24,29 @@ impl Budget {
     }
 
     /// Charges `values` values with `bytes` bytes in total. Returns false and charges nothing if that exceeds the budget.
-    pub(crate) fn pay(&mut self, values: usize, bytes: usize) -> bool {
-        self.pay_above(0, values, bytes)
+    pub(crate) fn charge(&mut self, values: usize, bytes: usize) -> bool {
+        self.charge_with_reserve(0, values, bytes)
     }
 
     /// Like [`Budget::charge`], but the first `free` bytes have already been charged.
-    pub(crate) fn pay_beyond(&mut self, free: usize, values: usize, bytes: usize) -> bool {
+    pub(crate) fn charge_excess(&mut self, free: usize, values: usize, bytes: usize) -> bool {
         let rest = (bytes + values * VALUE_OVERHEAD).saturating_sub(free);
-        self.pay(0, rest)
+        self.charge(0, rest)
     }
 
     /// Like [`Budget::charge`], but leaves at least `reserve` bytes.
-    pub(crate) fn pay_above(&mut self, reserve: usize, values: usize, bytes: usize) -> bool {
+    pub(crate) fn charge_with_reserve(&mut self, reserve: usize, values: usize, bytes: usize) -> bool {
         let cost = bytes.saturating_add(values.saturating_mul(VALUE_OVERHEAD));
-        if cost.saturating_add(reserve) > self.left {
+        if cost.saturating_add(reserve) > self.remaining {
             return false;
         }
-        self.left -= cost;
+        self.remaining -= cost;
         self.spent += cost;
         true
     }
 
     /// Copies `bytes` if the budget allows.
-    pub(crate) fn keep(&mut self, bytes: &[u8]) -> Option<RawText> {
-        self.pay(1, bytes.len()).then(|| RawText::from(bytes))
+    pub(crate) fn try_copy(&mut self, bytes: &[u8]) -> Option<RawText> {
+        self.charge(1, bytes.len()).then(|| RawText::from(bytes))
     }
 }

@@ -96,12 +96,12 @@ impl CharsetReader {
                 for piece in bytes.split_inclusive(|byte| *byte == b'\n') {
                     let mut rest = piece;
                     while !rest.is_empty() {
-                        let room = CHARSET_LINE_BYTES_MAX.saturating_sub(self.line.len()).max(1);
-                        let (now, later) = rest.split_at(room.min(rest.len()));
+                        let available = CHARSET_LINE_BYTES_MAX.saturating_sub(self.line.len()).max(1);
+                        let (now, later) = rest.split_at(available.min(rest.len()));
                         self.line.extend_from_slice(now);
                         rest = later;
                         if self.line.len() >= CHARSET_LINE_BYTES_MAX || self.line.last() == Some(&b'\n') {
-                            let whole = before_cut_character(&self.line);
+                            let whole = complete_prefix_len(&self.line);
                             out.push_str(&decode(&self.line[..whole]));
                             self.line.drain(..whole);
                         }
@@ -121,7 +121,7 @@ impl CharsetReader {
 }
 
 /// The length of `line` without a trailing incomplete UTF-8 character. HTML often comes as one long line.
-fn before_cut_character(line: &[u8]) -> usize {
+fn complete_prefix_len(line: &[u8]) -> usize {
     if line.ends_with(b"\n") {
         return line.len();
     }
@@ -132,8 +132,8 @@ fn before_cut_character(line: &[u8]) -> usize {
 }
 
 fn decode_piece(decoder: &mut Decoder, bytes: &[u8], last: bool, out: &mut String) {
-    let room = decoder.max_utf8_buffer_length(bytes.len()).unwrap_or(bytes.len());
-    out.reserve(room);
+    let capacity = decoder.max_utf8_buffer_length(bytes.len()).unwrap_or(bytes.len());
+    out.reserve(capacity);
     // With that capacity the decoder consumes all of the input.
     let _ = decoder.decode_to_string(bytes, out, last);
 }
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn charsets_read_the_same_whole_and_in_pieces() {
+    fn streaming_and_one_shot_decoding_agree() {
         let cases: [(&str, &[u8], &str); 11] = [
             ("utf-8", "gr\u{fc}n".as_bytes(), "gr\u{fc}n"),
             ("", "gr\u{fc}n".as_bytes(), "gr\u{fc}n"),
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_without_end_is_not_held() {
+    fn unterminated_line_is_not_buffered_without_limit() {
         let mut reader = CharsetReader::new(b"us-ascii");
         let mut out = String::new();
         for _ in 0..1_000 {

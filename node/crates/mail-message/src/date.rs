@@ -220,19 +220,19 @@ impl DateFields {
             b"CST" | b"MDT" => -6,
             b"MST" | b"PDT" => -7,
             b"PST" => -8,
-            b"PM" => return self.afternoon(),
-            b"AM" => return self.morning(),
+            b"PM" => return self.apply_pm(),
+            b"AM" => return self.apply_am(),
             // Military letters were used with either sign, so they are treated as UTC (RFC 5322 4.3).
             _ => 0,
         };
         self.zone_minutes.get_or_insert(hours * 60);
     }
 
-    fn morning(&mut self) {
+    fn apply_am(&mut self) {
         self.time = self.time.map(|time| if time / 3600 == 12 { time % 3600 } else { time });
     }
 
-    fn afternoon(&mut self) {
+    fn apply_pm(&mut self) {
         self.time = self
             .time
             .map(|time| if time < 12 * 3600 { time + 12 * 3600 } else { time });
@@ -267,7 +267,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn dates_are_read_as_mail_has_them() {
+    fn parses_common_date_formats() {
         let cases = [
             ("Wed, 17 Jul 1996 02:23:25 -0700 (PDT)", 837_595_405, -420),
             ("21 Nov 97 09:55:06 GMT", 880_106_106, 0),
@@ -316,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn the_day_is_the_written_one_in_every_zone() {
+    fn day_is_the_written_date_in_every_zone() {
         let late = SentDate::parse(b"17 Jul 1996 23:30:00 -0700").expect("date");
         let early = SentDate::parse(b"17 Jul 1996 00:30:00 +1400").expect("date");
         assert_eq!(Some(late.day()), day_number(1996, 7, 17));
@@ -324,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn days_count_one_by_one_over_four_centuries() {
+    fn day_numbers_are_consecutive_over_four_centuries() {
         let mut expected = day_number(1799, 12, 31).expect("day");
         for year in 1800..2201 {
             for month in 1..=12 {
@@ -341,7 +341,7 @@ mod tests {
     }
 
     #[test]
-    fn dates_are_read_as_scripts_and_countries_write_them() {
+    fn parses_script_generated_and_localized_dates() {
         for (value, month, day) in [
             ("2020-03-05", 3, 5),
             ("2020/03/05 14:30:00 -0500", 3, 5),
@@ -371,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn a_date_that_an_older_reader_got_wrong_is_read_again() {
+    fn date_misparsed_by_older_parser_is_reparsed() {
         let mut reader = crate::StructureReader::new();
         reader.push(b"Date: 2020-03-05\r\n\r\n");
         let mut structure = reader.finish();

@@ -138,7 +138,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn encoded_words_read_as_in_rfc_2047_and_as_senders_write_them() {
+    fn decodes_rfc_2047_and_nonstandard_encoded_words() {
         let cases: [(&[u8], &str); 16] = [
             (b"plain", "plain"),
             (b"(=?ISO-8859-1?Q?a?=)", "(a)"),
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn many_openings_of_words_are_read_in_one_go() {
+    fn many_unclosed_encoded_words_decode_in_one_pass() {
         let value = b"=?a".repeat(20_000);
         assert_eq!(decode_text(&value).len(), value.len());
     }

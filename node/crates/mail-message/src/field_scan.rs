@@ -7,7 +7,7 @@
 use crate::limits::{FIELD_BYTES_MAX, FIELD_NAME_BYTES_MAX};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum At {
+enum State {
     #[default]
     LineStart,
     Name,
@@ -24,7 +24,7 @@ pub(crate) struct ScannedField {
 /// An incremental scanner of header fields.
 #[derive(Debug, Default)]
 pub(crate) struct FieldScan {
-    at: At,
+    state: State,
     name: Vec<u8>,
     value: Vec<u8>,
     /// The current field is one that the caller wants.
@@ -34,56 +34,60 @@ pub(crate) struct FieldScan {
 impl FieldScan {
     /// Consumes the next bytes of the current line. If they start a new field, returns the previous one, provided that it is
     /// wanted.
-    pub(crate) fn piece(&mut self, piece: &[u8], wants: impl Fn(&[u8]) -> bool) -> Option<ScannedField> {
+    pub(crate) fn push_piece(&mut self, piece: &[u8], wants: impl Fn(&[u8]) -> bool) -> Option<ScannedField> {
         let first = piece.first()?;
         let mut ended = None;
         let mut rest = piece;
-        if self.at == At::LineStart {
+        if self.state == State::LineStart {
             if matches!(first, b' ' | b'\t') {
-                self.at = At::Value;
+                self.state = State::Value;
             } else {
                 ended = self.end();
-                self.at = At::Name;
+                self.state = State::Name;
             }
         }
-        if self.at == At::Name {
+        if self.state == State::Name {
             let colon = memchr::memchr(b':', rest);
             let (name, value) = rest.split_at(colon.unwrap_or(rest.len()));
-            let room = (FIELD_NAME_BYTES_MAX + 1).saturating_sub(self.name.len());
-            self.name.extend_from_slice(name.get(..room).unwrap_or(name));
+            let available = (FIELD_NAME_BYTES_MAX + 1).saturating_sub(self.name.len());
+            self.name.extend_from_slice(name.get(..available).unwrap_or(name));
             rest = value;
             if colon.is_some() {
                 rest = value.get(1..).unwrap_or_default();
                 let len = self.name.trim_ascii_end().len();
                 self.name.truncate(len);
                 self.wanted = (1..=FIELD_NAME_BYTES_MAX).contains(&len) && wants(&self.name);
-                self.at = At::Value;
+                self.state = State::Value;
             }
         }
-        if self.at == At::Value && self.wanted {
-            let room = FIELD_BYTES_MAX.saturating_sub(self.value.len());
-            self.value.extend_from_slice(rest.get(..room).unwrap_or(rest));
+        if self.state == State::Value && self.wanted {
+            let available = FIELD_BYTES_MAX.saturating_sub(self.value.len());
+            self.value.extend_from_slice(rest.get(..available).unwrap_or(rest));
         }
         ended
     }
 
     /// Ends the current line. `had_cr` is true if the last byte fed was the CR of the line ending.
     pub(crate) fn line_end(&mut self, had_cr: bool) {
-        if had_cr && self.at == At::Value && self.value.len() < FIELD_BYTES_MAX && self.value.last() == Some(&b'\r') {
+        if had_cr
+            && self.state == State::Value
+            && self.value.len() < FIELD_BYTES_MAX
+            && self.value.last() == Some(&b'\r')
+        {
             self.value.pop();
         }
-        if self.at == At::Name {
+        if self.state == State::Name {
             // No colon: continuations of this line belong to no field.
             self.name.clear();
             self.wanted = false;
         }
-        self.at = At::LineStart;
+        self.state = State::LineStart;
     }
 
     /// Ends the header and returns its last field, if wanted.
     pub(crate) fn end(&mut self) -> Option<ScannedField> {
         let wanted = std::mem::take(&mut self.wanted);
-        self.at = At::LineStart;
+        self.state = State::LineStart;
         let name = std::mem::take(&mut self.name);
         let value = std::mem::take(&mut self.value);
         wanted.then_some(ScannedField { name, value })

@@ -3,7 +3,7 @@
 //! Invariant: at most one space is buffered.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum At {
+enum State {
     Text,
     /// After a buffered space. If a line ending follows, the paragraph continues.
     Blank,
@@ -14,33 +14,33 @@ enum At {
 /// A streaming decoder of `format=flowed` text.
 #[derive(Debug)]
 pub(crate) struct FlowedText {
-    at: At,
+    state: State,
     /// `DelSp=yes`: the trailing space of a line is not part of the text.
-    deletes_blank: bool,
+    deletes_space: bool,
 }
 
 impl FlowedText {
-    pub(crate) fn new(deletes_blank: bool) -> Self {
+    pub(crate) fn new(deletes_space: bool) -> Self {
         Self {
-            at: At::Text,
-            deletes_blank,
+            state: State::Text,
+            deletes_space,
         }
     }
 
     /// Decodes `lines` and appends the completed text to `out`.
     pub(crate) fn push(&mut self, lines: &str, out: &mut String) {
         for letter in lines.chars().filter(|letter| *letter != '\r') {
-            if self.at == At::Blank && !(letter == '\n' && self.deletes_blank) {
+            if self.state == State::Blank && !(letter == '\n' && self.deletes_space) {
                 out.push(' ');
             }
-            self.at = match (self.at, letter) {
-                (At::Blank, '\n') | (At::Continuation, '>') => At::Continuation,
+            self.state = match (self.state, letter) {
+                (State::Blank, '\n') | (State::Continuation, '>') => State::Continuation,
                 // Stuffing (RFC 3676 4.4).
-                (At::Continuation, ' ') => At::Text,
-                (_, ' ') => At::Blank,
+                (State::Continuation, ' ') => State::Text,
+                (_, ' ') => State::Blank,
                 _ => {
                     out.push(letter);
-                    At::Text
+                    State::Text
                 }
             };
         }
@@ -48,7 +48,7 @@ impl FlowedText {
 
     /// Flushes the remaining text.
     pub(crate) fn finish(&self, out: &mut String) {
-        if self.at == At::Blank {
+        if self.state == State::Blank {
             out.push(' ');
         }
     }

@@ -47,7 +47,7 @@ pub(crate) struct Budgets {
 
 /// Data that comes only from the top-level header.
 #[derive(Debug, Default)]
-pub(crate) struct MessageFacts {
+pub(crate) struct MessageMetadata {
     pub(crate) thread: ThreadKeys,
     pub(crate) sent: Option<SentDate>,
     pub(crate) base_subject: String,
@@ -62,7 +62,7 @@ pub(crate) struct HeaderDraft {
     /// Present if the header is that of a message.
     envelope: Option<Box<Envelope>>,
     /// Present if this is the top-level header.
-    facts: Option<Box<MessageFacts>>,
+    facts: Option<Box<MessageMetadata>>,
 }
 
 /// The result of parsing a complete header.
@@ -70,7 +70,7 @@ pub(crate) struct ParsedHeader {
     pub(crate) kind: PartKind,
     pub(crate) mime: MimeFields,
     pub(crate) envelope: Option<Box<Envelope>>,
-    pub(crate) facts: Option<Box<MessageFacts>>,
+    pub(crate) facts: Option<Box<MessageMetadata>>,
     /// The boundary, if the part is a multipart.
     pub(crate) boundary: Option<Vec<u8>>,
 }
@@ -91,19 +91,19 @@ impl HeaderDraft {
         is_in(&MIME_NAMES) || (self.envelope.is_some() && is_in(&ENVELOPE_NAMES))
     }
 
-    pub(crate) fn take(&mut self, field: &ScannedField, budgets: &mut Budgets) {
+    pub(crate) fn add_field(&mut self, field: &ScannedField, budgets: &mut Budgets) {
         let name = field.name.to_ascii_lowercase();
         if name.starts_with(b"content-") {
-            self.take_mime(&name, &field.value, &mut budgets.mime);
+            self.add_mime_field(&name, &field.value, &mut budgets.mime);
         } else if let Some(envelope) = &mut self.envelope {
             if let Some(facts) = &mut self.facts {
-                facts.take(&name, &field.value, envelope);
+                facts.add_field(&name, &field.value, envelope);
             }
-            take_envelope(envelope, &name, &field.value, &mut budgets.envelopes);
+            add_envelope_field(envelope, &name, &field.value, &mut budgets.envelopes);
         }
     }
 
-    fn take_mime(&mut self, name: &[u8], value: &[u8], budget: &mut Budget) {
+    fn add_mime_field(&mut self, name: &[u8], value: &[u8], budget: &mut Budget) {
         let mime = &mut self.mime;
         match name {
             b"content-type" if !self.has_content_type => {
@@ -112,22 +112,22 @@ impl HeaderDraft {
             }
             b"content-transfer-encoding" if mime.encoding.is_none() => {
                 let token = single_token(value);
-                let is_kept = !token.is_empty() && budget.pay_beyond(ENCODING_BYTES, 1, token.len());
-                mime.encoding = is_kept.then(|| RawText::from(token));
+                let fits_budget = !token.is_empty() && budget.charge_excess(ENCODING_BYTES, 1, token.len());
+                mime.encoding = fits_budget.then(|| RawText::from(token));
             }
-            b"content-id" => keep_first(&mut mime.id, value, budget),
-            b"content-description" => keep_first(&mut mime.description, value, budget),
+            b"content-id" => set_if_absent(&mut mime.id, value, budget),
+            b"content-description" => set_if_absent(&mut mime.description, value, budget),
             b"content-disposition" if mime.disposition.is_none() => mime.disposition = disposition(value, budget),
             b"content-language" if mime.language.is_empty() => mime.language = languages(value, budget),
-            b"content-location" => keep_first(&mut mime.location, value, budget),
-            b"content-md5" => keep_first(&mut mime.md5, value, budget),
+            b"content-location" => set_if_absent(&mut mime.location, value, budget),
+            b"content-md5" => set_if_absent(&mut mime.md5, value, budget),
             _ => {}
         }
     }
 
     /// Determines the kind of the part. In a digest, a part without Content-Type is a message (RFC 2046 5.1.5). A container is
     /// treated as text if the limits allow no more parts (`can_nest` is false), and so is a multipart without a usable boundary.
-    pub(crate) fn settle(self, in_digest: bool, room: bool, opens_global: bool) -> ParsedHeader {
+    pub(crate) fn finish(self, in_digest: bool, can_nest: bool, opens_global: bool) -> ParsedHeader {
         let Self {
             mut mime,
             has_content_type,
@@ -150,19 +150,19 @@ impl HeaderDraft {
             mime.subtype = RawText::from(&b"rfc822"[..]);
             kind = PartKind::Message;
         } else {
-            become_text(&mut mime);
+            set_default_type(&mut mime);
         }
         boundary = boundary.filter(|boundary| {
-            kind == PartKind::Multipart && room && (1..=BOUNDARY_BYTES_MAX).contains(&boundary.len())
+            kind == PartKind::Multipart && can_nest && (1..=BOUNDARY_BYTES_MAX).contains(&boundary.len())
         });
-        let is_hollow = match kind {
+        let is_unusable_container = match kind {
             PartKind::Multipart => boundary.is_none(),
-            PartKind::Message => !room,
+            PartKind::Message => !can_nest,
             PartKind::Text | PartKind::Basic => false,
         };
-        if is_hollow {
+        if is_unusable_container {
             kind = PartKind::Text;
-            become_text(&mut mime);
+            set_default_type(&mut mime);
         }
         ParsedHeader {
             kind,
@@ -187,16 +187,16 @@ fn kind_of(mime: &MimeFields) -> PartKind {
 }
 
 /// Sets the default type of RFC 2045 5.2.
-pub(crate) fn become_text(mime: &mut MimeFields) {
+pub(crate) fn set_default_type(mime: &mut MimeFields) {
     mime.media_type = RawText::from(&b"text"[..]);
     mime.subtype = RawText::from(&b"plain"[..]);
     let (name, value) = (RawText::from(&b"charset"[..]), RawText::from(&b"us-ascii"[..]));
     mime.params = vec![Param { name, value }];
 }
 
-impl MessageFacts {
+impl MessageMetadata {
     /// `envelope` shows which fields have already been seen.
-    fn take(&mut self, name: &[u8], value: &[u8], envelope: &Envelope) {
+    fn add_field(&mut self, name: &[u8], value: &[u8], envelope: &Envelope) {
         match name {
             b"date" if envelope.date.is_none() => self.sent = SentDate::parse(value),
             b"subject" if envelope.subject.is_none() => self.base_subject = base_subject(value),
@@ -208,26 +208,26 @@ impl MessageFacts {
     }
 }
 
-fn take_envelope(envelope: &mut Envelope, name: &[u8], value: &[u8], budget: &mut Budget) {
+fn add_envelope_field(envelope: &mut Envelope, name: &[u8], value: &[u8], budget: &mut Budget) {
     // Senders matter more than further recipients and may appear later, so reserve budget for them.
     let [for_senders, for_others] = [2, 1].map(|shares| shares * ENVELOPE_RESERVE_BYTES);
     match name {
-        b"date" => keep_first(&mut envelope.date, value, budget),
-        b"subject" => keep_first(&mut envelope.subject, value, budget),
+        b"date" => set_if_absent(&mut envelope.date, value, budget),
+        b"subject" => set_if_absent(&mut envelope.subject, value, budget),
         b"from" => address_list(value, for_others, budget, &mut envelope.from),
         b"sender" => address_list(value, for_others, budget, &mut envelope.sender),
         b"reply-to" => address_list(value, for_others, budget, &mut envelope.reply_to),
         b"to" => address_list(value, for_senders, budget, &mut envelope.to),
         b"cc" => address_list(value, for_senders, budget, &mut envelope.cc),
         b"bcc" => address_list(value, for_senders, budget, &mut envelope.bcc),
-        b"in-reply-to" => keep_first(&mut envelope.in_reply_to, value, budget),
-        b"message-id" => keep_first(&mut envelope.message_id, value, budget),
+        b"in-reply-to" => set_if_absent(&mut envelope.in_reply_to, value, budget),
+        b"message-id" => set_if_absent(&mut envelope.message_id, value, budget),
         _ => {}
     }
 }
 
-fn keep_first(place: &mut Option<RawText>, value: &[u8], budget: &mut Budget) {
-    if place.is_none() {
-        *place = budget.keep(value.trim_ascii());
+fn set_if_absent(slot: &mut Option<RawText>, value: &[u8], budget: &mut Budget) {
+    if slot.is_none() {
+        *slot = budget.try_copy(value.trim_ascii());
     }
 }

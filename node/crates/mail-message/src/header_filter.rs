@@ -18,7 +18,7 @@ pub struct HeaderFilter {
     /// The last byte that is not white space: so far, and before the current line.
     last_byte: u8,
     last_byte_before_line: u8,
-    at: At,
+    state: State,
     /// The start of the current line, buffered until its name is complete.
     start: Vec<u8>,
     /// Whether the current field passes the filter.
@@ -26,11 +26,11 @@ pub struct HeaderFilter {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum At {
+enum State {
     LineStart,
     Name,
     Value,
-    Over,
+    Done,
 }
 
 impl HeaderFilter {
@@ -44,7 +44,7 @@ impl HeaderFilter {
             joins_stray_lines: false,
             last_byte: 0,
             last_byte_before_line: 0,
-            at: At::LineStart,
+            state: State::LineStart,
             start: Vec::new(),
             passing: false,
         }
@@ -68,57 +68,57 @@ impl HeaderFilter {
     /// Filters the next bytes of a whole message. Returns the bytes after the header's empty line.
     pub fn push_message<'a>(&mut self, chunk: &'a [u8], sink: &mut impl FnMut(&[u8])) -> &'a [u8] {
         let mut rest = chunk;
-        while !rest.is_empty() && self.at != At::Over {
+        while !rest.is_empty() && self.state != State::Done {
             let len = memchr::memchr(b'\n', rest).map_or(rest.len(), |end| end + 1);
             let (piece, later) = rest.split_at(len.min(rest.len()));
             rest = later;
-            self.piece(piece, sink);
+            self.push_piece(piece, sink);
         }
         rest
     }
 
     /// Signals the end of the header range.
     pub fn finish(mut self, sink: &mut impl FnMut(&[u8])) {
-        if self.at == At::Name {
+        if self.state == State::Name {
             self.decide(None, sink);
         }
     }
 
-    fn piece(&mut self, piece: &[u8], sink: &mut impl FnMut(&[u8])) {
+    fn push_piece(&mut self, piece: &[u8], sink: &mut impl FnMut(&[u8])) {
         let ends = piece.last() == Some(&b'\n');
         let mut rest = piece;
-        if self.at == At::LineStart {
+        if self.state == State::LineStart {
             let continues = matches!(piece.first(), Some(b' ' | b'\t'));
-            self.at = if continues { At::Value } else { At::Name };
+            self.state = if continues { State::Value } else { State::Name };
         }
-        if self.at == At::Name {
+        if self.state == State::Name {
             let colon = memchr::memchr(b':', rest);
-            let room = (FIELD_NAME_BYTES_MAX + 1).saturating_sub(self.start.len());
-            let len = colon.map_or(rest.len(), |colon| colon + 1).min(room);
+            let available = (FIELD_NAME_BYTES_MAX + 1).saturating_sub(self.start.len());
+            let len = colon.map_or(rest.len(), |colon| colon + 1).min(available);
             let (name, later) = rest.split_at(len);
             self.start.extend_from_slice(name);
             rest = later;
             let is_empty_line = matches!(self.start.as_slice(), b"\n" | b"\r\n");
             if is_empty_line {
                 sink(&self.start);
-                self.at = At::Over;
+                self.state = State::Done;
                 return;
             }
             let name_len = colon
-                .filter(|colon| *colon < room)
+                .filter(|colon| *colon < available)
                 .map(|_| self.start.len().saturating_sub(1));
             if name_len.is_some() || ends || self.start.len() > FIELD_NAME_BYTES_MAX {
                 self.decide(name_len, sink);
-                self.at = At::Value;
+                self.state = State::Value;
             }
         }
-        if self.at == At::Value && self.passing && !rest.is_empty() {
+        if self.state == State::Value && self.passing && !rest.is_empty() {
             sink(rest);
         }
         self.last_byte = piece.trim_ascii_end().last().copied().unwrap_or(self.last_byte);
         if ends {
             self.last_byte_before_line = self.last_byte;
-            self.at = At::LineStart;
+            self.state = State::LineStart;
         }
     }
 
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_go_through_as_they_stand_however_they_are_cut() {
+    fn fields_pass_unchanged_regardless_of_chunking() {
         for cut in 1..HEADER.len() {
             assert_eq!(
                 run(&["SUBJECT", "none"], false, HEADER, cut),
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn a_removed_field_takes_its_stray_lines_with_it() {
+    fn removing_a_field_also_removes_its_stray_lines() {
         let header = b"first\r\nBcc: a@x,\r\nb@y,\r\nthe team: c@z;\r\nTo: d@x,\r\ne@y\r\nBcc: f@x,\r\ng@y\r\n\r\n";
         for cut in 1..header.len() {
             let (mut filter, mut out) = (HeaderFilter::removing(&["bcc"]), Vec::new());
@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn text_after_a_removed_field_stays() {
+    fn text_after_a_removed_field_is_preserved() {
         let text = "Backup failed,\r\nask a@x\r\n";
         for field in ["Bcc: a@x\r\n", "Bcc:\r\n", "Bcc:\r\na@x\r\n, b@y\r\n"] {
             let (mut filter, mut out) = (HeaderFilter::removing(&["bcc"]), Vec::new());
@@ -199,14 +199,14 @@ mod tests {
     }
 
     #[test]
-    fn a_header_without_empty_line_gets_none() {
+    fn missing_empty_line_is_not_added() {
         assert_eq!(run(&["a"], false, b"A: 1\r\nB: 2", 100), "A: 1\r\n");
         assert_eq!(run(&["b"], false, b"A: 1\r\nB: 2", 100), "B: 2");
         assert_eq!(run(&["a"], true, b"A: 1\r\nB", 1), "B");
     }
 
     #[test]
-    fn a_name_beyond_the_bound_is_in_no_list() {
+    fn overlong_field_name_never_matches() {
         let long = "x".repeat(FIELD_NAME_BYTES_MAX + 1);
         let header = format!("{long}: 1\r\na: 2\r\n\r\n");
         for cut in [1, 7, 1_000] {

@@ -35,7 +35,7 @@ pub(crate) struct HeaderLines {
     pub(crate) scan: FieldScan,
     line_bytes: u64,
     last_was_cr: bool,
-    over: bool,
+    done: bool,
 }
 
 impl HeaderLines {
@@ -48,10 +48,10 @@ impl HeaderLines {
         mut each: impl FnMut(ScannedField),
     ) -> usize {
         let mut rest = chunk;
-        while !rest.is_empty() && !self.over {
+        while !rest.is_empty() && !self.done {
             let end = memchr::memchr(b'\n', rest);
             let piece = rest.get(..end.unwrap_or(rest.len())).unwrap_or_default();
-            if let Some(field) = self.scan.piece(piece, &wants) {
+            if let Some(field) = self.scan.push_piece(piece, &wants) {
                 each(field);
             }
             self.line_bytes += piece.len() as u64;
@@ -60,7 +60,7 @@ impl HeaderLines {
             if end.is_some() {
                 rest = rest.get(1..).unwrap_or_default();
                 self.scan.line_end(self.last_was_cr);
-                self.over = self.line_bytes == u64::from(self.last_was_cr);
+                self.done = self.line_bytes == u64::from(self.last_was_cr);
                 self.line_bytes = 0;
                 self.last_was_cr = false;
             }
@@ -69,8 +69,8 @@ impl HeaderLines {
     }
 
     /// Whether the empty line was read.
-    pub(crate) fn is_over(&self) -> bool {
-        self.over
+    pub(crate) fn is_done(&self) -> bool {
+        self.done
     }
 }
 
@@ -80,7 +80,7 @@ pub struct FieldReader<'a> {
     names: &'a [&'a str],
     lines: HeaderLines,
     fields: Vec<Field>,
-    left: usize,
+    bytes_left: usize,
 }
 
 impl<'a> FieldReader<'a> {
@@ -92,7 +92,7 @@ impl<'a> FieldReader<'a> {
             names,
             lines: HeaderLines::default(),
             fields: Vec::new(),
-            left: bytes_max,
+            bytes_left: bytes_max,
         }
     }
 
@@ -102,24 +102,24 @@ impl<'a> FieldReader<'a> {
             names,
             lines,
             fields,
-            left,
+            bytes_left: left,
         } = self;
         let wants = |name: &[u8]| names.iter().any(|wanted| name.eq_ignore_ascii_case(wanted.as_bytes()));
-        lines.push(chunk, wants, |field| keep(fields, left, field));
-        lines.is_over()
+        lines.push(chunk, wants, |field| push_if_fits(fields, left, field));
+        lines.is_done()
     }
 
     /// The fields in the order of the header.
     #[must_use]
     pub fn finish(mut self) -> Vec<Field> {
         if let Some(field) = self.lines.scan.end() {
-            keep(&mut self.fields, &mut self.left, field);
+            push_if_fits(&mut self.fields, &mut self.bytes_left, field);
         }
         self.fields
     }
 }
 
-fn keep(fields: &mut Vec<Field>, left: &mut usize, field: ScannedField) {
+fn push_if_fits(fields: &mut Vec<Field>, left: &mut usize, field: ScannedField) {
     let cost = field.name.len() + field.value.len() + 2 * VALUE_OVERHEAD;
     if let Some(rest) = left.checked_sub(cost) {
         *left = rest;
@@ -132,7 +132,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn chosen_fields_are_read_however_the_header_is_cut() {
+    fn selected_fields_are_read_regardless_of_chunking() {
         let message =
             b"Subject: one\r\n\ttwo\r\nno field\r\n going on\r\nX: y\nSUBJECT :=?utf-8?q?=C3=A4?=\r\n\r\nSubject: body";
         for cut in 1..message.len() {
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn a_header_without_end_gives_its_last_field() {
+    fn unterminated_header_yields_its_last_field() {
         let mut reader = FieldReader::new(&["a"], 1_000);
         assert!(!reader.push(b"A: 1\r\n 2"));
         assert_eq!(
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_beyond_the_bound_are_left_out() {
+    fn fields_over_the_size_limit_are_omitted() {
         let mut reader = FieldReader::new(&["a"], 1_000);
         for _ in 0..100 {
             reader.push(b"a: 0123456789\r\n");

@@ -12,18 +12,18 @@ use mail_parser::decoders::html::add_html_token;
 use crate::limits::HTML_NAME_BYTES_MAX;
 
 /// End tags of the elements whose content is not displayed.
-const UNSEEN: [&str; 4] = ["</script", "</style", "</template", "</title"];
+const HIDDEN_END_TAGS: [&str; 4] = ["</script", "</style", "</template", "</title"];
 
 /// Elements that separate words, in alphabetical order.
 #[rustfmt::skip]
-const BREAKING: &[&str] = &[
+const WORD_BREAKING_TAGS: &[&str] = &[
     "address", "article", "aside", "blockquote", "body", "br", "button", "caption", "center", "dd", "details", "div", "dl", "dt",
     "fieldset", "figcaption", "figure", "footer", "form", "h1", "h2", "h3", "h4", "h5", "h6", "header", "hr", "img", "legend", "li",
     "main", "nav", "ol", "option", "p", "pre", "section", "summary", "table", "td", "th", "tr", "ul",
 ];
 
 #[derive(Clone, Copy, Debug, Default)]
-enum At {
+enum State {
     #[default]
     Text,
     Entity,
@@ -42,7 +42,7 @@ enum At {
         dashes: u8,
     },
     /// In an element of [`HIDDEN_END_TAGS`], after `matched` bytes of its `end` tag.
-    Unseen {
+    Hidden {
         end: &'static str,
         matched: usize,
     },
@@ -51,7 +51,7 @@ enum At {
 /// A streaming converter from HTML to plain text.
 #[derive(Debug, Default)]
 pub(crate) struct HtmlText {
-    at: At,
+    state: State,
     /// The name of the current tag in lower case, or the current entity from its `&` on.
     name: String,
 }
@@ -60,57 +60,59 @@ impl HtmlText {
     /// Converts `html` and appends the completed text to `out`.
     pub(crate) fn push(&mut self, html: &str, out: &mut String) {
         for letter in html.chars() {
-            self.at = match self.at {
-                At::Text => self.in_text(letter, out),
-                At::Entity => self.in_entity(letter, out),
-                At::TagName => self.in_tag_name(letter, out),
-                At::Attributes { last } => self.in_attributes(last, letter, out),
-                At::Value { quote } if letter == quote => At::Attributes { last: quote },
-                At::Value { quote } => At::Value { quote },
-                At::BareValue if letter == '>' || letter.is_ascii_whitespace() => self.in_attributes(' ', letter, out),
-                At::BareValue => At::BareValue,
+            self.state = match self.state {
+                State::Text => self.in_text(letter, out),
+                State::Entity => self.in_entity(letter, out),
+                State::TagName => self.in_tag_name(letter, out),
+                State::Attributes { last } => self.in_attributes(last, letter, out),
+                State::Value { quote } if letter == quote => State::Attributes { last: quote },
+                State::Value { quote } => State::Value { quote },
+                State::BareValue if letter == '>' || letter.is_ascii_whitespace() => {
+                    self.in_attributes(' ', letter, out)
+                }
+                State::BareValue => State::BareValue,
                 // Browsers end a comment at `--!>`, too.
-                At::Comment { dashes: 2.. } if letter == '!' => self.at,
-                At::Comment { dashes: 2.. } if letter == '>' => At::Text,
-                At::Comment { dashes } if letter == '-' => At::Comment {
+                State::Comment { dashes: 2.. } if letter == '!' => self.state,
+                State::Comment { dashes: 2.. } if letter == '>' => State::Text,
+                State::Comment { dashes } if letter == '-' => State::Comment {
                     dashes: dashes.saturating_add(1),
                 },
-                At::Comment { .. } => At::Comment { dashes: 0 },
-                At::Unseen { end, matched } => in_unseen(end, matched, letter),
+                State::Comment { .. } => State::Comment { dashes: 0 },
+                State::Hidden { end, matched } => in_hidden(end, matched, letter),
             };
         }
     }
 
     /// Flushes the remaining text.
     pub(crate) fn finish(&mut self, out: &mut String) {
-        if matches!(self.at, At::Entity) {
+        if matches!(self.state, State::Entity) {
             self.end_entity(false, out);
         }
     }
 
-    fn in_text(&mut self, letter: char, out: &mut String) -> At {
+    fn in_text(&mut self, letter: char, out: &mut String) -> State {
         self.name.clear();
         match letter {
-            '<' => At::TagName,
+            '<' => State::TagName,
             '&' => {
                 self.name.push('&');
-                At::Entity
+                State::Entity
             }
             _ => {
                 out.push(letter);
-                At::Text
+                State::Text
             }
         }
     }
 
-    fn in_entity(&mut self, letter: char, out: &mut String) -> At {
+    fn in_entity(&mut self, letter: char, out: &mut String) -> State {
         if (letter.is_ascii_alphanumeric() || letter == '#') && self.name.len() < HTML_NAME_BYTES_MAX {
             self.name.push(letter);
-            return At::Entity;
+            return State::Entity;
         }
         let is_known = self.end_entity(letter == ';', out);
         if is_known && letter == ';' {
-            At::Text
+            State::Text
         } else {
             self.in_text(letter, out)
         }
@@ -128,7 +130,7 @@ impl HtmlText {
         letter.is_some()
     }
 
-    fn in_tag_name(&mut self, letter: char, out: &mut String) -> At {
+    fn in_tag_name(&mut self, letter: char, out: &mut String) -> State {
         let is_first = self.name.is_empty();
         if is_first && !letter.is_ascii_alphabetic() && !matches!(letter, '/' | '!' | '?') {
             out.push('<');
@@ -142,41 +144,46 @@ impl HtmlText {
         }
         // `<!-->` is a whole comment.
         if self.name == "!--" {
-            At::Comment { dashes: 2 }
+            State::Comment { dashes: 2 }
         } else {
-            At::TagName
+            State::TagName
         }
     }
 
-    fn in_attributes(&mut self, last: char, letter: char, out: &mut String) -> At {
+    fn in_attributes(&mut self, last: char, letter: char, out: &mut String) -> State {
         match letter {
             '>' => {
-                if BREAKING.binary_search(&self.name.trim_start_matches('/')).is_ok() {
+                if WORD_BREAKING_TAGS
+                    .binary_search(&self.name.trim_start_matches('/'))
+                    .is_ok()
+                {
                     out.push(' ');
                 }
-                let end = UNSEEN.into_iter().find(|end| last != '/' && end[2..] == self.name);
+                let end = HIDDEN_END_TAGS
+                    .into_iter()
+                    .find(|end| last != '/' && end[2..] == self.name);
                 self.name.clear();
-                end.map_or(At::Text, |end| At::Unseen { end, matched: 0 })
+                end.map_or(State::Text, |end| State::Hidden { end, matched: 0 })
             }
-            '"' | '\'' if last == '=' => At::Value { quote: letter },
-            _ if letter.is_ascii_whitespace() => At::Attributes { last },
-            _ if last == '=' => At::BareValue,
-            _ => At::Attributes { last: letter },
+            '"' | '\'' if last == '=' => State::Value { quote: letter },
+            _ if letter.is_ascii_whitespace() => State::Attributes { last },
+            _ if last == '=' => State::BareValue,
+            _ => State::Attributes { last: letter },
         }
     }
 }
 
-fn in_unseen(end: &'static str, matched: usize, letter: char) -> At {
-    let goes_on = end[matched..].starts_with(letter.to_ascii_lowercase());
-    let matched = if goes_on {
+fn in_hidden(end: &'static str, matched: usize, letter: char) -> State {
+    let continues_match = end[matched..].starts_with(letter.to_ascii_lowercase());
+    let matched = if continues_match {
         matched + 1
     } else {
         usize::from(letter == '<')
     };
     if matched == end.len() {
-        At::Attributes { last: ' ' }
+        State::Attributes { last: ' ' }
     } else {
-        At::Unseen { end, matched }
+        State::Hidden { end, matched }
     }
 }
 
@@ -197,8 +204,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_a_reader_sees_is_left() {
-        assert!(BREAKING.is_sorted());
+    fn extracts_only_visible_text() {
+        assert!(WORD_BREAKING_TAGS.is_sorted());
         for (html, text) in [
             (
                 "best&auml;tigt &#220;&#xDC; I&#39;m &amp;lt; &euro;&#128;",
@@ -228,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_long_is_held() {
+    fn long_tokens_are_not_buffered() {
         for start in ["<", "&", "<img src=\"", "<!--", "<style>"] {
             let mut reader = HtmlText::default();
             reader.push(&format!("{start}{}", "a".repeat(10_000)), &mut String::new());

@@ -125,7 +125,7 @@ fn append_part(structure: &Structure, index: usize, depth: usize, extended: bool
         append_fields(part, out);
         match part.kind {
             PartKind::Message => {
-                append_message_inside(structure, index, depth, extended, out);
+                append_nested_message(structure, index, depth, extended, out);
                 append_number(part.body_lines, out);
             }
             PartKind::Text => append_number(part.body_lines, out),
@@ -142,7 +142,7 @@ fn append_part(structure: &Structure, index: usize, depth: usize, extended: bool
     out.push(b')');
 }
 
-fn append_message_inside(structure: &Structure, index: usize, depth: usize, extended: bool, out: &mut Vec<u8>) {
+fn append_nested_message(structure: &Structure, index: usize, depth: usize, extended: bool, out: &mut Vec<u8>) {
     let inside = structure.children(index).next();
     let envelope = inside.and_then(|child| structure.parts.get(child)?.envelope.as_deref());
     out.push(b' ');
@@ -226,7 +226,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn strings_are_quoted_where_they_may_be() {
+    fn strings_are_quoted_where_allowed() {
         let cases: [(&[u8], &[u8]); 6] = [
             (b"", b"\"\""),
             (b"a b", b"\"a b\""),

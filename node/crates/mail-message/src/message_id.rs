@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn spellings_of_one_id_are_equal() {
+    fn equivalent_message_ids_normalize_equal() {
         for value in [
             "<a.b@c>",
             " < a.b@c > ",
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn phrases_of_old_replies_are_passed_by() {
+    fn in_reply_to_phrases_are_skipped() {
         assert_eq!(
             ids(&in_reply_to(
                 b"Your message of \"Mon <x@y>\" <a@b> (c <d@e>) <f@g><a@b>"
@@ -135,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn long_references_keep_the_first_and_the_last() {
+    fn long_references_keep_first_and_last_ids() {
         let value: String = (0..100).map(|nth| format!("<{nth}@x> ")).collect();
         let kept = ids(&references(value.as_bytes()));
         assert_eq!(kept.len(), REFERENCES_MAX);

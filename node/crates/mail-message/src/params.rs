@@ -36,11 +36,11 @@ pub(crate) struct ContentType {
 pub(crate) fn content_type(value: &[u8], budget: &mut Budget) -> Option<ContentType> {
     let mut cursor = Cursor::new(value);
     let media_type = cursor.token();
-    cursor.skip_blank();
+    cursor.skip_cfws();
     cursor.skip_byte(b'/').then_some(())?;
     let subtype = cursor.token();
     let bytes = media_type.len() + subtype.len();
-    if media_type.is_empty() || subtype.is_empty() || !budget.pay_beyond(TYPE_BYTES, 2, bytes) {
+    if media_type.is_empty() || subtype.is_empty() || !budget.charge_excess(TYPE_BYTES, 2, bytes) {
         return None;
     }
     let (media_type, subtype) = (RawText::from(media_type), RawText::from(subtype));
@@ -66,7 +66,7 @@ pub(crate) fn disposition(value: &[u8], budget: &mut Budget) -> Option<Dispositi
     if kind.is_empty() {
         return None;
     }
-    let kind = budget.keep(kind)?;
+    let kind = budget.try_copy(kind)?;
     let params = cursor.params(budget, |_, _| ());
     Some(Disposition { kind, params })
 }
@@ -83,8 +83,8 @@ pub(crate) fn languages(value: &[u8], budget: &mut Budget) -> Vec<RawText> {
     while languages.len() < LANGUAGES_MAX && !cursor.is_at_end() {
         let token = cursor.token();
         if !token.is_empty() {
-            match budget.keep(token) {
-                Some(kept) => languages.push(kept),
+            match budget.try_copy(token) {
+                Some(language) => languages.push(language),
                 None => break,
             }
         }
@@ -96,41 +96,41 @@ pub(crate) fn languages(value: &[u8], budget: &mut Budget) -> Vec<RawText> {
 /// A parser of a structured value. It only moves forward, so every loop over it terminates.
 struct Cursor<'a> {
     bytes: &'a [u8],
-    at: usize,
+    pos: usize,
 }
 
 impl<'a> Cursor<'a> {
     fn new(bytes: &'a [u8]) -> Self {
-        Self { bytes, at: 0 }
+        Self { bytes, pos: 0 }
     }
 
     fn peek(&self) -> Option<u8> {
-        self.bytes.get(self.at).copied()
+        self.bytes.get(self.pos).copied()
     }
 
     fn is_at_end(&self) -> bool {
-        self.at >= self.bytes.len()
+        self.pos >= self.bytes.len()
     }
 
     fn skip_byte(&mut self, byte: u8) -> bool {
         let found = self.peek() == Some(byte);
-        self.at += usize::from(found);
+        self.pos += usize::from(found);
         found
     }
 
     /// Advances past the next `byte`, or to the end.
     fn skip_past(&mut self, byte: u8) {
-        let rest = self.bytes.get(self.at..).unwrap_or_default();
-        self.at = memchr::memchr(byte, rest).map_or(self.bytes.len(), |found| self.at + found + 1);
+        let rest = self.bytes.get(self.pos..).unwrap_or_default();
+        self.pos = memchr::memchr(byte, rest).map_or(self.bytes.len(), |found| self.pos + found + 1);
     }
 
     /// Advances past the next semicolon outside comments and quotes, or to the end.
     fn skip_to_param(&mut self) {
         while let Some(byte) = self.peek() {
             match byte {
-                b'(' => self.at += comment_len(self.bytes.get(self.at..).unwrap_or_default()),
-                b'"' => self.at += 1 + unquote(self.bytes.get(self.at + 1..).unwrap_or_default()).1,
-                _ => self.at += 1,
+                b'(' => self.pos += comment_len(self.bytes.get(self.pos..).unwrap_or_default()),
+                b'"' => self.pos += 1 + unquote(self.bytes.get(self.pos + 1..).unwrap_or_default()).1,
+                _ => self.pos += 1,
             }
             if byte == b';' {
                 return;
@@ -138,32 +138,32 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    fn skip_blank(&mut self) {
+    fn skip_cfws(&mut self) {
         while let Some(byte) = self.peek() {
             match byte {
-                b'(' => self.at += comment_len(self.bytes.get(self.at..).unwrap_or_default()),
-                b' ' | b'\t' | b'\r' | b'\n' => self.at += 1,
+                b'(' => self.pos += comment_len(self.bytes.get(self.pos..).unwrap_or_default()),
+                b' ' | b'\t' | b'\r' | b'\n' => self.pos += 1,
                 _ => return,
             }
         }
     }
 
     fn token(&mut self) -> &'a [u8] {
-        self.skip_blank();
-        let start = self.at;
+        self.skip_cfws();
+        let start = self.pos;
         while self.peek().is_some_and(|byte| !is_separator(byte)) {
-            self.at += 1;
+            self.pos += 1;
         }
-        self.bytes.get(start..self.at).unwrap_or_default()
+        self.bytes.get(start..self.pos).unwrap_or_default()
     }
 
     /// A token, which some programs put in quotes.
     fn word(&mut self) -> &'a [u8] {
-        self.skip_blank();
+        self.skip_cfws();
         let is_quoted = self.skip_byte(b'"');
         let token = self.token();
         if is_quoted {
-            self.skip_blank();
+            self.skip_cfws();
             self.skip_byte(b'"');
         }
         token
@@ -177,13 +177,13 @@ impl<'a> Cursor<'a> {
                 break;
             }
             let name = self.token();
-            self.skip_blank();
+            self.skip_cfws();
             if name.is_empty() || !self.skip_byte(b'=') {
                 continue;
             }
             let value = self.value();
             each(name, &value);
-            if !budget.pay(2, name.len() + value.len()) {
+            if !budget.charge(2, name.len() + value.len()) {
                 break;
             }
             params.push(Param {
@@ -197,29 +197,29 @@ impl<'a> Cursor<'a> {
     /// A quoted string without its quoting, or everything up to the next semicolon or comment: unquoted file names
     /// with spaces are common.
     fn value(&mut self) -> Vec<u8> {
-        self.skip_blank();
+        self.skip_cfws();
         if self.skip_byte(b'"') {
             return self.quoted();
         }
-        let start = self.at;
+        let start = self.pos;
         let mut last = b'=';
         while let Some(byte) = self.peek() {
             if byte == b';' || (byte == b'(' && matches!(last, b' ' | b'\t')) {
                 break;
             }
             last = byte;
-            self.at += 1;
+            self.pos += 1;
         }
         self.bytes
-            .get(start..self.at)
+            .get(start..self.pos)
             .unwrap_or_default()
             .trim_ascii_end()
             .to_vec()
     }
 
     fn quoted(&mut self) -> Vec<u8> {
-        let (value, len) = unquote(self.bytes.get(self.at..).unwrap_or_default());
-        self.at += len;
+        let (value, len) = unquote(self.bytes.get(self.pos..).unwrap_or_default());
+        self.pos += len;
         value
     }
 }
@@ -306,7 +306,7 @@ pub fn param_value(params: &[Param], name: &str) -> Option<String> {
 
 /// Joins the RFC 2231 continuations of each value into one UTF-8 parameter, named `name*` if any piece was encoded and `name`
 /// otherwise. Pieces that yield no value are left unchanged.
-pub(crate) fn join_pieces(params: &mut Vec<Param>) {
+pub(crate) fn join_continuations(params: &mut Vec<Param>) {
     let base_of = |param: &Param| {
         let base = std::str::from_utf8(&param.name[..memchr::memchr(b'*', &param.name)?]).ok()?;
         extended_name(&param.name, base).map(|_| base.to_owned())
@@ -430,14 +430,14 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_paid_for_is_left_out() {
+    fn params_over_budget_are_omitted() {
         let value = format!("text/plain; a={}; b=c", "x".repeat(500));
         let read = content_type(value.as_bytes(), &mut Budget::new(300)).expect("type fits");
         assert_eq!(read.params, Vec::new());
     }
 
     #[test]
-    fn pieces_of_rfc_2231_are_put_together() {
+    fn rfc_2231_continuations_are_joined() {
         let value = "a/b; title*2=\"isn't it!\"; title*0*=us-ascii'en'This%20is%20even%20more%20; \
                      title*1*=%2A%2A%2Afun%2A%2A%2A%20; name*=UTF-8''%e2%82%ac%20rates; old=\"=?utf-8?q?=C3=A4?=\"; \
                      gap*0=a; gap*2=b";
@@ -455,13 +455,13 @@ mod tests {
     }
 
     #[test]
-    fn languages_are_a_list() {
+    fn content_language_is_parsed_as_a_list() {
         let read = languages(b" en, de-DE (Swiss),,fr", &mut Budget::new(1_000));
         assert_eq!(read, [&b"en"[..], b"de-DE", b"fr"].map(RawText::from));
     }
 
     #[test]
-    fn quotes_around_a_token_do_not_count() {
+    fn quotes_around_a_token_are_ignored() {
         for value in [" \"base64\"", "(x) \" base64 \";", "base64;"] {
             assert_eq!(single_token(value.as_bytes()), b"base64", "{value}");
         }

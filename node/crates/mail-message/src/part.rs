@@ -16,7 +16,7 @@ use minicbor::{Decode, Encode};
 
 use crate::date::SentDate;
 use crate::limits::{ADDRESSES_KEPT, NEST_MAX, PARTS_MAX};
-use crate::params::{Param, join_pieces};
+use crate::params::{Param, join_continuations};
 
 /// Raw header bytes: unfolded but not decoded, in any charset.
 #[derive(Clone, Default, PartialEq, Eq, Encode, Decode)]
@@ -264,9 +264,9 @@ impl Structure {
     /// Joins and decodes the parameters of RFC 2231, as BODYSTRUCTURE shows them in IMAP4rev2 (RFC 9051 7.5.2).
     pub fn decode_params(&mut self) {
         for Part { mime, .. } in &mut self.parts {
-            join_pieces(&mut mime.params);
+            join_continuations(&mut mime.params);
             if let Some(disposition) = &mut mime.disposition {
-                join_pieces(&mut disposition.params);
+                join_continuations(&mut disposition.params);
             }
         }
     }
@@ -319,7 +319,7 @@ impl Structure {
         let mut open: Vec<usize> = Vec::new();
         let mut ends: Vec<(u64, usize)> = vec![(0, 0); self.parts.len()];
         for (index, part) in self.parts.iter().enumerate() {
-            self.check_place(index, part, &mut open, &mut ends)?;
+            self.check_position(index, part, &mut open, &mut ends)?;
             open.push(index);
             if open.len() > NEST_MAX {
                 return Err("parts are nested too deep");
@@ -339,7 +339,7 @@ impl Structure {
     }
 
     /// For each part, `ends` holds the end offset of its last child so far, and its child count.
-    fn check_place(
+    fn check_position(
         &self,
         index: usize,
         part: &Part,
@@ -362,15 +362,15 @@ impl Structure {
                 Err("a second part has no parent")
             };
         };
-        let (Some(holder), Some((end, children))) = (self.parts.get(parent), ends.get_mut(parent)) else {
+        let (Some(parent_part), Some((end, children))) = (self.parts.get(parent), ends.get_mut(parent)) else {
             return Err("a part is outside its parent");
         };
-        if part.header_start < holder.body_start.max(*end) || part.body_end > holder.body_end {
+        if part.header_start < parent_part.body_start.max(*end) || part.body_end > parent_part.body_end {
             return Err("a part overlaps a sibling or exceeds its parent");
         }
         *end = part.body_end;
         *children += 1;
-        let is_root = holder.kind == PartKind::Message;
+        let is_root = parent_part.kind == PartKind::Message;
         if is_root != part.envelope.is_some() {
             return Err("an envelope is on the wrong part");
         }

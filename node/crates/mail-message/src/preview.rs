@@ -20,7 +20,7 @@ pub struct Preview {
 struct Words {
     text: String,
     characters: usize,
-    owes_blank: bool,
+    space_pending: bool,
 }
 
 impl Preview {
@@ -63,14 +63,14 @@ impl Words {
     fn push(&mut self, text: &str) -> bool {
         for letter in text.chars().filter(|letter| !is_invisible(*letter)) {
             if letter.is_whitespace() || letter.is_control() {
-                self.owes_blank = !self.text.is_empty();
+                self.space_pending = !self.text.is_empty();
                 continue;
             }
-            self.characters += 1 + usize::from(self.owes_blank);
+            self.characters += 1 + usize::from(self.space_pending);
             if self.characters > PREVIEW_CHARACTERS_MAX {
                 return true;
             }
-            self.text.extend(std::mem::take(&mut self.owes_blank).then_some(' '));
+            self.text.extend(std::mem::take(&mut self.space_pending).then_some(' '));
             self.text.push(letter);
         }
         false
@@ -86,6 +86,6 @@ fn is_own_text(structure: &Structure, part: &Part) -> bool {
         && !upwards.any(|part| {
             let disposition = part.mime.disposition.as_ref();
             part.kind == PartKind::Message
-                || disposition.is_some_and(|said| said.kind.eq_ignore_ascii_case(b"attachment"))
+                || disposition.is_some_and(|value| value.kind.eq_ignore_ascii_case(b"attachment"))
         })
 }

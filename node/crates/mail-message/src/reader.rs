@@ -12,7 +12,7 @@
 
 use crate::budget::Budget;
 use crate::field_scan::{FieldScan, ScannedField};
-use crate::header_draft::{Budgets, HeaderDraft, MessageFacts, become_text};
+use crate::header_draft::{Budgets, HeaderDraft, MessageMetadata, set_default_type};
 use crate::limits::{
     DELIMITER_BYTES_MAX, ENCODING_BYTES, ENVELOPE_TEXT_BYTES_MAX, MIME_TEXT_BYTES_MAX, NEST_MAX, PARTS_MAX, TYPE_BYTES,
     VALUE_OVERHEAD,
@@ -35,13 +35,13 @@ pub struct StructureReader {
     last_end_bytes: u64,
     last_had_text: bool,
     in_header: bool,
-    frozen: bool,
+    part_limit_reached: bool,
     opens_global: bool,
     scan: FieldScan,
     draft: HeaderDraft,
-    open: Vec<Open>,
+    open: Vec<OpenPart>,
     parts: Vec<Part>,
-    facts: Option<Box<MessageFacts>>,
+    metadata: Option<Box<MessageMetadata>>,
     budgets: Budgets,
 }
 
@@ -54,12 +54,12 @@ struct Line {
     /// The line may be a delimiter. `head` has its first bytes, and `has_trailing_text` is set if non-whitespace follows them.
     may_delimit: bool,
     head: Vec<u8>,
-    has_text_behind: bool,
+    has_trailing_text: bool,
 }
 
 /// A part that contains the current line.
 #[derive(Debug)]
-struct Open {
+struct OpenPart {
     part: usize,
     /// The boundary of a multipart, until its closing delimiter.
     boundary: Option<Vec<u8>>,
@@ -71,12 +71,12 @@ struct Open {
 
 /// A position at which parts end.
 #[derive(Clone, Copy)]
-struct Cut {
+struct PartEnd {
     at: u64,
     /// The number of line endings before `at`.
     lines: u64,
     /// An unterminated line directly precedes `at`.
-    has_rest: bool,
+    has_partial_line: bool,
     /// The number of line endings before the current line. Used for a part that begins after `at`.
     lines_before_line: u64,
 }
@@ -108,13 +108,13 @@ impl StructureReader {
             last_end_bytes: 0,
             last_had_text: false,
             in_header: true,
-            frozen: false,
+            part_limit_reached: false,
             opens_global: false,
             scan: FieldScan::default(),
             draft: HeaderDraft::default(),
             open: Vec::new(),
             parts: Vec::new(),
-            facts: None,
+            metadata: None,
             budgets,
         };
         reader.begin_part(None, 0, true, false);
@@ -124,7 +124,7 @@ impl StructureReader {
     /// Creates a reader that treats message/global like message/rfc822 (RFC 9051 6.4.5.1). Its result is never stored, because
     /// older versions would show it to IMAP4rev1 clients, for which that type has no parts.
     #[must_use]
-    pub fn opening_global() -> Self {
+    pub fn with_global_messages() -> Self {
         Self {
             opens_global: true,
             ..Self::new()
@@ -139,7 +139,7 @@ impl StructureReader {
             let (piece, later) = rest.split_at(end.unwrap_or(rest.len()));
             rest = later;
             if !piece.is_empty() {
-                self.piece(piece);
+                self.push_piece(piece);
             }
             if end.is_some() {
                 rest = rest.get(1..).unwrap_or_default();
@@ -153,17 +153,17 @@ impl StructureReader {
     #[must_use]
     pub fn finish(mut self) -> Structure {
         if let Some(delimiter) = self.delimiter() {
-            self.at_delimiter(&delimiter, self.lines);
+            self.handle_delimiter(&delimiter, self.lines);
         }
-        let cut = Cut {
+        let cut = PartEnd {
             at: self.offset,
             lines: self.lines,
             // A delimiter also counts as a line of the enclosing parts.
-            has_rest: self.line.bytes > 0,
+            has_partial_line: self.line.bytes > 0,
             lines_before_line: self.lines,
         };
         self.close_down_to(0, cut);
-        let facts = self.facts.map(|facts| *facts).unwrap_or_default();
+        let facts = self.metadata.map(|facts| *facts).unwrap_or_default();
         Structure {
             size: self.offset,
             parts: self.parts,
@@ -187,7 +187,7 @@ impl StructureReader {
             .map(|open| open.boundary.as_ref().map_or(0, Vec::capacity))
             .sum();
         let ids = |list: &[RawText]| list.iter().map(|id| id.len() + VALUE_OVERHEAD).sum::<usize>();
-        let pending = self.facts.as_ref();
+        let pending = self.metadata.as_ref();
         let facts = pending.map_or(0, |facts| {
             let message_id = facts.thread.message_id.as_ref().map_or(0, |id| id.len());
             message_id + ids(&facts.thread.in_reply_to) + ids(&facts.thread.references) + facts.base_subject.len()
@@ -196,7 +196,7 @@ impl StructureReader {
             + self.parts.len() * DEFAULT_TYPE_BYTES
             + self.budgets.mime.spent()
             + self.budgets.envelopes.spent()
-            + self.open.capacity() * size_of::<Open>()
+            + self.open.capacity() * size_of::<OpenPart>()
             + open
             + facts
             + self.scan.state_bytes()
@@ -204,29 +204,29 @@ impl StructureReader {
     }
 
     /// Consumes bytes of the current line, excluding its LF.
-    fn piece(&mut self, piece: &[u8]) {
+    fn push_piece(&mut self, piece: &[u8]) {
         self.offset += piece.len() as u64;
         let line = &mut self.line;
         if line.bytes == 0 {
-            line.may_delimit = !self.frozen && piece.first() == Some(&b'-');
+            line.may_delimit = !self.part_limit_reached && piece.first() == Some(&b'-');
         }
         if line.may_delimit {
-            let room = DELIMITER_BYTES_MAX.saturating_sub(line.head.len());
-            let (head, behind) = piece.split_at(room.min(piece.len()));
+            let available = DELIMITER_BYTES_MAX.saturating_sub(line.head.len());
+            let (head, behind) = piece.split_at(available.min(piece.len()));
             line.head.extend_from_slice(head);
-            line.has_text_behind |= behind.iter().any(|byte| !byte.is_ascii_whitespace());
+            line.has_trailing_text |= behind.iter().any(|byte| !byte.is_ascii_whitespace());
         }
         line.bytes += piece.len() as u64;
         line.ends_in_cr = piece.last() == Some(&b'\r');
         if self.in_header {
-            let field = self.scan.piece(piece, |name| self.draft.wants(name));
-            self.take_field(field);
+            let field = self.scan.push_piece(piece, |name| self.draft.wants(name));
+            self.add_field(field);
         }
     }
 
-    fn take_field(&mut self, field: Option<ScannedField>) {
+    fn add_field(&mut self, field: Option<ScannedField>) {
         if let Some(field) = field {
-            self.draft.take(&field, &mut self.budgets);
+            self.draft.add_field(&field, &mut self.budgets);
         }
     }
 
@@ -237,16 +237,16 @@ impl StructureReader {
         let end_bytes = 1 + u64::from(self.line.ends_in_cr);
         let has_text = self.line.bytes > u64::from(self.line.ends_in_cr);
         let delimiter = self.delimiter();
-        let delimits = delimiter.is_some_and(|delimiter| self.at_delimiter(&delimiter, lines_before));
+        let delimits = delimiter.is_some_and(|delimiter| self.handle_delimiter(&delimiter, lines_before));
         if !delimits && self.in_header {
             if has_text {
                 self.scan.line_end(self.line.ends_in_cr);
             } else {
                 let (at, lines) = (self.offset, self.lines);
-                self.end_header(Cut {
+                self.end_header(PartEnd {
                     at,
                     lines,
-                    has_rest: false,
+                    has_partial_line: false,
                     lines_before_line: lines,
                 });
             }
@@ -257,14 +257,14 @@ impl StructureReader {
         self.line.bytes = 0;
         self.line.ends_in_cr = false;
         self.line.may_delimit = false;
-        self.line.has_text_behind = false;
+        self.line.has_trailing_text = false;
         self.line.head.clear();
     }
 
     /// Finds the innermost multipart that the current line delimits. A delimiter is two hyphens, the boundary, two more hyphens
     /// if it is the closing one, and optional whitespace.
     fn delimiter(&self) -> Option<Delimiter> {
-        if !self.line.may_delimit || self.line.has_text_behind {
+        if !self.line.may_delimit || self.line.has_trailing_text {
             return None;
         }
         let text = self.line.head.strip_prefix(b"--")?;
@@ -277,15 +277,15 @@ impl StructureReader {
     }
 
     /// Closes the parts that the delimiter ends and begins the next one. Returns false if the part limit causes it to be ignored.
-    fn at_delimiter(&mut self, delimiter: &Delimiter, lines_before: u64) -> bool {
+    fn handle_delimiter(&mut self, delimiter: &Delimiter, lines_before: u64) -> bool {
         if !delimiter.is_last && self.parts.len() >= PARTS_MAX {
-            self.frozen = true;
+            self.part_limit_reached = true;
             return false;
         }
-        let cut = Cut {
+        let cut = PartEnd {
             at: self.line.start.saturating_sub(self.last_end_bytes),
             lines: lines_before.saturating_sub(u64::from(self.last_end_bytes > 0)),
-            has_rest: self.last_had_text,
+            has_partial_line: self.last_had_text,
             lines_before_line: lines_before,
         };
         self.close_down_to(delimiter.level + 1, cut);
@@ -315,7 +315,7 @@ impl StructureReader {
             header_start,
             ..Part::default()
         });
-        self.open.push(Open {
+        self.open.push(OpenPart {
             part,
             boundary: None,
             lines_before: 0,
@@ -325,31 +325,31 @@ impl StructureReader {
     }
 
     /// The header of the innermost part ends at `cut`, and its body begins.
-    fn end_header(&mut self, cut: Cut) {
+    fn end_header(&mut self, cut: PartEnd) {
         let field = self.scan.end();
-        self.take_field(field);
+        self.add_field(field);
         self.in_header = false;
         let draft = std::mem::take(&mut self.draft);
-        let room = self.open.len() < NEST_MAX && self.parts.len() < PARTS_MAX;
+        let can_nest = self.open.len() < NEST_MAX && self.parts.len() < PARTS_MAX;
         let Some(open) = self.open.last_mut() else {
             return;
         };
         let Some(part) = self.parts.get_mut(open.part) else {
             return;
         };
-        let settled = draft.settle(open.in_digest, room, self.opens_global);
+        let parsed = draft.finish(open.in_digest, can_nest, self.opens_global);
         part.body_start = cut.at.max(part.header_start);
         open.lines_before = if part.body_start > cut.at {
             cut.lines_before_line
         } else {
             cut.lines
         };
-        open.boundary = settled.boundary;
-        part.kind = settled.kind;
-        part.mime = settled.mime;
-        part.envelope = settled.envelope;
-        if settled.facts.is_some() {
-            self.facts = settled.facts;
+        open.boundary = parsed.boundary;
+        part.kind = parsed.kind;
+        part.mime = parsed.mime;
+        part.envelope = parsed.envelope;
+        if parsed.facts.is_some() {
+            self.metadata = parsed.facts;
         }
         if part.kind == PartKind::Message {
             open.has_parts = true;
@@ -359,7 +359,7 @@ impl StructureReader {
     }
 
     /// Ends all parts except the `level` outermost ones at `cut`, or at the end of their headers if that is later.
-    fn close_down_to(&mut self, level: usize, cut: Cut) {
+    fn close_down_to(&mut self, level: usize, cut: PartEnd) {
         // Ending the header of a message/rfc822 part opens another header. The depth limit bounds this loop.
         while self.in_header && self.open.len() > level {
             self.end_header(cut);
@@ -373,19 +373,19 @@ impl StructureReader {
                 continue;
             };
             if part.body_start > cut.at {
-                cut = Cut {
+                cut = PartEnd {
                     at: part.body_start,
                     lines: open.lines_before,
-                    has_rest: false,
+                    has_partial_line: false,
                     ..cut
                 };
             }
             part.body_end = cut.at;
-            let has_rest = cut.has_rest && cut.at > part.body_start;
+            let has_rest = cut.has_partial_line && cut.at > part.body_start;
             part.body_lines = cut.lines.saturating_sub(open.lines_before) + u64::from(has_rest);
             if part.kind == PartKind::Multipart && !open.has_parts {
                 part.kind = PartKind::Text;
-                become_text(&mut part.mime);
+                set_default_type(&mut part.mime);
             }
         }
     }

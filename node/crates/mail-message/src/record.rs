@@ -21,13 +21,13 @@ use crate::part::{Envelope, Part, PartKind, Structure};
 const FORMAT_VERSION: u8 = 1;
 
 /// The path of field numbers from a row to the envelope of its message: structure, parts, first part, envelope.
-const TO_ENVELOPE: [u64; 4] = [1, 1, 0, 7];
+const ENVELOPE_PATH: [u64; 4] = [1, 1, 0, 7];
 
 /// Incremented whenever the parser produces a different structure for the same bytes.
 pub const PARSER_VERSION: u32 = 4;
 
 /// The first parser version that understands a quoted Content-Transfer-Encoding.
-const READS_QUOTED_ENCODINGS: u32 = 4;
+const QUOTED_ENCODINGS_SINCE_VERSION: u32 = 4;
 
 /// A structure as it is stored.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -90,7 +90,9 @@ impl StructureRow {
         };
         let is_encrypted = |part: &Part| part.mime.subtype.eq_ignore_ascii_case(b"encrypted");
         let parts = &self.structure.parts;
-        self.parser_version < READS_QUOTED_ENCODINGS && parts.iter().any(lacks) && !parts.iter().any(is_encrypted)
+        self.parser_version < QUOTED_ENCODINGS_SINCE_VERSION
+            && parts.iter().any(lacks)
+            && !parts.iter().any(is_encrypted)
     }
 
     /// The bytes to store.
@@ -140,7 +142,7 @@ impl StructureRow {
     /// Like [`StructureRow::decode`], for the fields that it reads.
     pub fn append_envelope(bytes: &[u8], out: &mut Vec<u8>) -> Result<(), RecordError> {
         let mut decoder = Decoder::new(fields(bytes)?);
-        for number in TO_ENVELOPE {
+        for number in ENVELOPE_PATH {
             if decoder.array()?.is_none_or(|count| count <= number) {
                 return Err(RecordError::Illegal("the message has no envelope"));
             }

@@ -37,7 +37,7 @@ pub struct TextSearch {
     keys: Vec<(SearchScope, TextMatch)>,
     /// The segments still to be read, in reverse order.
     segments: Vec<Segment>,
-    current: Option<Current>,
+    current: Option<ActiveSegment>,
     offset: u64,
     /// The encoding from the last header. Structures from older parsers lack an encoding that was quoted.
     encoding: Option<TransferEncoding>,
@@ -57,7 +57,7 @@ enum Content {
 }
 
 /// The segment that is being read.
-struct Current {
+struct ActiveSegment {
     end: u64,
     is_message_header: bool,
     reader: Reader,
@@ -108,7 +108,7 @@ impl TextSearch {
             if self.is_complete() {
                 return true;
             }
-            self.piece(piece);
+            self.push_piece(piece);
         }
         self.is_complete()
     }
@@ -124,7 +124,7 @@ impl TextSearch {
         self.keys.iter().all(|(_, key)| key.is_found())
     }
 
-    fn piece(&mut self, piece: &[u8]) {
+    fn push_piece(&mut self, piece: &[u8]) {
         let mut rest = piece;
         while !rest.is_empty() {
             if self.current.as_ref().is_some_and(|current| current.end <= self.offset) {
@@ -167,7 +167,7 @@ impl TextSearch {
         };
         self.keys.iter_mut().for_each(|(_, key)| key.restart());
         let is_message_header = segment.is_message_header;
-        self.current = Some(Current {
+        self.current = Some(ActiveSegment {
             end: segment.range.end,
             is_message_header,
             reader,
@@ -183,7 +183,7 @@ impl TextSearch {
             text,
             ..
         } = self;
-        let Some(Current {
+        let Some(ActiveSegment {
             is_message_header,
             reader,
             ..
@@ -211,7 +211,7 @@ impl TextSearch {
     }
 
     fn end_current(&mut self) {
-        let Some(Current {
+        let Some(ActiveSegment {
             is_message_header,
             reader,
             ..
@@ -251,23 +251,23 @@ fn match_text(keys: &mut [(SearchScope, TextMatch)], is_message_header: bool, te
 
 fn match_field(keys: &mut [(SearchScope, TextMatch)], is_message_header: bool, field: &ScannedField) {
     let name = field.name.to_ascii_lowercase();
-    let is_of_part = name.starts_with(b"content-") || name == b"mime-version";
+    let is_mime_field = name.starts_with(b"content-") || name == b"mime-version";
     keys.iter_mut().for_each(|(_, key)| key.restart());
     for text in [
         &*String::from_utf8_lossy(&field.name),
         ": ",
         &*decode_text(&field.value),
     ] {
-        match_text(keys, is_message_header || is_of_part, text);
+        match_text(keys, is_message_header || is_mime_field, text);
     }
-    if let Some(shown) = shown_of_part(&name, &field.value) {
+    if let Some(shown) = visible_mime_value(&name, &field.value) {
         keys.iter_mut().for_each(|(_, key)| key.restart());
         match_text(keys, is_message_header, &shown);
     }
 }
 
 /// The user-visible value of a MIME field: the file name or the description. `name` is in lower case.
-fn shown_of_part(name: &[u8], value: &[u8]) -> Option<String> {
+fn visible_mime_value(name: &[u8], value: &[u8]) -> Option<String> {
     let mut budget = Budget::new(MIME_TEXT_BYTES_MAX);
     match name {
         b"content-description" => Some(decode_text(value)),
@@ -325,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn text_is_found_behind_every_encoding_and_only_where_it_counts() {
+    fn search_decodes_every_encoding_and_respects_scope() {
         use SearchScope::{Body, Text};
         let cases = [
             (Text, "GRÜSSE ONE", true),
@@ -356,14 +356,14 @@ mod tests {
     }
 
     #[test]
-    fn no_more_is_read_once_everything_is_found() {
+    fn search_stops_once_all_keys_are_found() {
         let mut search = TextSearch::new(&StructureReader::new().finish(), 0, &[(SearchScope::Text, "")]);
         assert!(search.push(b"x"));
         assert_eq!(search.finish(), [true]);
     }
 
     #[test]
-    fn the_text_is_searched_as_people_read_it() {
+    fn search_matches_the_displayed_text() {
         let long = format!("x{}Ende", "ü".repeat(5_000));
         for (kind, body, read, unread) in [
             (

@@ -72,7 +72,7 @@ impl Structure {
         }
         let root = match at {
             None => 0,
-            Some(part) => self.message_inside(part)?,
+            Some(part) => self.nested_message(part)?,
         };
         let header = self.header_range(root, prefix_len)?;
         match &section.text {
@@ -100,7 +100,7 @@ impl Structure {
         for number in rest {
             at = match self.parts.get(at)?.kind {
                 PartKind::Multipart => self.nth_child(at, *number)?,
-                PartKind::Message => self.part_of_message(self.message_inside(at)?, *number)?,
+                PartKind::Message => self.part_of_message(self.nested_message(at)?, *number)?,
                 PartKind::Text | PartKind::Basic => return None,
             };
         }
@@ -121,7 +121,7 @@ impl Structure {
     }
 
     /// The root of the message that a message/rfc822 part holds.
-    fn message_inside(&self, index: usize) -> Option<usize> {
+    fn nested_message(&self, index: usize) -> Option<usize> {
         let is_message = self.parts.get(index)?.kind == PartKind::Message;
         is_message.then(|| self.children(index).next()).flatten()
     }

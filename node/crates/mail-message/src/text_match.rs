@@ -51,7 +51,7 @@ pub struct TextMatch {
     borders: Vec<usize>,
     /// Bytes of the key that the text so far ends with.
     matched: usize,
-    is_after_blank: bool,
+    is_after_space: bool,
     found: bool,
     folded: String,
 }
@@ -67,7 +67,7 @@ impl TextMatch {
             key,
             borders,
             matched: 0,
-            is_after_blank: false,
+            is_after_space: false,
             found,
             folded: String::new(),
         }
@@ -80,7 +80,7 @@ impl TextMatch {
         }
         let mut folded = std::mem::take(&mut self.folded);
         folded.clear();
-        fold_into(text, &mut self.is_after_blank, &mut folded);
+        fold_into(text, &mut self.is_after_space, &mut folded);
         for byte in folded.bytes() {
             while self.matched > 0 && self.key.get(self.matched) != Some(&byte) {
                 self.matched = self.borders.get(self.matched - 1).copied().unwrap_or(0);
@@ -100,7 +100,7 @@ impl TextMatch {
     /// Starts a new text. No match spans this point.
     pub fn restart(&mut self) {
         self.matched = 0;
-        self.is_after_blank = false;
+        self.is_after_space = false;
     }
 
     /// Whether the key was found.
@@ -132,7 +132,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn case_does_not_count() {
+    fn matching_is_case_insensitive() {
         for (key, text) in [
             ("grün", "GRÜN"),
             ("ΟΔΟΣ", "οδος"),
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_found_over_a_restart() {
+    fn match_does_not_span_a_restart() {
         let mut search = TextMatch::new("ab");
         search.push("a");
         search.restart();
@@ -161,7 +161,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_key_is_found_where_it_is_and_only_there(key in "[abA ]{1,6}", text in "[abB \n\u{ad}]{0,40}", cut in 1_usize..8) {
+        fn key_matches_iff_text_contains_it(key in "[abA ]{1,6}", text in "[abB \n\u{ad}]{0,40}", cut in 1_usize..8) {
             let mut search = TextMatch::new(&key);
             for piece in text.chars().collect::<Vec<_>>().chunks(cut) {
                 search.push(&String::from_iter(piece));

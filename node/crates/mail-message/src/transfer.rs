@@ -37,7 +37,7 @@ pub struct TransferReader {
     bits: u32,
     bit_count: u32,
     /// Quoted-printable: bytes whose meaning depends on what follows, either a partial escape or possibly trailing whitespace.
-    held: Vec<u8>,
+    pending: Vec<u8>,
 }
 
 impl TransferReader {
@@ -48,7 +48,7 @@ impl TransferReader {
             encoding,
             bits: 0,
             bit_count: 0,
-            held: Vec::new(),
+            pending: Vec::new(),
         }
     }
 
@@ -66,9 +66,9 @@ impl TransferReader {
     pub fn finish(self, out: &mut Vec<u8>) {
         // At the end of the input, whitespace is the sender's padding, and a lone equals sign is a soft line break.
         let word = self.encoding == TransferEncoding::QuotedWord;
-        let is_escape = self.held.len() > 1 && self.held.first() == Some(&b'=');
+        let is_escape = self.pending.len() > 1 && self.pending.first() == Some(&b'=');
         if word || is_escape {
-            out.extend_from_slice(&self.held);
+            out.extend_from_slice(&self.pending);
         }
     }
 
@@ -96,20 +96,20 @@ impl TransferReader {
     }
 
     fn quoted(&mut self, byte: u8, has_lines: bool, out: &mut Vec<u8>) {
-        if self.held.first() == Some(&b'=') {
+        if self.pending.first() == Some(&b'=') {
             return self.escaped(byte, has_lines, out);
         }
         match byte {
             b'\n' if has_lines => {
-                let had_cr = self.held.last() == Some(&b'\r');
-                self.held.clear();
+                let had_cr = self.pending.last() == Some(&b'\r');
+                self.pending.clear();
                 out.extend_from_slice(if had_cr { b"\r\n" } else { b"\n" });
             }
-            b' ' | b'\t' | b'\r' if has_lines && self.held.len() < BLANKS_HELD_MAX => self.held.push(byte),
+            b' ' | b'\t' | b'\r' if has_lines && self.pending.len() < BLANKS_HELD_MAX => self.pending.push(byte),
             _ => {
-                out.append(&mut self.held);
+                out.append(&mut self.pending);
                 if byte == b'=' {
-                    self.held.push(byte)
+                    self.pending.push(byte)
                 } else {
                     out.push(byte)
                 }
@@ -119,22 +119,22 @@ impl TransferReader {
 
     /// Handles a byte within an escape that began with `=`.
     fn escaped(&mut self, byte: u8, has_lines: bool, out: &mut Vec<u8>) {
-        let second = self.held.get(1).copied();
+        let second = self.pending.get(1).copied();
         match (second, byte) {
-            (None | Some(b' ' | b'\t' | b'\r'), b'\n') if has_lines => self.held.clear(),
+            (None | Some(b' ' | b'\t' | b'\r'), b'\n') if has_lines => self.pending.clear(),
             (None | Some(b' ' | b'\t' | b'\r'), b' ' | b'\t' | b'\r')
-                if has_lines && self.held.len() < BLANKS_HELD_MAX =>
+                if has_lines && self.pending.len() < BLANKS_HELD_MAX =>
             {
-                self.held.push(byte);
+                self.pending.push(byte);
             }
-            (None, _) if hex_digit(byte).is_some() => self.held.push(byte),
+            (None, _) if hex_digit(byte).is_some() => self.pending.push(byte),
             (Some(high), _) if hex_digit(high).is_some() && hex_digit(byte).is_some() => {
                 let (high, low) = (hex_digit(high).unwrap_or(0), hex_digit(byte).unwrap_or(0));
-                self.held.clear();
+                self.pending.clear();
                 out.push(high << 4 | low);
             }
             _ => {
-                out.append(&mut self.held);
+                out.append(&mut self.pending);
                 self.quoted(byte, has_lines, out);
             }
         }
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn bodies_decode_the_same_whole_and_in_pieces() {
+    fn decoding_is_independent_of_chunking() {
         use TransferEncoding::{Base64, QuotedPrintable};
         let cases: [(TransferEncoding, &[u8], &[u8]); 14] = [
             (Base64, b"SGVsbG8=", b"Hello"),
@@ -185,12 +185,12 @@ mod tests {
     }
 
     #[test]
-    fn endless_blanks_are_not_held() {
+    fn long_whitespace_runs_are_not_buffered() {
         let mut reader = TransferReader::new(TransferEncoding::QuotedPrintable);
         let mut out = Vec::new();
         for _ in 0..100 {
             reader.push(&[b' '; 1_000], &mut out);
-            assert!(reader.held.len() <= BLANKS_HELD_MAX);
+            assert!(reader.pending.len() <= BLANKS_HELD_MAX);
         }
     }
 }

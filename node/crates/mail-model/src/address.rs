@@ -140,9 +140,9 @@ pub(crate) fn split(text: &str) -> Result<(String, Domain), InvalidAddress> {
 
 /// Removes the backslash escapes from the content of a quoted string.
 fn unescaped(quoted: &str) -> String {
-    let mut letters = quoted.chars();
-    let next = || match letters.next() {
-        Some('\\') => letters.next(),
+    let mut chars = quoted.chars();
+    let next = || match chars.next() {
+        Some('\\') => chars.next(),
         letter => letter,
     };
     std::iter::from_fn(next).collect()
@@ -159,7 +159,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn case_and_script_do_not_tell_addresses_apart() {
+    fn case_and_idn_form_are_normalized() {
         assert_eq!(
             Address::new("Ann@Example.ORG").unwrap(),
             Address::new("ann@example.org.").unwrap()
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn quotes_do_not_tell_addresses_apart() {
+    fn quoted_local_part_equals_its_unquoted_form() {
         for (quoted, local) in [("\"a..b\"", "a..b"), ("\"a\\\"b\"", "a\"b"), ("\"a@b\"", "a@b")] {
             let address = Address::new(&format!("{quoted}@example.org")).unwrap();
             assert_eq!(address.local(), local);
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn odd_addresses_are_refused() {
+    fn invalid_addresses_are_rejected() {
         for text in [
             "",
             "ann",
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn a_detail_is_what_follows_the_first_plus() {
+    fn detail_is_split_at_the_first_plus() {
         let address = Address::new("ann+lists+x@example.org").unwrap();
         let (base, detail) = address.split_detail().unwrap();
         assert_eq!((base.to_string().as_str(), detail), ("ann@example.org", "lists+x"));

@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn the_day_of_a_message_is_that_of_its_own_zone() {
+    fn calendar_date_uses_the_time_zone_of_the_message() {
         assert_eq!(Some(day(0, -60)), CalendarDate::new(1969, 12, 31));
         assert_eq!(Some(day(0, 0)), CalendarDate::new(1970, 1, 1));
     }

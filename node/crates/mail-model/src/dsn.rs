@@ -45,7 +45,7 @@ pub struct RecipientDsn {
 impl RecipientDsn {
     /// The events that the sender is notified of. Without `NOTIFY`, these are failure and delay (RFC 3461 4.1).
     #[must_use]
-    pub fn wanted(&self) -> Notify {
+    pub fn effective_notify(&self) -> Notify {
         self.notify.unwrap_or(Notify {
             success: false,
             failure: true,
@@ -113,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_original_recipient_is_ascii_and_reads_back() {
+    fn original_recipient_encodes_as_ascii_and_round_trips() {
         for (address, original) in [
             ("Ann+x@a.org", "rfc822;Ann+x@a.org"),
             ("j\u{f6}rg+x@a.org", r"utf-8;j\x{F6}rg\x{2B}x@a.org"),

@@ -79,7 +79,7 @@ impl EntryName {
     }
 
     /// The names of its ancestors, nearest first.
-    pub fn above(&self) -> impl Iterator<Item = &str> {
+    pub fn ancestors(&self) -> impl Iterator<Item = &str> {
         let ends = self.0.rmatch_indices('/').filter(|(at, _)| *at > 0);
         ends.map(|(at, _)| &self.0[..at])
     }

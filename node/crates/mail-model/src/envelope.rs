@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn a_local_part_is_quoted_where_it_must_be() {
+    fn local_part_is_quoted_only_if_necessary() {
         assert_eq!(mailbox("a.b+c", domain()).to_string(), "a.b+c@example.org");
         assert_eq!(mailbox("a \"b\\", domain()).to_string(), "\"a \\\"b\\\\\"@example.org");
         assert_eq!(mailbox("a..b", domain()).to_string(), "\"a..b\"@example.org");
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_the_directory_can_hold_becomes_an_address() {
+    fn only_mailboxes_with_a_domain_convert_to_addresses() {
         let address = mailbox("Ann", domain()).address().unwrap();
         assert_eq!(address.to_string(), "ann@example.org");
         assert_eq!(

@@ -186,7 +186,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_read_in_any_case() {
+    fn flag_names_are_case_insensitive() {
         assert_eq!(SystemFlags::by_name("\\sEEn"), Some(SystemFlags::SEEN));
         assert_eq!(SystemFlags::by_name("\\Recent"), None);
     }
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn a_set_holds_a_keyword_once() {
+    fn flag_set_deduplicates_keywords() {
         let mut set = FlagSet::from(SystemFlags::SEEN | SystemFlags::DRAFT);
         set.add_keyword(Keyword::new("Work").unwrap());
         set.add_keyword(Keyword::new("WORK").unwrap());

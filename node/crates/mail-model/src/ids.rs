@@ -166,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn text_of_a_random_id_reads_back() {
+    fn random_id_round_trips_through_text() {
         let id = NodeId(*b"\x00\x11\x22\x33\x44\x55\x66\x77\x88\x99\xaa\xbb\xcc\xdd\xee\xff");
         assert_eq!(id.to_string(), "00112233-4455-6677-8899-aabbccddeeff");
         assert_eq!(id.to_string().parse(), Ok(id));
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn other_texts_are_refused() {
+    fn malformed_ids_are_rejected() {
         for text in [
             "",
             "00112233-4455-6677-8899-aabbccddeef",
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_keep_their_value_when_stored() {
+    fn ids_round_trip_through_cbor() {
         let blob = BlobId {
             group: GroupId(7),
             index: LogIndex(u64::MAX),

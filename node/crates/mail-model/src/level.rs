@@ -97,7 +97,7 @@ impl Level {
 
     /// From this level on, a full account accepts a limited amount of sent mail, and the data left behind by deleted mail is
     /// bounded.
-    pub const BOUNDED_REMAINS: Self = Self(4);
+    pub const BOUNDED_DELETION_RECORDS: Self = Self(4);
 
     /// From this level on, groups share read confirmations and roll calls, and an APPEND can claim `\Recent` itself.
     pub const SHARED_FRAMES: Self = Self(4);
@@ -139,7 +139,7 @@ impl Level {
 
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
-    pub const KNOWN: Self = Self(LEVELS.len() as u32 - 1);
+    pub const MAX_SUPPORTED: Self = Self(LEVELS.len() as u32 - 1);
 
     /// The description of the level. `None` if it is newer than this release.
     #[must_use]
@@ -205,15 +205,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_program_knows_its_levels_and_none_above() {
-        let known = (0..=Level::KNOWN.0).map(Level);
+    fn level_info_exists_only_for_supported_levels() {
+        let known = (0..=Level::MAX_SUPPORTED.0).map(Level);
         assert!(known.into_iter().all(|level| level.info().is_some()));
-        assert_eq!(Level::KNOWN.next().info(), None);
+        assert_eq!(Level::MAX_SUPPORTED.next().info(), None);
         assert_eq!(Level(u32::MAX).next(), Level(u32::MAX));
     }
 
     #[test]
-    fn a_mark_names_the_release_that_an_older_program_does_not_know() {
+    fn level_mark_names_the_required_release() {
         let mark = LevelMark {
             level: Level(7),
             program: "3.1.0".to_owned(),

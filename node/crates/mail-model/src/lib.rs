@@ -35,6 +35,6 @@ pub use message::{EmailId, InternalDate, ModSeq, SeqNum, ThreadId, Uid, UidValid
 pub use order::{SortCriterion, SortKey, ThreadToken, Threading};
 pub use position::{EntryId, LogPosition};
 pub use quorum::{Votes, is_majority};
-pub use raise::{NotRaised, may_raise};
+pub use raise::{RaiseLevelError, may_raise};
 pub use ranges::NumberRanges;
 pub use sasl::{LoginExchange, LoginStep, PlainCredentials, SaslError, Secret, login_text, read_plain};

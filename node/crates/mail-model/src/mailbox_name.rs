@@ -202,7 +202,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn inbox_is_one_name_in_any_case_and_nothing_else_is() {
+    fn only_inbox_is_case_insensitive() {
         assert!(MailboxName::new("iNbOx").unwrap().is_inbox());
         assert_eq!(MailboxName::new("inbox/Work").unwrap().as_str(), "INBOX/Work");
         assert_eq!(MailboxName::new("Work/inbox").unwrap().as_str(), "Work/inbox");
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn names_that_look_alike_are_one_name() {
+    fn names_are_normalized_to_nfc() {
         assert_eq!(
             MailboxName::new("Caf\u{65}\u{301}").unwrap(),
             MailboxName::new("Caf\u{e9}").unwrap()
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn odd_names_are_refused() {
+    fn invalid_names_are_rejected() {
         let deep = vec!["a"; DEPTH_MAX + 1].join("/");
         let long = "x".repeat(NAME_BYTES_MAX + 1);
         let cases = [
@@ -237,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tree_of_names() {
+    fn hierarchy_operations_follow_the_separator() {
         let name = MailboxName::new("a/b c/d/").unwrap();
         assert_eq!(name.leaf(), "d");
         let parent = name.parent().unwrap();

@@ -127,7 +127,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_number_that_exists_is_not_zero() {
+    fn protocol_numbers_are_never_zero() {
         assert_eq!(Uid::new(0), None);
         assert_eq!(Uid::new(7).map(Uid::get), Some(7));
         assert_eq!(Uid::MAX.next(), None);

@@ -26,7 +26,7 @@ pub struct EntryId {
 impl EntryId {
     /// Whether one leader wrote both entries in one term.
     #[must_use]
-    pub fn has_leader_of(self, other: Self) -> bool {
+    pub fn has_same_leader_and_term(self, other: Self) -> bool {
         (self.term, self.leader) == (other.term, other.leader)
     }
 }

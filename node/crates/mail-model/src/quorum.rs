@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn more_than_half_of_the_voters_decide_and_learners_do_not_count() {
+    fn quorum_is_a_majority_of_voters_and_ignores_learners() {
         let of = |agree: usize, voters: usize| {
             let voters = (0..voters).map(move |voter| (Votes::BOTH, voter < agree));
             is_majority(voters.chain([(Votes::NONE, true), (Votes::NONE, false)]))
@@ -51,7 +51,7 @@ mod tests {
     }
 
     #[test]
-    fn while_members_change_the_old_and_the_new_ones_decide_together() {
+    fn joint_consensus_needs_both_majorities() {
         let new = Votes { old: false, new: true };
         // Growing from two voters to three: both old voters are needed.
         let members = |first, second, third| [(Votes::BOTH, first), (Votes::BOTH, second), (new, third)];

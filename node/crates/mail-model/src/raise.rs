@@ -4,7 +4,7 @@ use crate::{GroupId, Level, NodeId};
 
 /// Why a cluster's level cannot be raised.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum NotRaised {
+pub enum RaiseLevelError {
     /// Levels cannot be skipped, and the requested one is not the next.
     NotTheNext,
     /// Some nodes or groups are not ready. At least one of the lists is non-empty.
@@ -26,18 +26,18 @@ pub fn may_raise(
     nodes: impl Iterator<Item = (NodeId, Option<Level>)>,
     groups: impl Iterator<Item = (GroupId, Level)>,
     to: Level,
-) -> Result<(), NotRaised> {
+) -> Result<(), RaiseLevelError> {
     if to != cluster.next() {
-        return Err(NotRaised::NotTheNext);
+        return Err(RaiseLevelError::NotTheNext);
     }
-    let nodes = nodes.filter(|(_, knows)| knows.is_none_or(|knows| knows < to));
+    let nodes = nodes.filter(|(_, supported)| supported.is_none_or(|supported| supported < to));
     let groups = groups.filter(|(_, level)| *level < cluster);
     let nodes: Vec<NodeId> = nodes.map(|(node, _)| node).collect();
     let groups: Vec<GroupId> = groups.map(|(group, _)| group).collect();
     if nodes.is_empty() && groups.is_empty() {
         return Ok(());
     }
-    Err(NotRaised::HeldBack { nodes, groups })
+    Err(RaiseLevelError::HeldBack { nodes, groups })
 }
 
 #[cfg(test)]
@@ -49,19 +49,19 @@ mod tests {
     }
 
     /// From level 1, with nodes and groups numbered from 1.
-    fn raise(knows: &[Option<u32>], at: &[u32], to: u32) -> Result<(), NotRaised> {
+    fn raise(knows: &[Option<u32>], at: &[u32], to: u32) -> Result<(), RaiseLevelError> {
         let nodes = (1..).map(node).zip(knows.iter().map(|knows| knows.map(Level)));
         let groups = (1..).map(GroupId).zip(at.iter().copied().map(Level));
         may_raise(Level(1), nodes, groups, Level(to))
     }
 
     #[test]
-    fn every_node_knows_the_next_level_and_every_group_is_at_the_present_one() {
+    fn raise_requires_all_nodes_and_groups_to_be_ready() {
         assert_eq!(raise(&[Some(2), Some(3)], &[1, 1], 2), Ok(()));
         let held_back = |nodes: &[u8], groups: &[u32]| {
             let nodes = nodes.iter().copied().map(node).collect();
             let groups = groups.iter().copied().map(GroupId).collect();
-            Err(NotRaised::HeldBack { nodes, groups })
+            Err(RaiseLevelError::HeldBack { nodes, groups })
         };
         assert_eq!(raise(&[Some(2), Some(1), None], &[1, 1], 2), held_back(&[2, 3], &[]));
         assert_eq!(raise(&[Some(2)], &[1, 0, 0], 2), held_back(&[], &[2, 3]));
@@ -69,14 +69,14 @@ mod tests {
     }
 
     #[test]
-    fn no_level_is_left_out_or_comes_again() {
+    fn levels_cannot_be_skipped_or_repeated() {
         for to in [0, 1, 3] {
-            assert_eq!(raise(&[Some(9)], &[1], to), Err(NotRaised::NotTheNext), "{to}");
+            assert_eq!(raise(&[Some(9)], &[1], to), Err(RaiseLevelError::NotTheNext), "{to}");
         }
     }
 
     #[test]
-    fn a_group_that_is_ahead_holds_nobody_back() {
+    fn group_at_a_higher_level_does_not_block_a_raise() {
         // A directory that was recovered from an older copy has forgotten that the cluster was raised.
         assert_eq!(raise(&[Some(2)], &[2], 2), Ok(()));
     }

@@ -175,7 +175,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_password_is_the_same_in_the_charset_of_older_programs() {
+    fn windows_1252_password_equals_its_utf8_form() {
         assert_eq!(read_plain(b"\0ann\0gr\xFCn\x80").unwrap().password.expose(), "grün€");
         assert_eq!(login_text("grün€".as_bytes()), "grün€");
     }
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn odd_plain_responses_are_refused() {
+    fn malformed_plain_responses_are_rejected() {
         let long = format!("\0ann\0{}", "x".repeat(SASL_TEXT_BYTES_MAX + 1));
         let cases: [(&[u8], SaslError); 6] = [
             (b"", SaslError::Form),
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn login_asks_for_name_and_password_and_then_no_more() {
+    fn login_ends_after_name_and_password() {
         let mut exchange = LoginExchange::new();
         assert_eq!(exchange.challenge(), "Username:");
         assert_eq!(exchange.answer(b"ann"), Ok(LoginStep::Challenge));

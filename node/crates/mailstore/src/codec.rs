@@ -27,7 +27,7 @@ impl CodecError {
 }
 
 /// Writes the version byte and `value`.
-pub(crate) fn seal<T: Encode<()>>(value: &T) -> Vec<u8> {
+pub(crate) fn encode<T: Encode<()>>(value: &T) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(128);
     bytes.push(VERSION);
     minicbor::encode(value, &mut bytes).expect("writing to a vector cannot fail, and our encoders are infallible");
@@ -35,7 +35,7 @@ pub(crate) fn seal<T: Encode<()>>(value: &T) -> Vec<u8> {
 }
 
 /// Decodes the output of [`encode`].
-pub(crate) fn open<T: for<'b> Decode<'b, ()>>(what: &'static str, bytes: &[u8]) -> Result<T, CodecError> {
+pub(crate) fn decode<T: for<'b> Decode<'b, ()>>(what: &'static str, bytes: &[u8]) -> Result<T, CodecError> {
     match bytes.split_first() {
         Some((&VERSION, body)) => Decoder::new(body)
             .decode()
@@ -51,14 +51,14 @@ mod tests {
 
     #[test]
     fn an_unknown_version_is_an_error() {
-        assert_eq!(open::<u32>("a number", &seal(&7_u32)), Ok(7));
+        assert_eq!(decode::<u32>("a number", &encode(&7_u32)), Ok(7));
         assert!(
-            open::<u32>("a number", &[2, 7])
+            decode::<u32>("a number", &[2, 7])
                 .unwrap_err()
                 .cause
                 .contains("version 2")
         );
-        assert!(open::<u32>("a number", &[]).is_err());
-        assert!(open::<u32>("a number", &[VERSION]).is_err());
+        assert!(decode::<u32>("a number", &[]).is_err());
+        assert!(decode::<u32>("a number", &[VERSION]).is_err());
     }
 }

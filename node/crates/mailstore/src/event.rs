@@ -29,10 +29,10 @@ pub struct AccountEvent {
 
 impl AccountEvent {
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
-        codec::seal(self)
+        codec::encode(self)
     }
 
     pub(crate) fn from_bytes(bytes: &[u8]) -> Result<Self, CodecError> {
-        codec::open("account event", bytes)
+        codec::decode("account event", bytes)
     }
 }

@@ -41,7 +41,7 @@ pub fn record(kind: u8, bytes: &[u8]) {
     READERS[usize::from(kind) % READERS.len()](bytes);
 }
 
-fn twice<T: Encode<()> + for<'b> Decode<'b, ()>>(bytes: &[u8]) {
+fn round_trip<T: Encode<()> + for<'b> Decode<'b, ()>>(bytes: &[u8]) {
     if let Ok(value) = codec::open::<T>("fuzzed", bytes) {
         let once = codec::seal(&value);
         let again: T = codec::open("fuzzed", &once).expect("what was written can be read");

@@ -12,7 +12,7 @@ use mail_model::{AccountId, EntryName, LogIndex, MailboxId, ModSeq, Uid};
 use replication::KeyRange;
 
 use crate::id::{DeliveryId, DeliveryKey, SenderToken, ThreadKey, UploadId};
-use crate::record::{Lane, OutboundName};
+use crate::record::{OutboundRowId, SubQueue};
 
 /// Builds a key from its table and parts.
 struct Key(Vec<u8>);
@@ -36,20 +36,20 @@ impl Key {
         self.bytes(&number.to_be_bytes())
     }
 
-    fn lane(lane: Lane) -> Self {
+    fn sub_queue(lane: SubQueue) -> Self {
         let (kind, node) = match lane {
-            Lane::AnySender => (0, [0; 16]),
-            Lane::For(node) => (1, node.0),
-            Lane::ClaimedBy(node) => (2, node.0),
+            SubQueue::AnySender => (0, [0; 16]),
+            SubQueue::For(node) => (1, node.0),
+            SubQueue::ClaimedBy(node) => (2, node.0),
         };
         Self::table(tables::SUB_QUEUE).bytes(&[kind]).bytes(&node)
     }
 
-    fn outbound_message(self, name: OutboundName) -> Self {
+    fn outbound_message(self, name: OutboundRowId) -> Self {
         self.number(name.queued_ms).bytes(&name.delivery.0)
     }
 
-    fn outbound_row(self, name: OutboundName) -> Self {
+    fn outbound_row(self, name: OutboundRowId) -> Self {
         self.outbound_message(name).bytes(&name.number.to_be_bytes())
     }
 
@@ -108,7 +108,9 @@ pub(crate) fn mailbox_of(key: &[u8]) -> Option<MailboxId> {
 
 /// The mailbox called `leaf` below `parent`; parent 0 is the top.
 pub(crate) fn name(account: AccountId, parent: MailboxId, leaf: &str) -> Vec<u8> {
-    Key::mailbox(AccountTable::Name, account, parent).bytes(leaf.as_bytes()).0
+    Key::mailbox(AccountTable::Name, account, parent)
+        .bytes(leaf.as_bytes())
+        .0
 }
 
 pub(crate) fn children(account: AccountId, parent: MailboxId) -> KeyRange {
@@ -120,7 +122,9 @@ pub(crate) fn names(account: AccountId) -> KeyRange {
 }
 
 pub(crate) fn subscription(account: AccountId, name: &str) -> Vec<u8> {
-    Key::account(AccountTable::Subscription, account).bytes(name.as_bytes()).0
+    Key::account(AccountTable::Subscription, account)
+        .bytes(name.as_bytes())
+        .0
 }
 
 pub(crate) fn subscriptions(account: AccountId) -> KeyRange {
@@ -174,7 +178,10 @@ pub(crate) fn uid_of(key: &[u8]) -> Option<Uid> {
 }
 
 pub(crate) fn change(account: AccountId, mailbox: MailboxId, modseq: ModSeq, uid: Uid) -> Vec<u8> {
-    Key::mailbox(AccountTable::Change, account, mailbox).number(modseq.0).uid(uid.get()).0
+    Key::mailbox(AccountTable::Change, account, mailbox)
+        .number(modseq.0)
+        .uid(uid.get())
+        .0
 }
 
 /// Changes from (`modseq`, `uid`) on.
@@ -208,7 +215,7 @@ pub(crate) fn tombstones(account: AccountId, mailbox: MailboxId) -> KeyRange {
 }
 
 /// A message that the change `modseq` expunged, while its body is retained.
-pub(crate) fn kept(account: AccountId, modseq: ModSeq, mailbox: MailboxId, uid: Uid) -> Vec<u8> {
+pub(crate) fn retained(account: AccountId, modseq: ModSeq, mailbox: MailboxId, uid: Uid) -> Vec<u8> {
     Key::account(AccountTable::RetainedBody, account)
         .number(modseq.0)
         .number(mailbox.0)
@@ -217,7 +224,7 @@ pub(crate) fn kept(account: AccountId, modseq: ModSeq, mailbox: MailboxId, uid: 
 }
 
 /// Retained expunged messages from the change `modseq` on.
-pub(crate) fn kept_since(account: AccountId, modseq: ModSeq) -> KeyRange {
+pub(crate) fn retained_since(account: AccountId, modseq: ModSeq) -> KeyRange {
     let from = Key::account(AccountTable::RetainedBody, account).number(modseq.0).0;
     KeyRange {
         from,
@@ -225,25 +232,28 @@ pub(crate) fn kept_since(account: AccountId, modseq: ModSeq) -> KeyRange {
     }
 }
 
-pub(crate) fn kept_of(key: &[u8]) -> Option<(ModSeq, MailboxId, Uid)> {
+pub(crate) fn retained_of(key: &[u8]) -> Option<(ModSeq, MailboxId, Uid)> {
     let uid = Uid::new(u32::from_be_bytes(key.get(25..29)?.try_into().ok()?))?;
     Some((ModSeq(number_at(key, 9)?), MailboxId(number_at(key, 17)?), uid))
 }
 
-pub(crate) fn remains(account: AccountId) -> Vec<u8> {
+pub(crate) fn deletion_counters(account: AccountId) -> Vec<u8> {
     Key::account(AccountTable::TombstoneTotal, account).0
 }
 
 /// A tombstone without a body. An account numbers them in the order in which their bodies were released.
-pub(crate) fn bare(account: AccountId, number: u64) -> Vec<u8> {
+pub(crate) fn bare_tombstone(account: AccountId, number: u64) -> Vec<u8> {
     Key::account(AccountTable::BodylessTombstone, account).number(number).0
 }
 
-pub(crate) fn bares(account: AccountId, numbers: Range<u64>) -> KeyRange {
-    KeyRange::new(bare(account, numbers.start), bare(account, numbers.end))
+pub(crate) fn bare_tombstones(account: AccountId, numbers: Range<u64>) -> KeyRange {
+    KeyRange::new(
+        bare_tombstone(account, numbers.start),
+        bare_tombstone(account, numbers.end),
+    )
 }
 
-pub(crate) fn bare_of(key: &[u8]) -> Option<u64> {
+pub(crate) fn bare_tombstone_of(key: &[u8]) -> Option<u64> {
     number_at(key, 9)
 }
 
@@ -262,12 +272,17 @@ pub(crate) fn deletions_since(account: AccountId, modseq: ModSeq) -> KeyRange {
 
 /// The change in the key of a deletion; `None` for any other key.
 pub(crate) fn deletion_of(key: &[u8]) -> Option<ModSeq> {
-    number_at(key, 9).filter(|_| key[0] == AccountTable::Deletion.prefix()).map(ModSeq)
+    number_at(key, 9)
+        .filter(|_| key[0] == AccountTable::Deletion.prefix())
+        .map(ModSeq)
 }
 
 /// A message that the change `modseq` expunged, while it is retained for undelete.
 pub(crate) fn deleted_message(account: AccountId, modseq: ModSeq, uid: Uid) -> Vec<u8> {
-    Key::account(AccountTable::DeletedMessage, account).number(modseq.0).uid(uid.get()).0
+    Key::account(AccountTable::DeletedMessage, account)
+        .number(modseq.0)
+        .uid(uid.get())
+        .0
 }
 
 /// Those from the UID `from` on.
@@ -326,7 +341,10 @@ pub(crate) fn due(due_ms: u64, what: &[u8]) -> Vec<u8> {
 
 /// What is due by `now_ms`.
 pub(crate) fn due_by(now_ms: u64) -> KeyRange {
-    KeyRange::new(Key::table(tables::DUE).0, Key::table(tables::DUE).number(now_ms.saturating_add(1)).0)
+    KeyRange::new(
+        Key::table(tables::DUE).0,
+        Key::table(tables::DUE).number(now_ms.saturating_add(1)).0,
+    )
 }
 
 pub(crate) fn due_of(key: &[u8]) -> &[u8] {
@@ -338,7 +356,10 @@ pub(crate) fn body(body: LogIndex) -> Vec<u8> {
 }
 
 pub(crate) fn bodies_from(body: LogIndex) -> KeyRange {
-    KeyRange::new(Key::table(tables::BODY).number(body.0).0, Key::table(tables::BODY + 1).0)
+    KeyRange::new(
+        Key::table(tables::BODY).number(body.0).0,
+        Key::table(tables::BODY + 1).0,
+    )
 }
 
 pub(crate) fn structure(body: LogIndex) -> Vec<u8> {
@@ -351,7 +372,10 @@ pub(crate) fn piece(piece: LogIndex) -> Vec<u8> {
 }
 
 pub(crate) fn pieces_from(piece: LogIndex) -> KeyRange {
-    KeyRange::new(Key::table(tables::PIECE).number(piece.0).0, Key::table(tables::PIECE + 1).0)
+    KeyRange::new(
+        Key::table(tables::PIECE).number(piece.0).0,
+        Key::table(tables::PIECE + 1).0,
+    )
 }
 
 /// The log index in the key of a body or piece.
@@ -389,7 +413,9 @@ pub(crate) fn reply(account: AccountId, slot: u32) -> Vec<u8> {
 }
 
 pub(crate) fn uidl(account: AccountId, mailbox: MailboxId, uidl: &str) -> Vec<u8> {
-    Key::mailbox(AccountTable::Uidl, account, mailbox).bytes(uidl.as_bytes()).0
+    Key::mailbox(AccountTable::Uidl, account, mailbox)
+        .bytes(uidl.as_bytes())
+        .0
 }
 
 pub(crate) fn uidls(account: AccountId, mailbox: MailboxId) -> KeyRange {
@@ -405,7 +431,7 @@ pub(crate) fn queued(key: DeliveryKey, delivery: DeliveryId) -> Vec<u8> {
 }
 
 /// All queued deliveries with the delivery key `key`.
-pub(crate) fn queued_like(key: DeliveryKey) -> KeyRange {
+pub(crate) fn queued_with_key(key: DeliveryKey) -> KeyRange {
     Key::table(tables::QUEUED).bytes(&key.0).range()
 }
 
@@ -415,11 +441,15 @@ pub(crate) fn all_queued() -> KeyRange {
 
 /// Key and transaction in the key of a queued delivery.
 pub(crate) fn queued_of(key: &[u8]) -> Option<(DeliveryKey, DeliveryId)> {
-    names_at(key, 1)
+    ids_at(key, 1)
 }
 
 pub(crate) fn queue_due(next_ms: u64, key: DeliveryKey, delivery: DeliveryId) -> Vec<u8> {
-    Key::table(tables::QUEUE_DUE).number(next_ms).bytes(&key.0).bytes(&delivery.0).0
+    Key::table(tables::QUEUE_DUE)
+        .number(next_ms)
+        .bytes(&key.0)
+        .bytes(&delivery.0)
+        .0
 }
 
 /// The queued deliveries that are due by `now_ms` and sort after `after`, which is a key of this table.
@@ -437,10 +467,10 @@ pub(crate) fn queue_due_by(now_ms: u64, after: Option<&[u8]>) -> KeyRange {
 
 /// Key and transaction in the key of a due row of the queue.
 pub(crate) fn queue_due_of(key: &[u8]) -> Option<(DeliveryKey, DeliveryId)> {
-    names_at(key, 9)
+    ids_at(key, 9)
 }
 
-fn names_at(key: &[u8], at: usize) -> Option<(DeliveryKey, DeliveryId)> {
+fn ids_at(key: &[u8], at: usize) -> Option<(DeliveryKey, DeliveryId)> {
     let part = |from: usize| key.get(from..from + 16)?.try_into().ok();
     Some((DeliveryKey(part(at)?), DeliveryId(part(at + 16)?)))
 }
@@ -450,7 +480,7 @@ pub(crate) fn outbound_summary() -> Vec<u8> {
 }
 
 /// The message that a row belongs to.
-pub(crate) fn outbound_message(name: OutboundName) -> Vec<u8> {
+pub(crate) fn outbound_message(name: OutboundRowId) -> Vec<u8> {
     Key::table(tables::OUTBOUND_MESSAGE).outbound_message(name).0
 }
 
@@ -458,7 +488,7 @@ pub(crate) fn outbound_messages() -> KeyRange {
     Key::table(tables::OUTBOUND_MESSAGE).range()
 }
 
-pub(crate) fn outbound_row(name: OutboundName) -> Vec<u8> {
+pub(crate) fn outbound_row(name: OutboundRowId) -> Vec<u8> {
     Key::table(tables::OUTBOUND_ROW).outbound_row(name).0
 }
 
@@ -471,40 +501,40 @@ pub(crate) fn outbound_rows_from(queued_ms: u64) -> KeyRange {
 }
 
 /// The id in the key of an outbound row, or of an undeliverable message.
-pub(crate) fn outbound_name_of(key: &[u8]) -> Option<OutboundName> {
-    outbound_name_at(key, 1)
+pub(crate) fn outbound_id_of(key: &[u8]) -> Option<OutboundRowId> {
+    outbound_id_at(key, 1)
 }
 
-pub(crate) fn lane_entry(lane: Lane, due_ms: u64, name: OutboundName) -> Vec<u8> {
-    Key::lane(lane).number(due_ms).outbound_row(name).0
+pub(crate) fn sub_queue_entry(lane: SubQueue, due_ms: u64, name: OutboundRowId) -> Vec<u8> {
+    Key::sub_queue(lane).number(due_ms).outbound_row(name).0
 }
 
 /// The entries of a sub-queue that are due from `due_ms` on.
-pub(crate) fn lane_from(lane: Lane, due_ms: u64) -> KeyRange {
+pub(crate) fn sub_queue_from(lane: SubQueue, due_ms: u64) -> KeyRange {
     KeyRange {
-        from: Key::lane(lane).number(due_ms).0,
-        to: Key::lane(lane).range().to,
+        from: Key::sub_queue(lane).number(due_ms).0,
+        to: Key::sub_queue(lane).range().to,
     }
 }
 
-pub(crate) fn lanes() -> KeyRange {
+pub(crate) fn sub_queues() -> KeyRange {
     Key::table(tables::SUB_QUEUE).range()
 }
 
 /// The due time and row id in the key of a sub-queue entry.
-pub(crate) fn lane_entry_of(key: &[u8]) -> Option<(u64, OutboundName)> {
-    Some((number_at(key, 18)?, outbound_name_at(key, 26)?))
+pub(crate) fn sub_queue_entry_of(key: &[u8]) -> Option<(u64, OutboundRowId)> {
+    Some((number_at(key, 18)?, outbound_id_at(key, 26)?))
 }
 
-fn outbound_name_at(key: &[u8], at: usize) -> Option<OutboundName> {
-    Some(OutboundName {
+fn outbound_id_at(key: &[u8], at: usize) -> Option<OutboundRowId> {
+    Some(OutboundRowId {
         queued_ms: number_at(key, at)?,
         delivery: DeliveryId(key.get(at + 8..at + 24)?.try_into().ok()?),
         number: u16::from_be_bytes(key.get(at + 24..at + 26)?.try_into().ok()?),
     })
 }
 
-pub(crate) fn undeliverable(name: OutboundName) -> Vec<u8> {
+pub(crate) fn undeliverable(name: OutboundRowId) -> Vec<u8> {
     Key::table(tables::UNDELIVERABLE).outbound_row(name).0
 }
 
@@ -528,7 +558,7 @@ pub(crate) fn stored_sender_of(key: &[u8]) -> Option<SenderToken> {
     key.get(1..)?.try_into().ok().map(SenderToken)
 }
 
-pub(crate) fn taken(key: DeliveryKey) -> Vec<u8> {
+pub(crate) fn outbound_dedup(key: DeliveryKey) -> Vec<u8> {
     Key::table(tables::OUTBOUND_ACCEPTED).bytes(&key.0).0
 }
 
@@ -539,7 +569,9 @@ pub(crate) fn allowance(originator: &[u8]) -> Vec<u8> {
 
 /// A metadata entry. Mailbox 0 stands for the server.
 pub(crate) fn entry(account: AccountId, mailbox: MailboxId, name: &EntryName) -> Vec<u8> {
-    Key::mailbox(AccountTable::Entry, account, mailbox).bytes(name.as_str().as_bytes()).0
+    Key::mailbox(AccountTable::Entry, account, mailbox)
+        .bytes(name.as_str().as_bytes())
+        .0
 }
 
 /// The entries of one mailbox, or of all.
@@ -591,7 +623,7 @@ mod tests {
     const BOX: MailboxId = MailboxId(3);
 
     #[test]
-    fn parts_are_read_back() {
+    fn key_parts_round_trip() {
         let uid = Uid::new(9).unwrap();
         assert_eq!(uid_of(&hot(ANN, BOX, uid)), Some(uid));
         assert_eq!(change_of(&change(ANN, BOX, ModSeq(5), uid)), Some((ModSeq(5), uid)));
@@ -603,7 +635,7 @@ mod tests {
     }
 
     #[test]
-    fn ranges_hold_their_rows_and_no_others() {
+    fn key_ranges_contain_only_their_own_rows() {
         let uid = |uid| Uid::new(uid).unwrap();
         let holds = |range: &KeyRange, key: &Vec<u8>| *key >= range.from && range.to.as_ref().is_none_or(|to| key < to);
         let range = hots_between(ANN, BOX, 2, 3);
@@ -616,7 +648,7 @@ mod tests {
     }
 
     #[test]
-    fn rows_of_an_account_are_walked_in_the_order_of_their_keys() {
+    fn account_tables_are_listed_in_key_order() {
         let ranges: Vec<_> = all_of(ANN).collect();
         assert!(ranges.is_sorted_by(|one, next| one.to.as_ref().is_some_and(|to| *to <= next.from)));
     }

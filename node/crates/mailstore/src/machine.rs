@@ -5,11 +5,11 @@ use mail_model::{Level, LogIndex, ReplicaId};
 use replication::{AppliedAt, ShelfError, StateMachine, StateTxn, StateView};
 
 use crate::codec;
-use crate::command::{Answer, AnyCommand, GoOn};
+use crate::command::{Answer, AnyCommand, ResumeAfterRecovery};
 use crate::key;
 use crate::query::AnyQuery;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 
 /// Applies the log of a mail group. Has no state of its own.
 #[derive(Clone, Copy, Debug, Default)]
@@ -17,19 +17,19 @@ pub struct MailMachine;
 
 impl StateMachine for MailMachine {
     fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, payload: &[u8]) -> Result<Vec<u8>, ShelfError> {
-        let mut work = Work::new(txn, *at);
-        let outcome = match codec::open::<AnyCommand>("command", payload) {
+        let mut work = WriteBuffer::new(txn, *at);
+        let outcome = match codec::decode::<AnyCommand>("command", payload) {
             Ok(command) if command.level() <= at.level => command.apply(&mut work),
             // No leader accepts a command above its group's level.
             Ok(_) | Err(_) => Err(Rejection::Malformed.into()),
         };
         match outcome {
             Ok(reply) => {
-                work.keep();
+                work.commit();
                 Ok(reply)
             }
             Err(Failure::Rejected(rejection)) => {
-                work.drop_all();
+                work.discard();
                 Ok(rejected(rejection))
             }
             Err(Failure::Shelf(error)) => Err(error),
@@ -38,11 +38,11 @@ impl StateMachine for MailMachine {
 
     /// An undecodable command counts as growth: `apply` rejects it, but its entry still takes space.
     fn grows(&self, payload: &[u8]) -> bool {
-        codec::open::<AnyCommand>("command", payload).map_or(true, |command| command.grows())
+        codec::decode::<AnyCommand>("command", payload).map_or(true, |command| command.uses_more_space())
     }
 
     fn query(&self, view: &StateView, level: Level, request: &[u8]) -> Result<Vec<u8>, ShelfError> {
-        let outcome = match codec::open::<AnyQuery>("query", request) {
+        let outcome = match codec::decode::<AnyQuery>("query", request) {
             Ok(query) => query.run(view, level),
             Err(_) => Err(Rejection::Malformed.into()),
         };
@@ -66,10 +66,10 @@ impl StateMachine for MailMachine {
     }
 
     fn first_after_recovery(&self, _: ReplicaId) -> Option<Bytes> {
-        Some(codec::seal(&AnyCommand::from(GoOn)).into())
+        Some(codec::encode(&AnyCommand::from(ResumeAfterRecovery)).into())
     }
 }
 
 fn rejected(rejection: Rejection) -> Vec<u8> {
-    codec::seal(&Answer::<()>::Rejected(rejection))
+    codec::encode(&Answer::<()>::Rejected(rejection))
 }

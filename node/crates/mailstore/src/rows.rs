@@ -114,7 +114,7 @@ pub(crate) trait Rows {
     /// One record.
     fn row<T: for<'b> Decode<'b, ()>>(&self, what: &'static str, key: &[u8]) -> Result<Option<T>, Failure> {
         let bytes = self.bytes(key)?;
-        Ok(bytes.map(|bytes| codec::open(what, &bytes)).transpose()?)
+        Ok(bytes.map(|bytes| codec::decode(what, &bytes)).transpose()?)
     }
 }
 
@@ -150,7 +150,7 @@ fn collect(rows: &mut Vec<Row>, limit: usize, key: &[u8], value: &[u8]) -> Contr
 }
 
 /// The write buffer of one command.
-pub(crate) struct Work<'t, 'v> {
+pub(crate) struct WriteBuffer<'t, 'v> {
     txn: &'t mut StateTxn<'v>,
     at: AppliedAt,
     /// `None` marks a deleted row.
@@ -160,7 +160,7 @@ pub(crate) struct Work<'t, 'v> {
     blob_adopted: bool,
 }
 
-impl<'t, 'v> Work<'t, 'v> {
+impl<'t, 'v> WriteBuffer<'t, 'v> {
     pub(crate) fn new(txn: &'t mut StateTxn<'v>, at: AppliedAt) -> Self {
         Self {
             txn,
@@ -201,7 +201,7 @@ impl<'t, 'v> Work<'t, 'v> {
     }
 
     pub(crate) fn put<T: Encode<()>>(&mut self, key: Vec<u8>, row: &T) {
-        self.put_bytes(key, codec::seal(row));
+        self.put_bytes(key, codec::encode(row));
     }
 
     pub(crate) fn delete(&mut self, key: Vec<u8>) {
@@ -217,7 +217,7 @@ impl<'t, 'v> Work<'t, 'v> {
     }
 
     /// Commits all changes to the transaction.
-    pub(crate) fn keep(self) {
+    pub(crate) fn commit(self) {
         for (key, value) in self.changed {
             match value {
                 Some(value) => self.txn.put(key, value),
@@ -234,14 +234,14 @@ impl<'t, 'v> Work<'t, 'v> {
     }
 
     /// Discards all changes, and frees the blob that came with the command.
-    pub(crate) fn drop_all(self) {
+    pub(crate) fn discard(self) {
         if self.at.blob_len.is_some() {
             self.txn.free_blob(self.at.index);
         }
     }
 }
 
-impl Rows for Work<'_, '_> {
+impl Rows for WriteBuffer<'_, '_> {
     fn bytes(&self, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         match self.changed.get(key) {
             Some(own) => Ok(own.clone()),
@@ -290,7 +290,7 @@ mod tests {
     use crate::testing::{ONE, Replica};
 
     #[test]
-    fn neighbours_are_found_as_by_searching_for_each() {
+    fn neighbours_matches_point_lookups() {
         let mut replica = Replica::new(ONE);
         replica.applied = 1;
         let key = |number: u8| vec![0xEE, number];

@@ -23,11 +23,11 @@ impl UidSet {
     /// Builds a set from ranges in any order. A reversed range is normalized, since IMAP allows those.
     #[must_use]
     pub fn of_ranges(ranges: impl IntoIterator<Item = (Uid, Uid)>) -> Self {
-        let turned = ranges.into_iter().map(|(a, b)| UidRange {
+        let normalized = ranges.into_iter().map(|(a, b)| UidRange {
             first: a.min(b),
             last: a.max(b),
         });
-        let mut ranges: Vec<_> = turned.collect();
+        let mut ranges: Vec<_> = normalized.collect();
         ranges.sort_unstable();
         let mut merged: Vec<UidRange> = Vec::with_capacity(ranges.len());
         for range in ranges {
@@ -67,7 +67,7 @@ impl UidSet {
     }
 
     /// Whether the ranges ascend and none is reversed. Decoding does not check that.
-    pub(crate) fn is_legal(&self) -> bool {
+    pub(crate) fn is_valid(&self) -> bool {
         let each = self.0.iter().all(|range| range.first <= range.last);
         each && self.0.windows(2).all(|pair| pair[0].last < pair[1].first)
     }
@@ -88,21 +88,21 @@ mod tests {
     }
 
     #[test]
-    fn ranges_are_sorted_turned_and_merged() {
+    fn ranges_are_sorted_normalized_and_merged() {
         let set = UidSet::of_ranges([(uid(9), uid(7)), (uid(1), uid(2)), (uid(3), uid(4)), (uid(8), uid(12))]);
         let ranges: Vec<_> = set.ranges().iter().map(|r| (r.first.get(), r.last.get())).collect();
         assert_eq!(ranges, [(1, 4), (7, 12)]);
-        assert!(set.is_legal() && set.contains(uid(4)) && !set.contains(uid(5)) && set.contains(uid(12)));
+        assert!(set.is_valid() && set.contains(uid(4)) && !set.contains(uid(5)) && set.contains(uid(12)));
         assert!(!UidSet::default().contains(uid(1)));
     }
 
     #[test]
-    fn an_illegal_set_is_noticed() {
+    fn invalid_set_is_detected() {
         let range = |first, last| UidRange {
             first: uid(first),
             last: uid(last),
         };
-        assert!(!UidSet(vec![range(3, 2)]).is_legal());
-        assert!(!UidSet(vec![range(3, 4), range(4, 5)]).is_legal());
+        assert!(!UidSet(vec![range(3, 2)]).is_valid());
+        assert!(!UidSet(vec![range(3, 4), range(4, 5)]).is_valid());
     }
 }

@@ -19,24 +19,24 @@ use mail_model::{GroupId, NodeId, ShelfId};
 use crate::assignment::{Assignment, Groups, ReplicaPlace};
 use crate::leaders::leader_of;
 use crate::limits::NODES_APART_PERCENT_MAX;
-use crate::scene::{Move, Neighbours, PlacementView, Use, Why};
-use crate::spots::{ShelfSite, price};
+use crate::required_moves::{Move, MoveReason, Neighbours, PlacementView, ShelfUse};
+use crate::sites::{ShelfSite, price};
 
 /// Yields the moves, the most useful first. Each move assumes the ones before it.
 pub(crate) struct Balance<'a> {
-    scene: &'a PlacementView<'a>,
+    view: &'a PlacementView<'a>,
     groups: Groups,
     /// The groups that have a replica on each shelf. Drained shelves are left out, here and in `nodes`.
-    held: BTreeMap<ShelfId, BTreeSet<GroupId>>,
+    groups_by_shelf: BTreeMap<ShelfId, BTreeSet<GroupId>>,
     nodes: BTreeMap<NodeId, NodeLoad>,
     /// Shelves by the price of their last replica.
-    givers: BTreeSet<Offer>,
+    sources: BTreeSet<PricedShelf>,
     /// Open shelves, by the price of one more replica.
-    takers: BTreeSet<Offer>,
+    targets: BTreeSet<PricedShelf>,
     /// Shelves whose replicas found no better location. They are retried after all others. Otherwise the shelves of a small rack,
     /// which keep the highest price, would be searched before every move.
     stuck: BTreeSet<ShelfId>,
-    is_system_group_apart: bool,
+    is_system_group_spread: bool,
 }
 
 #[derive(Default)]
@@ -48,17 +48,17 @@ struct NodeLoad {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Offer {
+struct PricedShelf {
     shelf_price: u64,
     node_price: u64,
     shelf: ShelfId,
 }
 
-impl Offer {
+impl PricedShelf {
     /// Whether a move from this shelf to `target` is worth its cost.
-    fn gains_by(&self, taker: &Self) -> bool {
-        let are_nodes_apart = self.node_price * 100 > taker.node_price * (100 + NODES_APART_PERCENT_MAX);
-        self.shelf_price > taker.shelf_price || self.shelf_price == taker.shelf_price && are_nodes_apart
+    fn is_worth_moving_to(&self, target: &Self) -> bool {
+        let are_nodes_apart = self.node_price * 100 > target.node_price * (100 + NODES_APART_PERCENT_MAX);
+        self.shelf_price > target.shelf_price || self.shelf_price == target.shelf_price && are_nodes_apart
     }
 }
 
@@ -66,103 +66,111 @@ impl Iterator for Balance<'_> {
     type Item = Move;
 
     fn next(&mut self) -> Option<Move> {
-        let (from, to) = self.part_system_group().or_else(|| self.even_out())?;
-        self.carry(&from, to.place());
-        let (to, why) = (to.shelf, Why::Spread);
-        Some(Move { from, to, why })
+        let (from, to) = self.spread_system_group().or_else(|| self.next_load_move())?;
+        self.apply_move(&from, to.place());
+        let (to, why) = (to.shelf, MoveReason::Spread);
+        Some(Move { from, to, reason: why })
     }
 }
 
 impl<'a> Balance<'a> {
     /// `groups` has one row for each member, as [`crate::forecast::settled`] makes them.
-    pub(crate) fn new(scene: &'a PlacementView<'a>, mut groups: Groups) -> Self {
+    pub(crate) fn new(view: &'a PlacementView<'a>, mut groups: Groups) -> Self {
         groups.values_mut().for_each(|rows| rows.retain(|row| !row.retired));
         let mut balance = Self {
-            scene,
+            view,
             groups,
-            held: BTreeMap::new(),
+            groups_by_shelf: BTreeMap::new(),
             nodes: BTreeMap::new(),
-            givers: BTreeSet::new(),
-            takers: BTreeSet::new(),
+            sources: BTreeSet::new(),
+            targets: BTreeSet::new(),
             stuck: BTreeSet::new(),
-            is_system_group_apart: false,
+            is_system_group_spread: false,
         };
-        for spot in scene.spots.iter().filter(|spot| !scene.use_of(spot.shelf).is_drained()) {
-            let node = balance.nodes.entry(spot.node).or_default();
-            node.shelves.push(spot.shelf);
-            node.weight += u64::from(spot.weight);
-            balance.held.insert(spot.shelf, BTreeSet::new());
+        for site in view.sites.iter().filter(|site| !view.use_of(site.shelf).is_drained()) {
+            let node = balance.nodes.entry(site.node).or_default();
+            node.shelves.push(site.shelf);
+            node.weight += u64::from(site.weight);
+            balance.groups_by_shelf.insert(site.shelf, BTreeSet::new());
         }
         for group in Vec::from_iter(balance.groups.keys().copied()) {
-            balance.tally(group, true);
+            balance.update_loads(group, true);
         }
-        balance.offer_all();
+        balance.index_all_shelves();
         balance
     }
 
     /// Moves one of two replicas of the system group on one node to a node that has none.
-    fn part_system_group(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
+    fn spread_system_group(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
         let rows = self
             .groups
             .get(&GroupId::SYSTEM)
-            .filter(|_| !self.is_system_group_apart)?;
+            .filter(|_| !self.is_system_group_spread)?;
         let on = |node| rows.iter().filter(|row| row.place.node == node).count();
         let found = rows.iter().filter(|row| on(row.place.node) > 1).find_map(|from| {
-            let (here, beside) = (self.scene.spot(from.place.shelf)?, self.scene.neighbours(rows, from));
-            let mut spots = self.takers.iter().filter_map(|taker| self.scene.spot(taker.shelf));
-            let to = spots.find(|to| on(to.node) == 0 && is_as_safe(&beside, here, to))?;
+            let (here, neighbours) = (self.view.site(from.place.shelf)?, self.view.neighbours(rows, from));
+            let mut spots = self.targets.iter().filter_map(|target| self.view.site(target.shelf));
+            let to = spots.find(|to| on(to.node) == 0 && is_as_safe(&neighbours, here, to))?;
             Some((*from, to))
         });
-        self.is_system_group_apart = found.is_none();
+        self.is_system_group_spread = found.is_none();
         found
     }
 
-    fn even_out(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
+    fn next_load_move(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
         let has_skipped = !self.stuck.is_empty();
-        let found = self.relieve_most_loaded();
+        let found = self.move_from_most_loaded();
         if found.is_some() || !has_skipped {
             return found;
         }
         self.stuck.clear();
-        self.offer_all();
-        self.relieve_most_loaded()
+        self.index_all_shelves();
+        self.move_from_most_loaded()
     }
 
-    fn relieve_most_loaded(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
+    fn move_from_most_loaded(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
         loop {
-            let cheapest = self.takers.first()?;
-            let giver = *self.givers.last().filter(|giver| giver.gains_by(cheapest))?;
-            if let Some(found) = self.relieve(&giver) {
+            let cheapest = self.targets.first()?;
+            let source = *self
+                .sources
+                .last()
+                .filter(|source| source.is_worth_moving_to(cheapest))?;
+            if let Some(found) = self.best_move_from(&source) {
                 return Some(found);
             }
-            self.givers.remove(&giver);
-            self.stuck.insert(giver.shelf);
+            self.sources.remove(&source);
+            self.stuck.insert(source.shelf);
         }
     }
 
     /// The best move from one shelf.
-    fn relieve(&self, giver: &Offer) -> Option<(Assignment, &'a ShelfSite)> {
-        let here = self.scene.spot(giver.shelf)?;
-        let replicas = self.held[&giver.shelf].iter().filter_map(|group| {
+    fn best_move_from(&self, source: &PricedShelf) -> Option<(Assignment, &'a ShelfSite)> {
+        let here = self.view.site(source.shelf)?;
+        let replicas = self.groups_by_shelf[&source.shelf].iter().filter_map(|group| {
             let rows = &self.groups[group];
-            let row = rows.iter().find(|row| row.place.shelf == giver.shelf)?;
-            Some((row, self.scene.neighbours(rows, row)))
+            let row = rows.iter().find(|row| row.place.shelf == source.shelf)?;
+            Some((row, self.view.neighbours(rows, row)))
         });
         let replicas: Vec<_> = replicas.collect();
         let mut safe_by_kind: BTreeMap<usize, Vec<&Assignment>> = BTreeMap::new();
-        let mut takers = self.takers.iter().take_while(|taker| giver.gains_by(taker));
-        takers.find_map(|taker| {
-            let (to, kind) = self.scene.spot_and_kind(taker.shelf)?;
+        let mut takers = self
+            .targets
+            .iter()
+            .take_while(|target| source.is_worth_moving_to(target));
+        takers.find_map(|target| {
+            let (to, kind) = self.view.site_and_kind(target.shelf)?;
             let safe = safe_by_kind.entry(kind).or_insert_with(|| {
                 let safe = replicas.iter().filter(|(row, beside)| {
                     (row.group != GroupId::SYSTEM || to.node == here.node) && is_as_safe(beside, here, to)
                 });
                 safe.map(|(row, _)| *row).collect()
             });
-            let free = safe.iter().filter(|row| !self.held[&to.shelf].contains(&row.group));
+            let free = safe
+                .iter()
+                .filter(|row| !self.groups_by_shelf[&to.shelf].contains(&row.group));
             // Choosing by group number would make all shelves pick the same group, so their moves could not run in parallel.
-            let lot = |group| BuildHasherDefault::<DefaultHasher>::new().hash_one((group, to.shelf));
-            let best = free.min_by_key(|row| (self.leader_cost(row, to), lot(row.group)))?;
+            let tie_breaker = |group| BuildHasherDefault::<DefaultHasher>::new().hash_one((group, to.shelf));
+            let best = free.min_by_key(|row| (self.leader_cost(row, to), tie_breaker(row.group)))?;
             Some((**best, to))
         })
     }
@@ -180,21 +188,21 @@ impl<'a> Balance<'a> {
         price_on(after, u64::from(after != before)) - price_on(before, 0)
     }
 
-    fn carry(&mut self, from: &Assignment, to: ReplicaPlace) {
+    fn apply_move(&mut self, from: &Assignment, to: ReplicaPlace) {
         let nodes = [from.place.node, to.node];
-        nodes.iter().for_each(|node| self.offer(*node, false));
-        self.tally(from.group, false);
+        nodes.iter().for_each(|node| self.index_shelves(*node, false));
+        self.update_loads(from.group, false);
         relocate(self.groups.entry(from.group).or_default(), from, to);
-        self.tally(from.group, true);
-        nodes.iter().for_each(|node| self.offer(*node, true));
+        self.update_loads(from.group, true);
+        nodes.iter().for_each(|node| self.index_shelves(*node, true));
     }
 
     /// Adds a group's replicas and leader to the loads, or subtracts them.
-    fn tally(&mut self, group: GroupId, is_in: bool) {
+    fn update_loads(&mut self, group: GroupId, is_in: bool) {
         let rows = &self.groups[&group];
         let step = |number: &mut u64| *number = if is_in { *number + 1 } else { *number - 1 };
         for ReplicaPlace { node, shelf } in rows.iter().map(|row| row.place) {
-            if let (Some(held), Some(node)) = (self.held.get_mut(&shelf), self.nodes.get_mut(&node)) {
+            if let (Some(held), Some(node)) = (self.groups_by_shelf.get_mut(&shelf), self.nodes.get_mut(&node)) {
                 set_member(held, group, is_in);
                 step(&mut node.replicas);
             }
@@ -204,33 +212,33 @@ impl<'a> Balance<'a> {
         }
     }
 
-    fn offer_all(&mut self) {
+    fn index_all_shelves(&mut self) {
         for node in Vec::from_iter(self.nodes.keys().copied()) {
-            self.offer(node, true);
+            self.index_shelves(node, true);
         }
     }
 
     /// Adds a node's shelves to `sources` and `targets` at their current prices, or removes them.
-    fn offer(&mut self, node: NodeId, is_in: bool) {
+    fn index_shelves(&mut self, node: NodeId, is_in: bool) {
         let Some(node) = self.nodes.get(&node) else { return };
-        for &ShelfSite { shelf, weight, .. } in node.shelves.iter().filter_map(|shelf| self.scene.spot(*shelf)) {
-            let replicas = self.held[&shelf].len() as u64;
-            let offer = |more| Offer {
+        for &ShelfSite { shelf, weight, .. } in node.shelves.iter().filter_map(|shelf| self.view.site(*shelf)) {
+            let replicas = self.groups_by_shelf[&shelf].len() as u64;
+            let offer = |more| PricedShelf {
                 shelf_price: price(replicas + more, weight.into()),
                 node_price: price(node.replicas + more, node.weight),
                 shelf,
             };
-            set_member(&mut self.givers, offer(0), is_in && !self.stuck.contains(&shelf));
+            set_member(&mut self.sources, offer(0), is_in && !self.stuck.contains(&shelf));
             // Probation expires by itself, and the move waits until then.
-            let is_open = matches!(self.scene.use_of(shelf), Use::Open | Use::OnProbation);
-            set_member(&mut self.takers, offer(1), is_in && is_open);
+            let is_open = matches!(self.view.use_of(shelf), ShelfUse::Open | ShelfUse::OnProbation);
+            set_member(&mut self.targets, offer(1), is_in && is_open);
         }
     }
 }
 
-/// A move that makes voters safer is not a balancing move. It is [`Why::Crowded`] and never waits.
-fn is_as_safe(beside: &Neighbours<'_>, here: &ShelfSite, there: &ShelfSite) -> bool {
-    let (here, there) = (beside.risk(here), beside.risk(there));
+/// A move that makes voters safer is not a balancing move. It is [`MoveReason::Crowded`] and never waits.
+fn is_as_safe(neighbours: &Neighbours<'_>, here: &ShelfSite, there: &ShelfSite) -> bool {
+    let (here, there) = (neighbours.risk(here), neighbours.risk(there));
     there.voters == here.voters && there <= here
 }
 

@@ -7,30 +7,30 @@ use mail_model::{GroupId, NodeId, ShelfId};
 use crate::assignment::{Assignment, Groups, ReplicaPlace, Stage};
 use crate::balance::{Balance, relocate};
 use crate::limits::FORECAST_ROUNDS_MAX;
-use crate::pace::Wait;
-use crate::planner::balance_waits;
-use crate::scene::{Loads, Move, PlacementView, Use, Why};
-use crate::situation::Situation;
+use crate::pace::BalanceBlocker;
+use crate::planner::balance_blocker;
+use crate::required_moves::{Loads, Move, MoveReason, PlacementView, ShelfUse};
+use crate::situation::PlannerInput;
 use crate::succession::seats;
 
 /// What the planner will do if the shelves stay as they are.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Forecast {
     /// The moves that have begun.
-    pub under_way: Vec<UnderWay>,
+    pub in_progress: Vec<MoveInProgress>,
     /// The future moves, in order. Of the moves caused by low free space only the next is included, because its size is unknown.
     pub moves: Vec<Move>,
     /// Lost or drained replicas that no shelf can take.
-    pub homeless: Vec<Assignment>,
+    pub unplaceable: Vec<Assignment>,
     /// Why no balancing move can start now.
-    pub wait: Option<Wait>,
+    pub wait: Option<BalanceBlocker>,
     /// How many complete replicas each shelf has now, and after all moves.
     pub loads: BTreeMap<ShelfId, (usize, usize)>,
 }
 
 /// A replica that is being created.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct UnderWay {
+pub struct MoveInProgress {
     /// Its group.
     pub group: GroupId,
     /// The place of the replica that it replaces, if any.
@@ -48,7 +48,7 @@ pub struct DrainForecast {
     pub weakened: Vec<GroupId>,
 }
 
-impl Situation<'_> {
+impl PlannerInput<'_> {
     /// Predicts all future moves. `filled` comes from [`crate::Planner::record_free_space`]. `wall_ms` is as for
     /// [`crate::Planner::plan`].
     #[must_use]
@@ -56,47 +56,47 @@ impl Situation<'_> {
         let (mut uses, mut groups) = (self.uses_after_probation(), settled(self.groups));
         let open = uses
             .iter_mut()
-            .filter(|(shelf, found)| **found == Use::Open && filled.contains(shelf));
-        open.for_each(|(_, found)| *found = Use::WasFilling);
-        let (mut moves, mut homeless) = (Vec::new(), Vec::new());
+            .filter(|(shelf, entry)| **entry == ShelfUse::Open && filled.contains(shelf));
+        open.for_each(|(_, entry)| *entry = ShelfUse::WasFilling);
+        let (mut moves, mut unplaceable) = (Vec::new(), Vec::new());
         for _ in 0..FORECAST_ROUNDS_MAX {
-            let scene = PlacementView::new(self.spots, &groups, &uses);
-            let mut plan = scene.needed_up_to(&BTreeSet::new(), usize::MAX);
+            let view = PlacementView::new(self.sites, &groups, &uses);
+            let mut plan = view.required_moves_up_to(&BTreeSet::new(), usize::MAX);
             if plan.moves.is_empty() {
-                plan.moves.extend(Balance::new(&scene, groups.clone()));
+                plan.moves.extend(Balance::new(&view, groups.clone()));
             }
-            homeless = plan.homeless;
+            unplaceable = plan.unplaceable;
             if plan.moves.is_empty() {
                 break;
             }
             let places = plan
                 .moves
                 .iter()
-                .filter_map(|found| Some((found.from, scene.spot(found.to)?.place())));
+                .filter_map(|entry| Some((entry.from, view.site(entry.to)?.place())));
             for (from, to) in Vec::from_iter(places) {
                 relocate(groups.entry(from.group).or_default(), &from, to);
             }
             moves.extend(plan.moves);
-            let filling = uses.values_mut().filter(|found| **found == Use::Filling);
-            filling.for_each(|found| *found = Use::Closed);
+            let filling = uses.values_mut().filter(|entry| **entry == ShelfUse::Filling);
+            filling.for_each(|entry| *entry = ShelfUse::Closed);
         }
         let is_suspect = |shelf: &ShelfId| self.shelves.get(shelf).is_some_and(|condition| condition.is_unfit);
         let probation = moves
             .first()
             .map(|next| next.to)
             .filter(is_suspect)
-            .map(Wait::Probation);
+            .map(BalanceBlocker::Probation);
         Forecast {
-            under_way: under_way(self.groups).collect(),
-            wait: balance_waits(self, wall_ms).or(probation),
-            loads: self.loads_now_and(&groups),
+            in_progress: moves_in_progress(self.groups).collect(),
+            wait: balance_blocker(self, wall_ms).or(probation),
+            loads: self.loads_before_and_after(&groups),
             moves,
-            homeless,
+            unplaceable,
         }
     }
 
-    fn loads_now_and(&self, after: &Groups) -> BTreeMap<ShelfId, (usize, usize)> {
-        let mut loads: BTreeMap<_, _> = self.spots.iter().map(|spot| (spot.shelf, (0, 0))).collect();
+    fn loads_before_and_after(&self, after: &Groups) -> BTreeMap<ShelfId, (usize, usize)> {
+        let mut loads: BTreeMap<_, _> = self.sites.iter().map(|spot| (spot.shelf, (0, 0))).collect();
         let is_complete = |row: &&Assignment| !row.retired && row.stage == Stage::Member;
         for row in self.groups.values().flatten().filter(is_complete) {
             loads.entry(row.place.shelf).or_default().0 += 1;
@@ -108,12 +108,12 @@ impl Situation<'_> {
     }
 
     /// Treats shelves on probation as open: probation expires by itself, and moves wait until then.
-    fn uses_after_probation(&self) -> BTreeMap<ShelfId, Use> {
+    fn uses_after_probation(&self) -> BTreeMap<ShelfId, ShelfUse> {
         let uses = self
             .shelves
             .iter()
-            .map(|(id, condition)| match condition.present_use() {
-                Use::OnProbation => (*id, Use::Open),
+            .map(|(id, condition)| match condition.current_use() {
+                ShelfUse::OnProbation => (*id, ShelfUse::Open),
                 other => (*id, other),
             });
         uses.collect()
@@ -126,14 +126,14 @@ impl Situation<'_> {
         let groups: Groups = self
             .groups
             .iter()
-            .map(|(group, rows)| (*group, arrived(rows)))
+            .map(|(group, rows)| (*group, rows_after_moves(rows)))
             .collect();
-        let scene = PlacementView::new(self.spots, &groups, &uses);
+        let view = PlacementView::new(self.sites, &groups, &uses);
         let (mut forecast, loads) = (DrainForecast::default(), Loads::of(&groups));
         for row in groups.values().flatten().filter(|row| row.place.shelf == shelf) {
-            match scene.place_for(row, Why::Drained, &loads) {
+            match view.choose_target(row, MoveReason::Drained, &loads) {
                 None => forecast.stuck.push(row.group),
-                Some(to) if scene.weakens(row, to) => forecast.weakened.push(row.group),
+                Some(to) if view.weakens(row, to) => forecast.weakened.push(row.group),
                 Some(_) => {}
             }
         }
@@ -150,20 +150,20 @@ pub fn crowded_nodes<N: Ord + Clone>(voters: impl IntoIterator<Item = N>, nodes:
 
 /// The [`crowded_nodes`] of a group once its successors are members.
 #[must_use]
-pub fn will_crowd(rows: &[Assignment], nodes: usize) -> BTreeSet<NodeId> {
-    let voters = arrived(rows).into_iter().filter(|row| row.votes);
+pub fn crowded_nodes_after_moves(rows: &[Assignment], nodes: usize) -> BTreeSet<NodeId> {
+    let voters = rows_after_moves(rows).into_iter().filter(|row| row.votes);
     crowded_nodes(voters.map(|row| row.place.node), nodes)
 }
 
-fn arriving(rows: &[Assignment]) -> impl Iterator<Item = &Assignment> {
+fn incoming_replicas(rows: &[Assignment]) -> impl Iterator<Item = &Assignment> {
     rows.iter().filter(|row| !row.retired && row.stage != Stage::Member)
 }
 
-pub(crate) fn under_way(groups: &Groups) -> impl Iterator<Item = UnderWay> {
+pub(crate) fn moves_in_progress(groups: &Groups) -> impl Iterator<Item = MoveInProgress> {
     groups.values().flat_map(|rows| {
-        arriving(rows).map(|row| {
+        incoming_replicas(rows).map(|row| {
             let before = rows.iter().find(|before| Some(before.replica) == row.succeeds);
-            UnderWay {
+            MoveInProgress {
                 group: row.group,
                 from: before.map(|before| before.place),
                 to: row.place,
@@ -180,14 +180,14 @@ pub(crate) fn settled(groups: &Groups) -> Groups {
         ..row
     };
     let settled = groups.iter().map(|(group, rows)| {
-        let members = seats(rows, *group).into_iter().chain(arriving(rows).copied());
+        let members = seats(rows, *group).into_iter().chain(incoming_replicas(rows).copied());
         (*group, members.map(member).collect())
     });
     settled.collect()
 }
 
 /// A group's replicas once its successors are members.
-fn arrived(rows: &[Assignment]) -> Vec<Assignment> {
+fn rows_after_moves(rows: &[Assignment]) -> Vec<Assignment> {
     let live = || rows.iter().filter(|row| !row.retired);
     let stays = |row: &&Assignment| live().all(|other| other.succeeds != Some(row.replica));
     live().filter(stays).copied().collect()
@@ -204,25 +204,28 @@ mod tests {
         let drained = shelf_id(2, 0);
         assert_eq!(world.situation(&[]).forecast_drain(drained), DrainForecast::default());
         let forecast = world.situation(&[(shelf_id(2, 1), away())]).forecast_drain(drained);
-        assert_eq!(forecast.weakened, Vec::from_iter(world.on(drained)));
+        assert_eq!(forecast.weakened, Vec::from_iter(world.groups_on(drained)));
     }
 
     #[test]
-    fn a_move_that_is_under_way_counts_as_done() {
+    fn drain_forecast_treats_moves_in_progress_as_done() {
         for (to, crowded) in [(shelf_id(0, 1), None), (shelf_id(1, 1), Some(NodeId([1; 16])))] {
             let mut world = World::of(&[2, 2, 2]);
             let group = world.begin_move(shelf_id(0, 0), to).group;
-            assert_eq!(will_crowd(&world.groups[&group], 3), BTreeSet::from_iter(crowded));
+            assert_eq!(
+                crowded_nodes_after_moves(&world.groups[&group], 3),
+                BTreeSet::from_iter(crowded)
+            );
         }
     }
 
     #[test]
-    fn a_shelf_that_is_away_is_no_place_to_drain_to() {
+    fn unavailable_shelf_is_not_a_drain_target() {
         let world = World::of(&[4]);
         let drained = shelf_id(0, 0);
         assert_eq!(world.situation(&[]).forecast_drain(drained), DrainForecast::default());
         let forecast = world.situation(&[(shelf_id(0, 1), away())]).forecast_drain(drained);
-        let need_it = &world.on(drained) - &world.on(shelf_id(0, 1));
+        let need_it = &world.groups_on(drained) - &world.groups_on(shelf_id(0, 1));
         assert!(!need_it.is_empty());
         assert_eq!(forecast.stuck, Vec::from_iter(need_it));
     }

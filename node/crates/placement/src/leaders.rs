@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn followers_archive_before_the_leader_and_those_that_are_away_come_last() {
+    fn archive_order_is_followers_then_leader_then_unavailable_members() {
         let place = |number: u8| ReplicaPlace {
             node: NodeId([number; 16]),
             shelf: ShelfId([number; 16]),
@@ -58,7 +58,7 @@ mod tests {
     }
 
     #[test]
-    fn each_place_gets_its_share_and_what_an_unfit_one_had_goes_to_the_others() {
+    fn leaders_are_spread_evenly_and_skip_unfit_voters() {
         let at = |number: u8| ReplicaPlace {
             node: NodeId([number; 16]),
             shelf: ShelfId([number; 16]),

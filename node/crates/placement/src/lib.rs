@@ -21,34 +21,35 @@
 mod assignment;
 mod balance;
 mod forecast;
+mod free_space;
 mod leaders;
 pub mod limits;
 mod pace;
 mod planner;
 mod rebalance;
-mod room;
-mod scene;
+mod required_moves;
 mod seating;
+mod sites;
 mod situation;
-mod spots;
 mod succession;
 #[cfg(test)]
 mod testing;
 
 pub use assignment::{Assignment, GroupPlan, Groups, Members, ReplicaPlace, Stage, by_group};
-pub use forecast::{DrainForecast, Forecast, UnderWay, crowded_nodes, will_crowd};
+pub use forecast::{DrainForecast, Forecast, MoveInProgress, crowded_nodes, crowded_nodes_after_moves};
+pub use free_space::FreeSpaceClass;
 pub use leaders::{archivers_of, leader_of};
-pub use pace::{Pace, Wait};
+pub use pace::{BalanceBlocker, Pace};
 pub use planner::{Decisions, Planner};
-pub use rebalance::{Rebalance, RebalanceState, Steer};
-pub use room::Room;
-pub use scene::{Move, Why};
+pub use rebalance::{Rebalance, RebalanceCommand, RebalanceState};
+pub use required_moves::{Move, MoveReason};
 pub use seating::{
-    Gone, SeatGoal, SeatPlanner, SeatStep, Seating, Seats, VoteChange, WantedVotes, mail_group_count, voter_count,
-    wanted_votes,
+    RetiredReplicaIds, SeatGoal, SeatPlanner, SeatStep, Seating, Seats, VoteChange, WantedVotes, mail_group_count,
+    voter_count, wanted_votes,
 };
-pub use situation::{Condition, Drain, Situation};
-pub use spots::{Labels, ShelfSite, place, replication_default};
+pub use sites::{Labels, ShelfSite, place, replication_default};
+pub use situation::{Drain, PlannerInput, ShelfCondition};
 pub use succession::{
-    LocalStep, OnShelf, group_plan, is_in_motion, is_whole, local_steps, may_retire, seats, vacancies, wanted_members,
+    LocalStep, StoredReplica, group_plan, is_changing, is_complete_group, local_steps, may_retire, seats, vacancies,
+    wanted_members,
 };

@@ -7,10 +7,10 @@ use minicbor::{Decode, Encode};
 use serde::{Deserialize, Serialize};
 
 use crate::assignment::ReplicaPlace;
-use crate::forecast::{UnderWay, under_way};
+use crate::forecast::{MoveInProgress, moves_in_progress};
 use crate::limits::{ARRIVING_PER_SHELF_MAX, FAST_MOVES_PER_NODE_MAX, NORMAL_MOVES_PER_NODE_MAX};
-use crate::scene::{Move, PlacementView, Use};
-use crate::succession::is_in_motion;
+use crate::required_moves::{Move, PlacementView, ShelfUse};
+use crate::succession::is_changing;
 
 /// The speed of a rebalance. It is stored, so its CBOR indices never change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, Serialize, Deserialize)]
@@ -30,7 +30,7 @@ pub enum Pace {
 
 /// Why no balancing move starts, at any pace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wait {
+pub enum BalanceBlocker {
     /// This shelf holds replicas and is unavailable.
     Away(ShelfId),
     /// This group lacks a replica.
@@ -47,7 +47,7 @@ pub enum Wait {
 
 /// Counts the moves in progress, whatever their reason.
 #[derive(Default)]
-struct Traffic {
+struct ActiveMoves {
     groups: BTreeSet<GroupId>,
     shelves: BTreeMap<ShelfId, usize>,
     nodes: BTreeMap<NodeId, usize>,
@@ -55,23 +55,27 @@ struct Traffic {
 
 impl Pace {
     /// Returns the longest prefix of `moves` that may start now. Later moves depend on earlier ones, so none is skipped.
-    pub(crate) fn admit(self, scene: &PlacementView<'_>, moves: impl Iterator<Item = Move>) -> Vec<Move> {
-        let mut traffic = Traffic::default();
-        for UnderWay { group, from, to } in under_way(scene.groups) {
+    pub(crate) fn admit(self, view: &PlacementView<'_>, moves: impl Iterator<Item = Move>) -> Vec<Move> {
+        let mut traffic = ActiveMoves::default();
+        for MoveInProgress { group, from, to } in moves_in_progress(view.groups) {
             traffic.add(group, [from.unwrap_or(to), to]);
         }
-        let admitted = moves.map_while(|found| {
-            let (group, ends) = (found.from.group, [found.from.place, scene.spot(found.to)?.place()]);
-            let is_at_rest = !is_in_motion(&scene.groups[&group], group);
-            let may_begin = is_at_rest && scene.use_of(found.to) == Use::Open && traffic.has_room(self, group, ends);
+        let admitted = moves.map_while(|candidate| {
+            let (group, ends) = (
+                candidate.from.group,
+                [candidate.from.place, view.site(candidate.to)?.place()],
+            );
+            let is_stable = !is_changing(&view.groups[&group], group);
+            let may_begin =
+                is_stable && view.use_of(candidate.to) == ShelfUse::Open && traffic.has_capacity(self, group, ends);
             traffic.add(group, ends);
-            may_begin.then_some(found)
+            may_begin.then_some(candidate)
         });
         admitted.collect()
     }
 }
 
-impl Traffic {
+impl ActiveMoves {
     fn add(&mut self, group: GroupId, ends: [ReplicaPlace; 2]) {
         self.groups.insert(group);
         for shelf in BTreeSet::from(ends.map(|end| end.shelf)) {
@@ -82,7 +86,7 @@ impl Traffic {
         }
     }
 
-    fn has_room(&self, pace: Pace, group: GroupId, ends: [ReplicaPlace; 2]) -> bool {
+    fn has_capacity(&self, pace: Pace, group: GroupId, ends: [ReplicaPlace; 2]) -> bool {
         let (per_shelf, per_node) = match pace {
             Pace::Slow => return self.groups.is_empty(),
             Pace::Normal => (1, NORMAL_MOVES_PER_NODE_MAX),

@@ -10,16 +10,16 @@ use mail_model::{NodeId, ReplicaId, ShelfId};
 
 use crate::assignment::{Assignment, Groups, Stage};
 use crate::balance::Balance;
-use crate::forecast::{settled, under_way};
+use crate::forecast::{moves_in_progress, settled};
+use crate::free_space::FreeSpaceClass;
 use crate::limits::{
     ARRIVAL_STOPPED_MAX, BALANCE_AFTER_FAILURE_MS, FILLED_FOR, LOSSES_WITHIN_MS, RESTED_FOR, SUCCESSOR_AFTER_MS,
 };
-use crate::pace::{Pace, Wait};
-use crate::rebalance::{Rebalance, RebalanceState, Steer};
-use crate::room::Room;
-use crate::scene::{Move, PlacementView, Use};
-use crate::situation::{Condition, Situation};
-use crate::succession::{is_whole, vacancies};
+use crate::pace::{BalanceBlocker, Pace};
+use crate::rebalance::{Rebalance, RebalanceCommand, RebalanceState};
+use crate::required_moves::{Move, PlacementView, ShelfUse};
+use crate::situation::{PlannerInput, ShelfCondition};
+use crate::succession::{is_complete_group, vacancies};
 
 /// The placement planner. Every node has one, but only the leader of the system group plans. Times are durations since an
 /// arbitrary epoch on a monotonic clock.
@@ -31,17 +31,17 @@ pub struct Planner {
     /// When a shelf was last nearly full. Replicas that left it should not come back soon.
     filled_at: BTreeMap<ShelfId, Duration>,
     /// The last time a shelf came back or balancing was blocked.
-    well_since: Duration,
+    healthy_since: Duration,
     rebalance: Rebalance,
-    rest: Option<Rest>,
-    losses_told: bool,
-    homeless_told: BTreeSet<ReplicaId>,
+    idle: Option<IdleState>,
+    losses_reported: bool,
+    reported_unplaceable: BTreeSet<ReplicaId>,
 }
 
 /// Recorded after an empty plan. The planner skips planning for a while, unless the cluster changes.
-struct Rest {
+struct IdleState {
     until: Duration,
-    uses: BTreeMap<ShelfId, Use>,
+    uses: BTreeMap<ShelfId, ShelfUse>,
     groups: Groups,
 }
 
@@ -53,11 +53,11 @@ pub struct Decisions {
     /// Successors to enter into the directory.
     pub moves: Vec<Move>,
     /// Lost or drained replicas that no shelf can take. Each is reported once.
-    pub homeless: Vec<Assignment>,
+    pub unplaceable: Vec<Assignment>,
     /// The planner has stopped all moves because too many shelves were lost (DESIGN D8). Reported once.
     pub too_many_losses: bool,
     /// The change of the rebalance state: it starts with these moves, or is finished.
-    pub steer: Option<Steer>,
+    pub rebalance_command: Option<RebalanceCommand>,
 }
 
 impl Planner {
@@ -70,37 +70,41 @@ impl Planner {
             away_since: BTreeMap::new(),
             full_since: BTreeMap::new(),
             filled_at: BTreeMap::new(),
-            well_since: now,
+            healthy_since: now,
             rebalance: Rebalance::default(),
-            rest: None,
-            losses_told: false,
-            homeless_told: BTreeSet::new(),
+            idle: None,
+            losses_reported: false,
+            reported_unplaceable: BTreeSet::new(),
         }
     }
 
     /// Resets the timers when another node takes over planning, because this planner misses events from then on.
-    pub fn stand_down(&mut self, now: Duration) {
+    pub fn reset_timers(&mut self, now: Duration) {
         self.away_since.clear();
         self.full_since.clear();
-        self.well_since = now;
+        self.healthy_since = now;
     }
 
     /// Records the rebalance state from the directory.
-    pub fn follow(&mut self, rebalance: Rebalance, now: Duration) {
+    pub fn set_rebalance(&mut self, rebalance: Rebalance, now: Duration) {
         if std::mem::replace(&mut self.rebalance, rebalance) != rebalance {
-            self.rest = None;
+            self.idle = None;
             if rebalance.state == RebalanceState::Stopped {
-                self.well_since = now;
+                self.healthy_since = now;
             }
         }
     }
 
     /// Records nearly full shelves and returns all that were nearly full recently. Nodes that do not plan also call this, so that
     /// the next leader does not refill those shelves.
-    pub fn note_room(&mut self, shelves: &BTreeMap<ShelfId, Condition>, now: Duration) -> BTreeSet<ShelfId> {
+    pub fn record_free_space(
+        &mut self,
+        shelves: &BTreeMap<ShelfId, ShelfCondition>,
+        now: Duration,
+    ) -> BTreeSet<ShelfId> {
         let filling = shelves
             .iter()
-            .filter(|(_, condition)| condition.present_use() == Use::Filling);
+            .filter(|(_, condition)| condition.current_use() == ShelfUse::Filling);
         self.filled_at.extend(filling.map(|(shelf, _)| (*shelf, now)));
         self.filled_at.retain(|_, at| now < *at + FILLED_FOR);
         self.filled_at.keys().copied().collect()
@@ -108,98 +112,103 @@ impl Planner {
 
     /// The shelves that have been unavailable long enough for their replicas to move.
     #[must_use]
-    pub fn long_away(&self, now: Duration) -> BTreeSet<ShelfId> {
+    pub fn long_unavailable_shelves(&self, now: Duration) -> BTreeSet<ShelfId> {
         let shelves = self.away_since.keys().copied();
-        shelves.filter(|shelf| self.is_long_away(*shelf, now)).collect()
+        shelves.filter(|shelf| self.is_long_unavailable(*shelf, now)).collect()
     }
 
-    fn is_long_away(&self, shelf: ShelfId, now: Duration) -> bool {
+    fn is_long_unavailable(&self, shelf: ShelfId, now: Duration) -> bool {
         self.away_since
             .get(&shelf)
             .is_some_and(|since| now >= *since + self.replace_after)
     }
 
     /// Decides what has to change. `wall_ms` is the time in milliseconds since 1970, for [`Assignment::lost_ms`].
-    pub fn plan(&mut self, situation: &Situation<'_>, now: Duration, wall_ms: u64) -> Decisions {
-        let (uses, groups) = (self.uses(situation, now), situation.groups);
-        let goes_on = |rest: &Rest| now < rest.until && rest.uses == uses && rest.groups == *groups;
-        if self.rest.as_ref().is_some_and(goes_on) {
+    pub fn plan(&mut self, situation: &PlannerInput<'_>, now: Duration, wall_ms: u64) -> Decisions {
+        let (uses, groups) = (self.classify_shelves(situation, now), situation.groups);
+        let is_still_idle = |rest: &IdleState| now < rest.until && rest.uses == uses && rest.groups == *groups;
+        if self.idle.as_ref().is_some_and(is_still_idle) {
             return Decisions::default();
         }
-        let scene = situation.scene(&uses);
-        let abandoned = self.abandoned(&scene, now);
+        let view = situation.view(&uses);
+        let abandoned = self.successors_to_abandon(&view, now);
         let just_lost = lost_within(groups, SUCCESSOR_AFTER_MS, wall_ms).map(|row| row.replica);
-        let mut plan = scene.needed(&just_lost.collect());
-        let is_whole = groups.iter().all(|(group, rows)| is_whole(rows, *group));
+        let mut plan = view.required_moves(&just_lost.collect());
+        let is_whole = groups.iter().all(|(group, rows)| is_complete_group(rows, *group));
         let mut steer = None;
-        if balance_waits(situation, wall_ms).is_some() {
-            self.well_since = now;
+        if balance_blocker(situation, wall_ms).is_some() {
+            self.healthy_since = now;
         } else if plan.moves.is_empty() {
-            (plan.moves, steer) = self.balance(&scene, is_whole, now);
+            (plan.moves, steer) = self.balance(&view, is_whole, now);
         }
-        self.rest = (is_whole && plan.moves.is_empty() && steer.is_none()).then(|| Rest {
+        self.idle = (is_whole && plan.moves.is_empty() && steer.is_none()).then(|| IdleState {
             until: now + RESTED_FOR,
             uses,
             groups: groups.clone(),
         });
         let is_stopped = !plan.moves.is_empty() && has_too_many_losses(situation, wall_ms);
-        let was_stopped = std::mem::replace(&mut self.losses_told, is_stopped);
-        let homeless = plan.homeless.iter().map(|row| row.replica).collect();
-        let told = std::mem::replace(&mut self.homeless_told, homeless);
-        plan.homeless.retain(|row| !told.contains(&row.replica));
+        let was_stopped = std::mem::replace(&mut self.losses_reported, is_stopped);
+        let unplaceable = plan.unplaceable.iter().map(|row| row.replica).collect();
+        let reported = std::mem::replace(&mut self.reported_unplaceable, unplaceable);
+        plan.unplaceable.retain(|row| !reported.contains(&row.replica));
         Decisions {
             abandoned,
             moves: if is_stopped { Vec::new() } else { plan.moves },
-            homeless: plan.homeless,
+            unplaceable: plan.unplaceable,
             too_many_losses: is_stopped && !was_stopped,
-            steer,
+            rebalance_command: steer,
         }
     }
 
     /// Returns the balancing moves to start now and the resulting change of the rebalance state.
-    fn balance(&self, scene: &PlacementView<'_>, is_whole: bool, now: Duration) -> (Vec<Move>, Option<Steer>) {
+    fn balance(
+        &self,
+        view: &PlacementView<'_>,
+        is_whole: bool,
+        now: Duration,
+    ) -> (Vec<Move>, Option<RebalanceCommand>) {
         let Rebalance {
             state, pace, since_ms, ..
         } = self.rebalance;
         let is_running = state == RebalanceState::Running;
-        let automatic = (now >= self.well_since + self.replace_after).then_some(Pace::Slow);
+        let automatic = (now >= self.healthy_since + self.replace_after).then_some(Pace::Slow);
         let pace = pace.filter(|_| is_running).or(automatic);
         if state == RebalanceState::Paused || pace.is_none() && !is_running {
             return (Vec::new(), None);
         }
-        let mut moves = Balance::new(scene, settled(scene.groups)).peekable();
+        let mut moves = Balance::new(view, settled(view.groups)).peekable();
         if moves.peek().is_none() {
             return (
                 Vec::new(),
-                (is_running && is_whole).then_some(Steer::Finish { since_ms }),
+                (is_running && is_whole).then_some(RebalanceCommand::Finish { since_ms }),
             );
         }
-        let moves = pace.map(|pace| pace.admit(scene, moves)).unwrap_or_default();
-        let steer = (!is_running && !moves.is_empty()).then_some(Steer::StartAutomatic);
+        let moves = pace.map(|pace| pace.admit(view, moves)).unwrap_or_default();
+        let steer = (!is_running && !moves.is_empty()).then_some(RebalanceCommand::StartAutomatic);
         (moves, steer)
     }
 
-    /// Updates each shelf's timers and classifies it as a [`Use`].
-    fn uses(&mut self, situation: &Situation<'_>, now: Duration) -> BTreeMap<ShelfId, Use> {
-        let (mut uses, filled) = (BTreeMap::new(), self.note_room(&situation.shelves, now));
+    /// Updates each shelf's timers and classifies it as a [`ShelfUse`].
+    fn classify_shelves(&mut self, situation: &PlannerInput<'_>, now: Duration) -> BTreeMap<ShelfId, ShelfUse> {
+        let (mut uses, filled) = (BTreeMap::new(), self.record_free_space(&situation.shelves, now));
         for (&shelf, condition) in &situation.shelves {
             if !condition.is_away && self.away_since.contains_key(&shelf) {
-                self.well_since = now;
+                self.healthy_since = now;
             }
-            let is_full = condition.room >= Room::NoGrowth;
-            for (since, is_so) in [
+            let is_full = condition.free_space >= FreeSpaceClass::NoGrowth;
+            for (since, applies) in [
                 (&mut self.away_since, condition.is_away),
                 (&mut self.full_since, is_full),
             ] {
-                if is_so {
+                if applies {
                     since.entry(shelf).or_insert(now);
                 } else {
                     since.remove(&shelf);
                 }
             }
-            let found = match condition.present_use() {
-                Use::Closed if self.is_long_away(shelf, now) => Use::Away,
-                Use::Open if filled.contains(&shelf) => Use::WasFilling,
+            let found = match condition.current_use() {
+                ShelfUse::Closed if self.is_long_unavailable(shelf, now) => ShelfUse::Away,
+                ShelfUse::Open if filled.contains(&shelf) => ShelfUse::WasFilling,
                 other => other,
             };
             uses.insert(shelf, found);
@@ -208,16 +217,16 @@ impl Planner {
     }
 
     /// Incomplete successors whose shelves became unavailable or ran out of space.
-    fn abandoned(&self, scene: &PlacementView<'_>, now: Duration) -> Vec<(Assignment, &'static str)> {
-        let lasts = |since: Option<&Duration>| since.is_some_and(|at| now >= *at + ARRIVAL_STOPPED_MAX);
+    fn successors_to_abandon(&self, view: &PlacementView<'_>, now: Duration) -> Vec<(Assignment, &'static str)> {
+        let has_timed_out = |since: Option<&Duration>| since.is_some_and(|at| now >= *at + ARRIVAL_STOPPED_MAX);
         let with_reason = |row: &Assignment| {
-            if lasts(self.away_since.get(&row.place.shelf)) {
+            if has_timed_out(self.away_since.get(&row.place.shelf)) {
                 return Some((*row, "its shelf went away"));
             }
-            let is_full = lasts(self.full_since.get(&row.place.shelf));
-            (is_full && scene.would_go_elsewhere(row)).then_some((*row, "its shelf is full"))
+            let is_full = has_timed_out(self.full_since.get(&row.place.shelf));
+            (is_full && view.would_go_elsewhere(row)).then_some((*row, "its shelf is full"))
         };
-        let rows = scene.groups.values().flatten();
+        let rows = view.groups.values().flatten();
         let arriving = rows.filter(|row| !row.retired && row.stage != Stage::Member);
         arriving.filter_map(with_reason).collect()
     }
@@ -225,7 +234,7 @@ impl Planner {
 
 /// Returns the reason that blocks all balancing moves. Shelves without replicas are ignored: a large cluster always has a dead
 /// disk.
-pub(crate) fn balance_waits(situation: &Situation<'_>, wall_ms: u64) -> Option<Wait> {
+pub(crate) fn balance_blocker(situation: &PlannerInput<'_>, wall_ms: u64) -> Option<BalanceBlocker> {
     let groups = situation.groups;
     let condition = |shelf: &ShelfId| situation.shelves.get(shelf).copied().unwrap_or_default();
     let live = groups.values().flatten().filter(|row| !row.retired);
@@ -235,15 +244,15 @@ pub(crate) fn balance_waits(situation: &Situation<'_>, wall_ms: u64) -> Option<W
         let members = rows.iter().filter(|row| row.stage == Stage::Member);
         !vacancies(&Vec::from_iter(members.copied()), **group).is_empty()
     });
-    let mut left = under_way(groups).filter_map(|found| Some(found.from?.shelf));
+    let mut left = moves_in_progress(groups).filter_map(|found| Some(found.from?.shelf));
     let drained = left.find(|shelf| condition(shelf).drain.is_some());
     let failed = lost_within(groups, BALANCE_AFTER_FAILURE_MS, wall_ms).find(|row| row.stage != Stage::Member);
     let reasons = [
-        has_too_many_losses(situation, wall_ms).then_some(Wait::Losses),
-        away.map(Wait::Away),
-        lacking.map(|(group, _)| Wait::Repair(*group)),
-        drained.map(Wait::Drain),
-        failed.map(|row| Wait::FailedMove(row.place.shelf)),
+        has_too_many_losses(situation, wall_ms).then_some(BalanceBlocker::Losses),
+        away.map(BalanceBlocker::Away),
+        lacking.map(|(group, _)| BalanceBlocker::Repair(*group)),
+        drained.map(BalanceBlocker::Drain),
+        failed.map(|row| BalanceBlocker::FailedMove(row.place.shelf)),
     ];
     reasons.into_iter().flatten().next()
 }
@@ -258,14 +267,14 @@ fn lost_within(groups: &Groups, within_ms: u64, wall_ms: u64) -> impl Iterator<I
 }
 
 /// Whether so many shelves were lost recently that a mistake is more likely than real failures.
-fn has_too_many_losses(situation: &Situation<'_>, wall_ms: u64) -> bool {
+fn has_too_many_losses(situation: &PlannerInput<'_>, wall_ms: u64) -> bool {
     let lost = lost_within(situation.groups, LOSSES_WITHIN_MS, wall_ms).filter(|row| row.stage == Stage::Member);
     let (nodes, shelves): (BTreeSet<NodeId>, BTreeSet<ShelfId>) =
         lost.map(|row| (row.place.node, row.place.shelf)).unzip();
-    let all_nodes: BTreeSet<NodeId> = situation.spots.iter().map(|spot| spot.node).collect();
+    let all_nodes: BTreeSet<NodeId> = situation.sites.iter().map(|spot| spot.node).collect();
     match all_nodes.len() {
         1 => shelves.len() >= 2,
-        _ => nodes.len() >= 2 && shelves.len() * 4 > situation.spots.len(),
+        _ => nodes.len() >= 2 && shelves.len() * 4 > situation.sites.len(),
     }
 }
 
@@ -274,7 +283,7 @@ mod tests {
     use mail_model::GroupId;
 
     use super::*;
-    use crate::Why;
+    use crate::MoveReason;
     use crate::testing::{World, away, shelf_id};
 
     const AFTER: Duration = Duration::from_secs(900);
@@ -282,19 +291,19 @@ mod tests {
     const WALL_MS: u64 = 1_800_000_000_000;
 
     #[test]
-    fn a_shelf_loses_its_replicas_only_after_one_planner_saw_it_away_all_the_time() {
+    fn replicas_move_only_after_one_planner_saw_a_continuous_outage() {
         let world = World::of(&[2, 2, 2]);
         let situation = world.situation(&[(shelf_id(0, 0), away())]);
         let mut planner = Planner::new(AFTER, START);
         assert_eq!(planner.plan(&situation, START, WALL_MS).moves, []);
-        planner.stand_down(AFTER / 2);
+        planner.reset_timers(AFTER / 2);
         assert_eq!(planner.plan(&situation, AFTER, WALL_MS).moves, []);
         let first = planner.plan(&situation, 2 * AFTER, WALL_MS).moves[0];
-        assert_eq!((first.why, first.to), (Why::Away, shelf_id(0, 1)));
+        assert_eq!((first.reason, first.to), (MoveReason::Away, shelf_id(0, 1)));
     }
 
     #[test]
-    fn many_recent_losses_stop_all_moves_and_are_told_once() {
+    fn many_recent_losses_stop_all_moves_and_are_reported_once() {
         let hour = 3_600_000;
         // The last one was stamped by a clock that was ahead.
         for (lost_ms, stops) in [

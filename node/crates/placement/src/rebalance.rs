@@ -49,7 +49,7 @@ pub enum RebalanceState {
 
 /// A change to a [`Rebalance`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
-pub enum Steer {
+pub enum RebalanceCommand {
     /// An administrator starts a rebalance or changes the pace of the current one. `None` keeps the pace that was set.
     #[n(0)]
     Start(#[n(0)] Option<Pace>),
@@ -76,7 +76,7 @@ pub enum Steer {
 
 impl Rebalance {
     /// Whether it has begun and not ended.
-    pub(crate) fn is_open(&self) -> bool {
+    pub(crate) fn is_active(&self) -> bool {
         matches!(self.state, RebalanceState::Running | RebalanceState::Paused)
     }
 
@@ -91,17 +91,19 @@ impl Rebalance {
 
     /// Returns the state after a change. A change that is invalid in the current state has no effect, so each may be retried.
     #[must_use]
-    pub fn steered(self, steer: Steer, now_ms: u64) -> Self {
+    pub fn after_command(self, command: RebalanceCommand, now_ms: u64) -> Self {
         use RebalanceState::{Idle, Paused, Running, Stopped};
-        let open = if self.is_open() { self } else { Self::default() };
-        let (state, pace) = match (steer, self.state) {
-            (Steer::Start(pace), _) => (Running, pace.or(open.pace).or(Some(Pace::Normal))),
+        let open = if self.is_active() { self } else { Self::default() };
+        let (state, pace) = match (command, self.state) {
+            (RebalanceCommand::Start(pace), _) => (Running, pace.or(open.pace).or(Some(Pace::Normal))),
             // The planner restarts an automatic rebalance when it is due.
-            (Steer::Resume, Paused) if self.pace.is_none() => (Idle, None),
-            (Steer::StartAutomatic, Idle | Stopped) | (Steer::Resume, Paused) => (Running, open.pace),
-            (Steer::Pause, Idle | Running | Stopped) => (Paused, open.pace),
-            (Steer::Stop, Running | Paused) => (Stopped, open.pace),
-            (Steer::Finish { since_ms }, Running) if since_ms == self.since_ms => (Idle, open.pace),
+            (RebalanceCommand::Resume, Paused) if self.pace.is_none() => (Idle, None),
+            (RebalanceCommand::StartAutomatic, Idle | Stopped) | (RebalanceCommand::Resume, Paused) => {
+                (Running, open.pace)
+            }
+            (RebalanceCommand::Pause, Idle | Running | Stopped) => (Paused, open.pace),
+            (RebalanceCommand::Stop, Running | Paused) => (Stopped, open.pace),
+            (RebalanceCommand::Finish { since_ms }, Running) if since_ms == self.since_ms => (Idle, open.pace),
             _ => return self,
         };
         Self {
@@ -119,12 +121,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pace_and_progress_last_until_the_end_and_pauses_do_not_count() {
-        let mut run = Rebalance::default().steered(Steer::Start(Some(Pace::Fast)), 100);
+    fn pace_and_progress_persist_and_running_time_excludes_pauses() {
+        let mut run = Rebalance::default().after_command(RebalanceCommand::Start(Some(Pace::Fast)), 100);
         run.moved = 7;
-        let run = run.steered(Steer::Pause, 130).steered(Steer::Start(None), 500);
+        let run = run
+            .after_command(RebalanceCommand::Pause, 130)
+            .after_command(RebalanceCommand::Start(None), 500);
         assert_eq!((run.pace, run.moved, run.running_ms(510)), (Some(Pace::Fast), 7, 40));
-        let next = run.steered(Steer::Stop, 600).steered(Steer::Start(None), 700);
+        let next = run
+            .after_command(RebalanceCommand::Stop, 600)
+            .after_command(RebalanceCommand::Start(None), 700);
         assert_eq!(
             (next.pace, next.moved, next.running_ms(705)),
             (Some(Pace::Normal), 0, 5)
@@ -132,24 +138,30 @@ mod tests {
     }
 
     #[test]
-    fn resume_starts_nothing_that_no_administrator_has_started() {
-        let resumed = |run: Rebalance| run.steered(Steer::Pause, 2).steered(Steer::Resume, 3).state;
+    fn resume_does_not_restart_an_automatic_rebalance() {
+        let resumed = |run: Rebalance| {
+            run.after_command(RebalanceCommand::Pause, 2)
+                .after_command(RebalanceCommand::Resume, 3)
+                .state
+        };
         let runs = [
             Rebalance::default(),
-            Rebalance::default().steered(Steer::Start(None), 1),
+            Rebalance::default().after_command(RebalanceCommand::Start(None), 1),
         ];
         assert_eq!(runs.map(resumed), [RebalanceState::Idle, RebalanceState::Running]);
     }
 
     #[test]
-    fn a_planner_that_is_late_overrules_no_administrator() {
-        let run = Rebalance::default().steered(Steer::StartAutomatic, 100);
-        let finish = Steer::Finish { since_ms: 100 };
-        assert_eq!(run.steered(finish, 300).state, RebalanceState::Idle);
-        for order in [Steer::Pause, Steer::Start(None)] {
-            let ordered = run.steered(order, 200);
+    fn stale_planner_command_does_not_override_an_administrator() {
+        let run = Rebalance::default().after_command(RebalanceCommand::StartAutomatic, 100);
+        let finish = RebalanceCommand::Finish { since_ms: 100 };
+        assert_eq!(run.after_command(finish, 300).state, RebalanceState::Idle);
+        for order in [RebalanceCommand::Pause, RebalanceCommand::Start(None)] {
+            let ordered = run.after_command(order, 200);
             assert_eq!(
-                ordered.steered(finish, 300).steered(Steer::StartAutomatic, 300),
+                ordered
+                    .after_command(finish, 300)
+                    .after_command(RebalanceCommand::StartAutomatic, 300),
                 ordered
             );
         }

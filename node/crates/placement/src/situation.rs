@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use mail_model::ShelfId;
 
 use crate::assignment::Groups;
-use crate::room::Room;
-use crate::scene::{PlacementView, Use};
-use crate::spots::ShelfSite;
+use crate::free_space::FreeSpaceClass;
+use crate::required_moves::{PlacementView, ShelfUse};
+use crate::sites::ShelfSite;
 
 /// Where the replicas of a drained shelf may go.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,44 +20,44 @@ pub enum Drain {
 
 /// The current condition of a shelf. The default is a healthy shelf.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Condition {
+pub struct ShelfCondition {
     /// The shelf is out of use, or its node does not answer.
     pub is_away: bool,
     /// The shelf should not lead.
     pub is_unfit: bool,
     /// Its free-space class.
-    pub room: Room,
+    pub free_space: FreeSpaceClass,
     /// Whether an administrator wants it empty.
     pub drain: Option<Drain>,
 }
 
-impl Condition {
+impl ShelfCondition {
     /// Classifies the shelf, ignoring its history.
-    pub(crate) fn present_use(self) -> Use {
-        match self.room {
-            _ if self.drain == Some(Drain::Safely) => Use::Drained,
-            _ if self.drain == Some(Drain::AtAnyRisk) => Use::DrainedAtAnyRisk,
-            _ if self.is_away => Use::Closed,
-            Room::Enough if self.is_unfit => Use::OnProbation,
-            Room::Enough => Use::Open,
-            Room::NoReplicas => Use::Closed,
-            Room::NoLeaders | Room::NoGrowth | Room::Nothing => Use::Filling,
+    pub(crate) fn current_use(self) -> ShelfUse {
+        match self.free_space {
+            _ if self.drain == Some(Drain::Safely) => ShelfUse::Drained,
+            _ if self.drain == Some(Drain::AtAnyRisk) => ShelfUse::DrainedAtAnyRisk,
+            _ if self.is_away => ShelfUse::Closed,
+            FreeSpaceClass::Enough if self.is_unfit => ShelfUse::OnProbation,
+            FreeSpaceClass::Enough => ShelfUse::Open,
+            FreeSpaceClass::NoReplicas => ShelfUse::Closed,
+            FreeSpaceClass::NoLeaders | FreeSpaceClass::NoGrowth | FreeSpaceClass::Nothing => ShelfUse::Filling,
         }
     }
 }
 
 /// The cluster at one moment.
-pub struct Situation<'a> {
+pub struct PlannerInput<'a> {
     /// Every shelf, with its failure domains.
-    pub spots: &'a [ShelfSite],
+    pub sites: &'a [ShelfSite],
     /// Every replica.
     pub groups: &'a Groups,
     /// The condition of each shelf. A missing shelf accepts no replicas.
-    pub shelves: BTreeMap<ShelfId, Condition>,
+    pub shelves: BTreeMap<ShelfId, ShelfCondition>,
 }
 
-impl Situation<'_> {
-    pub(crate) fn scene<'s>(&'s self, uses: &'s BTreeMap<ShelfId, Use>) -> PlacementView<'s> {
-        PlacementView::new(self.spots, self.groups, uses)
+impl PlannerInput<'_> {
+    pub(crate) fn view<'s>(&'s self, uses: &'s BTreeMap<ShelfId, ShelfUse>) -> PlacementView<'s> {
+        PlacementView::new(self.sites, self.groups, uses)
     }
 }

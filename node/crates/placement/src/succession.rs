@@ -17,7 +17,7 @@ use crate::assignment::{Assignment, GroupPlan, Members, Stage};
 
 /// A replica as recorded on its shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct OnShelf {
+pub struct StoredReplica {
     /// Its id.
     pub replica: ReplicaId,
     /// Its group.
@@ -54,7 +54,7 @@ fn successors<'r>(rows: &'r [Assignment], of: &Assignment) -> impl Iterator<Item
 }
 
 /// The members that no successor has replaced yet.
-pub(crate) fn holders(rows: &[Assignment], group: GroupId) -> impl Iterator<Item = &Assignment> {
+pub(crate) fn seat_holders(rows: &[Assignment], group: GroupId) -> impl Iterator<Item = &Assignment> {
     let of_group = rows
         .iter()
         .filter(move |row| row.group == group && row.stage == Stage::Member);
@@ -72,13 +72,13 @@ pub fn wanted_members(rows: &[Assignment], group: GroupId) -> Members {
     let new = rows
         .iter()
         .filter(|row| row.group == group && row.is_on_new_seat() && row.stage == Stage::Joining);
-    holders(rows, group).chain(new).map(member).collect()
+    seat_holders(rows, group).chain(new).map(member).collect()
 }
 
 /// Whether a group has all its replicas and none is in transit.
 #[must_use]
-pub fn is_whole(rows: &[Assignment], group: GroupId) -> bool {
-    holders(rows, group).all(|holder| !holder.retired) && !is_in_motion(rows, group)
+pub fn is_complete_group(rows: &[Assignment], group: GroupId) -> bool {
+    seat_holders(rows, group).all(|holder| !holder.retired) && !is_changing(rows, group)
 }
 
 /// The locations of a group's replicas that can answer requests, and its level.
@@ -110,13 +110,13 @@ pub fn vacancies(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
 /// Members of a group that have no pending successor, including lost ones.
 #[must_use]
 pub fn seats(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
-    let alone = holders(rows, group).filter(|row| successors(rows, row).all(|successor| successor.retired));
+    let alone = seat_holders(rows, group).filter(|row| successors(rows, row).all(|successor| successor.retired));
     alone.copied().collect()
 }
 
 /// Whether a group has a replica in transit or a pending vote change. No successor is planned then.
 #[must_use]
-pub fn is_in_motion(rows: &[Assignment], group: GroupId) -> bool {
+pub fn is_changing(rows: &[Assignment], group: GroupId) -> bool {
     let mut of_group = rows.iter().filter(|row| row.group == group);
     of_group.any(|row| !row.retired && row.stage != Stage::Member || row.vote_change.is_some())
 }
@@ -134,10 +134,10 @@ pub fn may_retire(rows: &[Assignment], lost: &BTreeSet<ReplicaId>) -> Result<(),
     // While votes change, the group may have the old voters or the new ones.
     let sides: [fn(&Assignment) -> bool; 2] = [|row| row.votes, Assignment::will_vote];
     for (group, votes) in groups.into_iter().flat_map(|group| sides.map(|side| (group, side))) {
-        let voters: Vec<_> = holders(rows, group).filter(|row| votes(row)).collect();
-        let is_good = |row: &&&Assignment| !row.retired && !lost.contains(&row.replica);
+        let voters: Vec<_> = seat_holders(rows, group).filter(|row| votes(row)).collect();
+        let is_intact = |row: &&&Assignment| !row.retired && !lost.contains(&row.replica);
         let loses_a_voter = voters.iter().any(|row| !row.retired && lost.contains(&row.replica));
-        if loses_a_voter && voters.iter().filter(is_good).count() * 2 <= voters.len() {
+        if loses_a_voter && voters.iter().filter(is_intact).count() * 2 <= voters.len() {
             return Err(group);
         }
     }
@@ -146,7 +146,7 @@ pub fn may_retire(rows: &[Assignment], lost: &BTreeSet<ReplicaId>) -> Result<(),
 
 /// Whether the retired successor `abandoned` never became a member and the next successor is on another shelf. A successor on the
 /// same shelf reuses its data.
-fn is_made_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
+fn is_replanned_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
     let mut others = rows
         .iter()
         .filter(|row| !row.retired && row.place.shelf != abandoned.place.shelf);
@@ -157,7 +157,7 @@ fn is_made_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
 
 /// The steps that the node of `shelf` must take, given the replicas on it. Steps are idempotent.
 #[must_use]
-pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[OnShelf]) -> Vec<LocalStep> {
+pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[StoredReplica]) -> Vec<LocalStep> {
     let mut steps = Vec::new();
     for row in rows.iter().filter(|row| row.place.shelf == shelf) {
         let found = on_shelf.iter().find(|found| found.replica == row.replica);
@@ -177,7 +177,7 @@ pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[OnShelf]) ->
             }
             (true, _, Some(false)) => Some(LocalStep::Retire(row.replica)),
             // Keep it until its group is complete without it, or the next successor is planned on another shelf.
-            (true, _, Some(true)) if is_whole(rows, row.group) || is_made_elsewhere(rows, row) => {
+            (true, _, Some(true)) if is_complete_group(rows, row.group) || is_replanned_elsewhere(rows, row) => {
                 Some(LocalStep::Remove(row.replica))
             }
             (false, Stage::Joining | Stage::Member, Some(false)) | (true, _, _) => None,
@@ -200,7 +200,7 @@ mod tests {
         ShelfId([number; 16])
     }
 
-    fn founding(id: u8) -> Assignment {
+    fn initial_replica(id: u8) -> Assignment {
         Assignment {
             replica: ReplicaId(id.into()),
             group: GROUP,
@@ -221,7 +221,7 @@ mod tests {
         Assignment {
             succeeds: Some(ReplicaId(of.into())),
             stage,
-            ..founding(id)
+            ..initial_replica(id)
         }
     }
 
@@ -234,12 +234,12 @@ mod tests {
     }
 
     #[test]
-    fn a_successor_is_wanted_once_it_is_made_and_the_lost_one_until_then() {
-        let mut rows = vec![founding(1), founding(2), founding(3)];
+    fn lost_replica_stays_a_member_until_its_successor_is_created() {
+        let mut rows = vec![initial_replica(1), initial_replica(2), initial_replica(3)];
         assert_eq!(ids(wanted_members(&rows, GROUP)), vec![1, 2, 3]);
         rows[2].retired = true;
         assert_eq!(ids(wanted_members(&rows, GROUP)), vec![1, 2, 3]);
-        assert!(!is_whole(&rows, GROUP));
+        assert!(!is_complete_group(&rows, GROUP));
         assert_eq!(vacancies(&rows, GROUP), [rows[2]]);
         rows.push(successor(4, 3, Stage::Planned));
         assert_eq!(
@@ -248,26 +248,26 @@ mod tests {
         );
         rows[3].stage = Stage::Joining;
         assert_eq!(ids(wanted_members(&rows, GROUP)), vec![1, 2, 4]);
-        assert!(is_in_motion(&rows, GROUP));
+        assert!(is_changing(&rows, GROUP));
         rows[3].stage = Stage::Member;
         assert_eq!(ids(wanted_members(&rows, GROUP)), vec![1, 2, 4]);
-        assert!(is_whole(&rows, GROUP));
+        assert!(is_complete_group(&rows, GROUP));
     }
 
     #[test]
-    fn a_successor_that_is_lost_on_its_way_leaves_the_place_vacant() {
+    fn successor_lost_in_transit_leaves_the_seat_vacant() {
         let rows = [
-            founding(1),
-            founding(2),
-            retired(founding(3)),
+            initial_replica(1),
+            initial_replica(2),
+            retired(initial_replica(3)),
             retired(successor(4, 3, Stage::Joining)),
         ];
         assert_eq!(vacancies(&rows, GROUP), [rows[2]]);
         // A former successor is replaced in turn.
         let rows = [
-            founding(1),
-            founding(2),
-            retired(founding(3)),
+            initial_replica(1),
+            initial_replica(2),
+            retired(initial_replica(3)),
             retired(successor(4, 3, Stage::Member)),
         ];
         assert_eq!(vacancies(&rows, GROUP), [rows[3]]);
@@ -276,29 +276,29 @@ mod tests {
     #[test]
     fn a_group_never_gives_up_its_majority() {
         let lost = |ids: &[u64]| ids.iter().copied().map(ReplicaId).collect();
-        let rows = [founding(1), founding(2), founding(3)];
+        let rows = [initial_replica(1), initial_replica(2), initial_replica(3)];
         assert_eq!(may_retire(&rows, &lost(&[1])), Ok(()));
         assert_eq!(may_retire(&rows, &lost(&[1, 2])), Err(GROUP));
-        let rows = [founding(1), founding(2), retired(founding(3))];
+        let rows = [initial_replica(1), initial_replica(2), retired(initial_replica(3))];
         assert_eq!(may_retire(&rows, &lost(&[1])), Err(GROUP));
         assert_eq!(may_retire(&rows, &lost(&[3])), Ok(()), "it was given up already");
         assert_eq!(may_retire(&rows[..1], &lost(&[1])), Err(GROUP), "the only replica");
         let learner = Assignment {
             votes: false,
-            ..founding(4)
+            ..initial_replica(4)
         };
-        assert_eq!(may_retire(&[founding(1), learner], &lost(&[4])), Ok(()));
+        assert_eq!(may_retire(&[initial_replica(1), learner], &lost(&[4])), Ok(()));
     }
 
     #[test]
-    fn the_node_of_a_shelf_makes_what_is_planned_and_gives_up_what_is_gone() {
+    fn node_creates_planned_replicas_and_gives_up_missing_ones() {
         let steps = |row: Assignment, found: Option<bool>| {
-            let found = found.map(|retired| OnShelf {
+            let found = found.map(|retired| StoredReplica {
                 replica: row.replica,
                 group: GROUP,
                 retired,
             });
-            let rows = [row, founding(8), founding(9)];
+            let rows = [row, initial_replica(8), initial_replica(9)];
             local_steps(&rows, row.place.shelf, found.as_slice())
         };
         let id = ReplicaId(4);
@@ -312,27 +312,33 @@ mod tests {
         );
         assert_eq!(steps(successor(4, 3, Stage::Joining), Some(false)), []);
         assert_eq!(steps(successor(4, 3, Stage::Joining), None), [LocalStep::GiveUp(id)]);
-        assert_eq!(steps(founding(4), None), [LocalStep::GiveUp(id)]);
-        assert_eq!(steps(founding(4), Some(true)), [LocalStep::GiveUp(id)]);
-        assert_eq!(steps(retired(founding(4)), Some(false)), [LocalStep::Retire(id)]);
+        assert_eq!(steps(initial_replica(4), None), [LocalStep::GiveUp(id)]);
+        assert_eq!(steps(initial_replica(4), Some(true)), [LocalStep::GiveUp(id)]);
+        assert_eq!(steps(retired(initial_replica(4)), Some(false)), [LocalStep::Retire(id)]);
         assert_eq!(
-            steps(retired(founding(4)), Some(true)),
+            steps(retired(initial_replica(4)), Some(true)),
             [],
             "nobody has taken its place"
         );
-        assert_eq!(steps(retired(founding(4)), None), []);
+        assert_eq!(steps(retired(initial_replica(4)), None), []);
     }
 
     #[test]
-    fn what_a_copy_had_brought_goes_once_another_one_is_made_elsewhere() {
+    fn abandoned_successor_is_removed_once_replanned_elsewhere() {
         let abandoned = retired(successor(4, 3, Stage::Joining));
         let steps = |next: Assignment| {
-            let found = OnShelf {
+            let found = StoredReplica {
                 replica: abandoned.replica,
                 group: GROUP,
                 retired: true,
             };
-            let rows = [founding(1), founding(2), retired(founding(3)), abandoned, next];
+            let rows = [
+                initial_replica(1),
+                initial_replica(2),
+                retired(initial_replica(3)),
+                abandoned,
+                next,
+            ];
             local_steps(&rows, abandoned.place.shelf, &[found])
         };
         let next = successor(5, 3, Stage::Planned);
@@ -348,7 +354,7 @@ mod tests {
     #[test]
     fn a_replica_of_another_group_under_the_same_id_is_left_alone() {
         let steps = |row: Assignment| {
-            let found = OnShelf {
+            let found = StoredReplica {
                 replica: row.replica,
                 group: GroupId(2),
                 retired: false,
@@ -357,35 +363,35 @@ mod tests {
         };
         let id = ReplicaId(4);
         assert_eq!(steps(successor(4, 3, Stage::Planned)), [LocalStep::GiveUp(id)]);
-        assert_eq!(steps(founding(4)), [LocalStep::GiveUp(id)]);
-        assert_eq!(steps(retired(founding(4))), []);
+        assert_eq!(steps(initial_replica(4)), [LocalStep::GiveUp(id)]);
+        assert_eq!(steps(retired(initial_replica(4))), []);
     }
 
     proptest! {
         /// For any sequence of permitted losses, intact replicas hold a majority of the seats, every seat has one holder, and the
         /// group becomes complete again.
         #[test]
-        fn groups_get_whole_again(losses in prop::collection::vec((0_u8..40, 0_u8..4), 0..40)) {
-            let mut rows = vec![founding(1), founding(2), founding(3)];
+        fn groups_become_complete_after_any_permitted_losses(losses in prop::collection::vec((0_u8..40, 0_u8..4), 0..40)) {
+            let mut rows = vec![initial_replica(1), initial_replica(2), initial_replica(3)];
             for (which, steps) in losses {
                 let victim = rows[usize::from(which) % rows.len()].replica;
                 if may_retire(&rows, &[victim].into()).is_ok() {
                     rows.iter_mut().filter(|row| row.replica == victim).for_each(|row| row.retired = true);
                 }
                 (0..steps).for_each(|_| advance(&mut rows));
-                let good = holders(&rows, GROUP).filter(|row| !row.retired).count();
-                prop_assert!(holders(&rows, GROUP).count() == 3 && good >= 2, "{rows:?}");
+                let good = seat_holders(&rows, GROUP).filter(|row| !row.retired).count();
+                prop_assert!(seat_holders(&rows, GROUP).count() == 3 && good >= 2, "{rows:?}");
             }
             (0..9).for_each(|_| advance(&mut rows));
             prop_assert_eq!(vacancies(&rows, GROUP), vec![]);
             prop_assert_eq!(wanted_members(&rows, GROUP).len(), 3);
-            prop_assert!(is_whole(&rows, GROUP));
+            prop_assert!(is_complete_group(&rows, GROUP));
         }
     }
 
     /// Simulates one step of each node and leader.
     fn advance(rows: &mut Vec<Assignment>) {
-        if let Some(vacant) = vacancies(rows, GROUP).first().filter(|_| !is_in_motion(rows, GROUP)) {
+        if let Some(vacant) = vacancies(rows, GROUP).first().filter(|_| !is_changing(rows, GROUP)) {
             let id = u8::try_from(rows.len() + 1).expect("few");
             let of = u8::try_from(vacant.replica.0).expect("few");
             return rows.push(successor(id, of, Stage::Planned));

@@ -6,13 +6,13 @@ use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
 
 use crate::balance::Balance;
 use crate::forecast::settled;
-use crate::scene::{PlacementView, Plan, Use};
-use crate::{Assignment, Condition, Groups, Labels, Move, ShelfSite, Situation, Stage, place};
+use crate::required_moves::{PlacementView, Plan, ShelfUse};
+use crate::{Assignment, Groups, Labels, Move, PlannerInput, ShelfCondition, ShelfSite, Stage, place};
 
 pub(crate) struct World {
-    pub(crate) spots: Vec<ShelfSite>,
+    pub(crate) sites: Vec<ShelfSite>,
     pub(crate) groups: Groups,
-    pub(crate) uses: BTreeMap<ShelfId, Use>,
+    pub(crate) uses: BTreeMap<ShelfId, ShelfUse>,
 }
 
 impl World {
@@ -34,22 +34,22 @@ impl World {
                 .iter()
                 .map(|plan| (plan.group, plan.assignments().collect()))
                 .collect(),
-            uses: spots.iter().map(|spot| (spot.shelf, Use::Open)).collect(),
-            spots,
+            uses: spots.iter().map(|spot| (spot.shelf, ShelfUse::Open)).collect(),
+            sites: spots,
         }
     }
 
-    pub(crate) fn scene(&self) -> PlacementView<'_> {
-        PlacementView::new(&self.spots, &self.groups, &self.uses)
+    pub(crate) fn view(&self) -> PlacementView<'_> {
+        PlacementView::new(&self.sites, &self.groups, &self.uses)
     }
 
     /// The cluster with all shelves healthy except those in `overrides`.
-    pub(crate) fn situation(&self, odd: &[(ShelfId, Condition)]) -> Situation<'_> {
-        let well = self.spots.iter().map(|spot| (spot.shelf, Condition::default()));
-        Situation {
-            spots: &self.spots,
+    pub(crate) fn situation(&self, overrides: &[(ShelfId, ShelfCondition)]) -> PlannerInput<'_> {
+        let healthy = self.sites.iter().map(|spot| (spot.shelf, ShelfCondition::default()));
+        PlannerInput {
+            sites: &self.sites,
             groups: &self.groups,
-            shelves: well.chain(odd.iter().copied()).collect(),
+            shelves: healthy.chain(overrides.iter().copied()).collect(),
         }
     }
 
@@ -57,27 +57,27 @@ impl World {
     pub(crate) fn settle(&mut self) -> usize {
         let mut taken = 0;
         for _ in 0..1_000 {
-            let needed = self.needed().moves;
+            let needed = self.required_moves().moves;
             let moves: Vec<Move> = match needed.is_empty() {
-                true => Balance::new(&self.scene(), settled(&self.groups)).take(1).collect(),
+                true => Balance::new(&self.view(), settled(&self.groups)).take(1).collect(),
                 false => needed,
             };
             if moves.is_empty() {
                 return taken;
             }
             taken += moves.len();
-            moves.into_iter().for_each(|found| self.take(found));
+            moves.into_iter().for_each(|found| self.apply_move(found));
         }
         panic!("replicas move without end");
     }
 
-    pub(crate) fn take(&mut self, Move { from, to, .. }: Move) {
+    pub(crate) fn apply_move(&mut self, Move { from, to, .. }: Move) {
         assert!(
-            !self.on(to).contains(&from.group),
+            !self.groups_on(to).contains(&from.group),
             "a group has two replicas on one shelf"
         );
         let spot = self
-            .spots
+            .sites
             .iter()
             .find(|spot| spot.shelf == to)
             .expect("a shelf of the cluster");
@@ -97,9 +97,9 @@ impl World {
 
     /// Gives one replica on `from` a successor on `to` and leaves that move incomplete.
     pub(crate) fn begin_move(&mut self, from: ShelfId, to: ShelfId) -> Assignment {
-        let can_move = |row: &&Assignment| row.place.shelf == from && !self.on(to).contains(&row.group);
+        let can_move = |row: &&Assignment| row.place.shelf == from && !self.groups_on(to).contains(&row.group);
         let before = *self.rows().find(can_move).expect("one can move");
-        let spot = self.spots.iter().find(|spot| spot.shelf == to);
+        let spot = self.sites.iter().find(|spot| spot.shelf == to);
         let arriving = Assignment {
             replica: ReplicaId(999),
             place: spot.expect("a shelf of the cluster").place(),
@@ -115,11 +115,11 @@ impl World {
         self.groups.values().flatten()
     }
 
-    pub(crate) fn needed(&self) -> Plan {
-        self.scene().needed(&BTreeSet::new())
+    pub(crate) fn required_moves(&self) -> Plan {
+        self.view().required_moves(&BTreeSet::new())
     }
 
-    pub(crate) fn on(&self, shelf: ShelfId) -> BTreeSet<GroupId> {
+    pub(crate) fn groups_on(&self, shelf: ShelfId) -> BTreeSet<GroupId> {
         let here = self.rows().filter(|row| !row.retired && row.place.shelf == shelf);
         here.map(|row| row.group).collect()
     }
@@ -139,9 +139,9 @@ pub(crate) fn shelf_id(node: u8, shelf: u8) -> ShelfId {
     ShelfId([16 * (node + 1) + shelf; 16])
 }
 
-pub(crate) fn away() -> Condition {
-    Condition {
+pub(crate) fn away() -> ShelfCondition {
+    ShelfCondition {
         is_away: true,
-        ..Condition::default()
+        ..ShelfCondition::default()
     }
 }

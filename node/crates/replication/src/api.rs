@@ -64,27 +64,27 @@ pub trait StateMachine: Send + Sync + 'static {
     ///
     /// # Errors
     /// Only shelf errors.
-    fn given_up(&self, _view: &StateView) -> Result<GivenUp, ShelfError> {
-        Ok(GivenUp::default())
+    fn given_up(&self, _view: &StateView) -> Result<GivenUpReplicas, ShelfError> {
+        Ok(GivenUpReplicas::default())
     }
 }
 
 /// The retired replicas according to one copy of the cluster directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct GivenUp {
+pub struct GivenUpReplicas {
     /// When that directory was last recovered from a single replica, in milliseconds since 1970. 0 if never.
     pub recovered_ms: u64,
     /// The replicas, of all groups.
     pub replicas: BTreeSet<ReplicaId>,
     /// Further retired replicas whose rows were deleted.
-    pub gone: placement::Gone,
+    pub deleted: placement::RetiredReplicaIds,
 }
 
-impl GivenUp {
+impl GivenUpReplicas {
     /// Whether a replica is retired.
     #[must_use]
-    pub fn has(&self, replica: ReplicaId) -> bool {
-        self.replicas.contains(&replica) || self.gone.contains(replica)
+    pub fn contains(&self, replica: ReplicaId) -> bool {
+        self.replicas.contains(&replica) || self.deleted.contains(replica)
     }
 }
 
@@ -284,7 +284,7 @@ pub trait GroupClient: Send + Sync + 'static {
 
     /// The group's applied index on this node, or `None` if unknown. A cached reply that reflects this index is as fresh as a new
     /// local read.
-    fn applied_here(&self, group: GroupId) -> Option<Token> {
+    fn local_applied_index(&self, group: GroupId) -> Option<Token> {
         let _ = group;
         None
     }

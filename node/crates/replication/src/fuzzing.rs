@@ -27,7 +27,7 @@ pub fn record(kind: u8, bytes: &[u8]) {
     }
 }
 
-fn twice<R: Record>(bytes: &Bytes) {
+fn check_round_trip<R: Record>(bytes: &Bytes) {
     if let Ok(value) = R::from_record(bytes) {
         let once = value.to_record();
         let again =

@@ -28,9 +28,9 @@
 //!
 //! Must not know: mail. The [`StateMachine`] interprets commands.
 
-mod answers;
 mod api;
 mod archiving;
+mod dispatch;
 #[cfg(feature = "fuzzing")]
 pub mod fuzzing;
 pub mod limits;
@@ -53,23 +53,24 @@ mod types;
 mod watched;
 
 pub use api::{
-    Applied, AppliedAt, BoxFuture, CheckedPiece, Command, Feed, FeedEvent, GivenUp, GroupClient, ProposeError,
+    Applied, AppliedAt, BoxFuture, CheckedPiece, Command, Feed, FeedEvent, GivenUpReplicas, GroupClient, ProposeError,
     QueryReply, ReadError, StateMachine, Token,
 };
 pub use archiving::{
-    Committed, Frozen, Loading, Rebootstrap, Replay, ReplayError, Seeding, Tap, TapError, timeline_of,
+    BackupReadError, BackupReader, BaseLoader, CommittedEntries, Rebootstrap, Replay, ReplayError, Seeder,
+    StateSnapshot, timeline_of,
 };
 pub use members::{Comparison, MemberChangeError, MemberProgress, RecoveryError, Survivor};
 pub use node::{Replicator, ReplicatorConfig};
 pub use peers::{Clock, ClockStatus, Health, SystemClock};
 pub use raft::digest::Digest;
-pub use replicas::{ReplicaStatus, StartError, Starting};
+pub use replicas::{ReplicaSpec, ReplicaStatus, StartError};
 pub use requests::RepairPieceError;
 pub use transport::{Class, Handler, Transport, TransportError};
 pub use types::{GroupTypes, Incarnation, TokioTypes};
 
 // Types of `placement` that this crate takes and returns.
-pub use placement::{GroupPlan, Members, ReplicaPlace, Room};
+pub use placement::{FreeSpaceClass, GroupPlan, Members, ReplicaPlace};
 
 // Shelf types that the layer above needs.
 #[cfg(feature = "testing")]

@@ -8,17 +8,17 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, NodeId, ReplicaId, ShelfId};
-use placement::{GroupPlan, Members, Room, WantedVotes};
+use placement::{FreeSpaceClass, GroupPlan, Members, WantedVotes};
 use shelf::ReplicaStore;
 
 use crate::api::{
-    Applied, BoxFuture, CheckedPiece, Command, Feed, GivenUp, GroupClient, ProposeError, QueryReply, ReadError,
+    Applied, BoxFuture, CheckedPiece, Command, Feed, GivenUpReplicas, GroupClient, ProposeError, QueryReply, ReadError,
     StateMachine, Token,
 };
-use crate::archiving::Tap;
+use crate::archiving::BackupReader;
 use crate::members::{Comparison, Groups, MemberChangeError, MemberProgress, RecoveryError, Survivor};
 use crate::peers::{Clock, ClockStatus, Deadline, Health, Peers};
-use crate::replicas::{Plans, ReplicaStatus, Replicas, StartError, Starting};
+use crate::replicas::{Plans, ReplicaSpec, ReplicaStatus, Replicas, StartError};
 use crate::requests::{RepairPieceError, Requests};
 use crate::runtimes::Runtime;
 use crate::transport::{Handler, Transport};
@@ -37,7 +37,7 @@ pub struct ReplicatorConfig {
     /// The source of log time.
     pub clock: Arc<dyn Clock>,
     /// The highest level that this version supports.
-    pub knows: Level,
+    pub max_level: Level,
 }
 
 /// The components of a node's replication. Each may use the ones listed before it.
@@ -69,7 +69,7 @@ impl<C: Runtime> Replicator<C> {
         let others = plans.other_nodes(config.node);
         let peers = Arc::new(Peers::new(config.node, others.len(), config.clock));
         peers.set_nodes(others);
-        let replicas = Arc::new(Replicas::new(peers.clone(), plans, config.shelves, config.knows));
+        let replicas = Arc::new(Replicas::new(peers.clone(), plans, config.shelves, config.max_level));
         let requests = Arc::new(Requests::new(peers.clone(), replicas.clone(), config.incarnation));
         let groups = Arc::new(Groups::new(peers.clone(), replicas.clone(), requests.clone()));
         let node = Arc::new(Node {
@@ -80,8 +80,8 @@ impl<C: Runtime> Replicator<C> {
         });
         // Weak references avoid a cycle that would never be dropped.
         let (elsewhere, own) = (Arc::downgrade(&node.requests), Arc::downgrade(&node));
-        node.replicas.ask_elsewhere_by(elsewhere);
-        node.peers.answer_by(own);
+        node.replicas.set_remote(elsewhere);
+        node.peers.set_local_handler(own);
         Self { node }
     }
 
@@ -100,7 +100,7 @@ impl<C: Runtime> Replicator<C> {
         } = &*self.node;
         peers.watch_others();
         replicas.run_heartbeats();
-        groups.watch();
+        groups.spawn_tasks();
     }
 
     /// Sets the cluster's nodes, which are initially those of the groups. Call it periodically. A removed node stays monitored
@@ -134,21 +134,21 @@ impl<C: Runtime> Replicator<C> {
 impl<C: Runtime> Replicator<C> {
     /// Sets which local shelves are low on free space, until the next call. A group with a majority of replicas on shelves with
     /// [`FreeSpaceClass::NoGrowth`] or less rejects commands that grow it (DESIGN D12).
-    pub fn set_short_of_room(&self, short_of_room: Vec<(ShelfId, Room)>) {
-        self.node.peers.set_short_of_room(short_of_room);
+    pub fn set_low_space_shelves(&self, short_of_room: Vec<(ShelfId, FreeSpaceClass)>) {
+        self.node.peers.set_low_space_shelves(short_of_room);
     }
 
     /// The locally led mail groups whose voters are so low on space that they should free what they can.
     #[must_use]
-    pub fn led_groups_that_fill_up(&self) -> Vec<GroupId> {
-        if self.node.peers.health().short_of_room.is_empty() {
+    pub fn led_groups_low_on_space(&self) -> Vec<GroupId> {
+        if self.node.peers.health().low_space_shelves.is_empty() {
             return Vec::new();
         }
         let fills_up = |group: &GroupId| {
             self.node.replicas.leader_of(*group).is_some_and(|leader| {
                 let members = leader.members().into_iter();
                 let members: Vec<_> = members.map(|(_, place, votes)| (place, votes)).collect();
-                self.node.peers.health().fills_up(&members)
+                self.node.peers.health().is_low_on_space(&members)
             })
         };
         self.mail_groups().into_iter().filter(fills_up).collect()
@@ -161,13 +161,13 @@ impl<C: Runtime> Replicator<C> {
     }
 
     /// Marks a local shelf as unavailable, perhaps temporarily. Subscribers of its replicas switch to other replicas.
-    pub fn shelf_is_away(&self, shelf: ShelfId) {
-        self.node.replicas.shelf_is_away(shelf);
+    pub fn mark_shelf_unavailable(&self, shelf: ShelfId) {
+        self.node.replicas.mark_shelf_unavailable(shelf);
     }
 
     /// Marks a failed local shelf as healthy again, with its replicas running.
-    pub fn shelf_is_back(&self, shelf: ShelfId) {
-        self.node.replicas.shelf_is_back(shelf);
+    pub fn mark_shelf_available(&self, shelf: ShelfId) {
+        self.node.replicas.mark_shelf_available(shelf);
     }
 
     /// Replaces a local replica's damaged piece with an intact copy. Returns once the piece is replaced or no longer referenced.
@@ -178,9 +178,9 @@ impl<C: Runtime> Replicator<C> {
         &self,
         replica: ReplicaId,
         index: LogIndex,
-        within: Duration,
+        timeout: Duration,
     ) -> Result<(), RepairPieceError> {
-        self.node.requests.repair_piece(replica, index, within).await
+        self.node.requests.repair_piece(replica, index, timeout).await
     }
 }
 
@@ -189,7 +189,7 @@ impl<C: Runtime> Replicator<C> {
     /// Runs local replicas until [`Replicator::stop`], or until their shelf fails. First asks the other nodes, in one batch, what
     /// they saw from these replicas, and waits at most [`crate::limits::ASK_SEEN_MS`]. The results are in the order of
     /// `starting`.
-    pub async fn start_replicas(&self, starting: Vec<Starting>) -> Vec<Result<(), StartError>> {
+    pub async fn start_replicas(&self, starting: Vec<ReplicaSpec>) -> Vec<Result<(), StartError>> {
         C::start_replicas(&self.node, starting).await
     }
 
@@ -203,7 +203,7 @@ impl<C: Runtime> Replicator<C> {
         place: ReplicaPlace,
         app: Arc<dyn StateMachine>,
     ) -> Result<(), StartError> {
-        let outcomes = self.start_replicas(vec![Starting { store, place, app }]).await;
+        let outcomes = self.start_replicas(vec![ReplicaSpec { store, place, app }]).await;
         outcomes.into_iter().collect()
     }
 
@@ -214,20 +214,20 @@ impl<C: Runtime> Replicator<C> {
     }
 
     /// Registers doubtful replicas of a local shelf, until [`Replicator::stop_replica`].
-    pub async fn keep_doubtful(&self, doubtful: Vec<Starting>) {
-        self.node.replicas.keep_doubtful(doubtful).await;
+    pub async fn register_doubtful(&self, doubtful: Vec<ReplicaSpec>) {
+        self.node.replicas.register_doubtful(doubtful).await;
     }
 
     /// Stops a replica that its group has removed. Its subscribers switch to other replicas.
-    pub async fn end_replica(&self, id: ReplicaId) {
-        self.node.replicas.end(id).await;
+    pub async fn stop_replica(&self, id: ReplicaId) {
+        self.node.replicas.remove(id).await;
     }
 
     /// Stops the replicas on a shelf that the cluster has removed.
-    pub async fn end_replicas_on(&self, shelf: ShelfId) {
+    pub async fn stop_replicas_on(&self, shelf: ShelfId) {
         for replica in self.node.replicas.all() {
             if replica.place().shelf == shelf {
-                self.end_replica(replica.id()).await;
+                self.stop_replica(replica.id()).await;
             }
         }
     }
@@ -240,7 +240,7 @@ impl<C: Runtime> Replicator<C> {
 
     /// Whether a replica runs here.
     #[must_use]
-    pub fn runs(&self, replica: ReplicaId) -> bool {
+    pub fn is_running(&self, replica: ReplicaId) -> bool {
         self.node.replicas.get(replica).is_some()
     }
 
@@ -259,8 +259,8 @@ impl<C: Runtime> Replicator<C> {
     }
 
     /// Waits until a local replica of the group has applied more than `before`. Never returns if none runs here. Cancel safe.
-    pub async fn applied_beyond(&self, group: GroupId, before: Option<Token>) {
-        match self.node.replicas.furthest_first(group).first() {
+    pub async fn wait_applied_beyond(&self, group: GroupId, before: Option<Token>) {
+        match self.node.replicas.most_applied_first(group).first() {
             Some(replica) => {
                 let applied = replica.machine().applied();
                 applied.wait_for(|applied| Some(*applied) > before).await;
@@ -277,15 +277,15 @@ impl<C: Runtime> Replicator<C> {
     ///
     /// # Errors
     /// The error of a group that rejected its members. The other groups are still bootstrapped.
-    pub async fn found(&self) -> Result<(), String> {
-        self.node.replicas.found().await
+    pub async fn bootstrap(&self) -> Result<(), String> {
+        self.node.replicas.bootstrap().await
     }
 
     /// Records the planned locations of replicas, for groups without a local one, and the retired replicas. From then on this
     /// node ignores votes and leader messages from retired replicas.
-    pub fn set_placement(&self, groups: Vec<GroupPlan>, given_up: GivenUp) {
+    pub fn set_placement(&self, groups: Vec<GroupPlan>, given_up: GivenUpReplicas) {
         self.node.replicas.plans.replace(groups);
-        self.node.replicas.retired.learn(given_up);
+        self.node.replicas.retired.merge(given_up);
     }
 
     /// Whether a directory last recovered at this time is the newest one known here. Data from a superseded directory must not be
@@ -298,7 +298,7 @@ impl<C: Runtime> Replicator<C> {
     /// Asks the other nodes whether local replicas were retired while this node was out of contact, and stops those permanently.
     /// Call it periodically. It waits for any silent node that is not yet known to be dead.
     pub async fn stop_retired(&self) {
-        self.node.replicas.end_retired().await;
+        self.node.replicas.stop_retired().await;
     }
 
     /// Takes the next step towards `wanted` if this node leads the group. `wanted` must have voters. Call it until it returns
@@ -333,17 +333,17 @@ impl<C: Runtime> Replicator<C> {
 
     /// The members of a locally led group that have nearly the whole log.
     #[must_use]
-    pub fn caught_up(&self, group: GroupId) -> BTreeSet<ReplicaId> {
-        self.node.groups.caught_up(group)
+    pub fn caught_up_members(&self, group: GroupId) -> BTreeSet<ReplicaId> {
+        self.node.groups.caught_up_members(group)
     }
 
     /// Makes a replica the only member of a new group. Does nothing if it has a log or a vote already.
     ///
     /// # Errors
     /// The replica is not running.
-    pub async fn found_alone(&self, replica: ReplicaId) -> Result<(), String> {
-        let founder = self.node.replicas.get(replica).ok_or("the replica is not running")?;
-        founder.initialize(vec![(replica, founder.place())]).await
+    pub async fn bootstrap_alone(&self, replica: ReplicaId) -> Result<(), String> {
+        let first = self.node.replicas.get(replica).ok_or("the replica is not running")?;
+        first.initialize(vec![(replica, first.place())]).await
     }
 
     /// Compares the replicas of a group. Returns `None` if this node does not lead it.
@@ -367,8 +367,8 @@ impl<C: Runtime> Replicator<C> {
     ///
     /// # Errors
     /// A majority answers, or that replica is on another node.
-    pub async fn survivor(&self, group: GroupId) -> Result<Survivor, RecoveryError> {
-        self.node.groups.survivor(group).await
+    pub async fn find_survivor(&self, group: GroupId) -> Result<Survivor, RecoveryError> {
+        self.node.groups.find_survivor(group).await
     }
 
     /// Makes a survivor the only member and the leader of its group.
@@ -387,19 +387,19 @@ impl<C: Runtime> Replicator<C> {
     ///
     /// # Errors
     /// The reason for the failure. The group keeps its level, and a later retry may succeed.
-    pub async fn take_up_level(&self, group: GroupId, allowed: Level) -> Result<Option<Level>, String> {
-        self.node.groups.take_up_level(group, allowed).await
+    pub async fn raise_level(&self, group: GroupId, allowed: Level) -> Result<Option<Level>, String> {
+        self.node.groups.raise_level(group, allowed).await
     }
 
     /// Records a level that the cluster has reached.
     pub fn record_level(&self, mark: &LevelMark) {
-        self.node.replicas.levels.meets_unknown(mark);
+        self.node.replicas.levels.record_if_unsupported(mark);
     }
 
     /// Waits until this node encounters a level that its version does not support: as the cluster's level, in a message, or on a
     /// shelf. The node rejects such data and needs an upgrade. Cancel safe.
-    pub async fn met_newer_level(&self) -> LevelMark {
-        self.node.replicas.levels.met_unknown().await
+    pub async fn wait_for_unsupported_level(&self) -> LevelMark {
+        self.node.replicas.levels.wait_for_unsupported().await
     }
 }
 
@@ -407,20 +407,20 @@ impl<C: Runtime> Replicator<C> {
 impl Replicator<TokioTypes> {
     /// The local member that is first in the group's archiving order. `None` if none runs here.
     #[must_use]
-    pub fn tap(&self, group: GroupId) -> Option<Tap> {
-        self.taps(group).into_iter().next()
+    pub fn backup_reader(&self, group: GroupId) -> Option<BackupReader> {
+        self.backup_readers(group).into_iter().next()
     }
 
     /// All members of a group that run on this node, by rank. One may have entries that another has purged.
     #[must_use]
-    pub fn taps(&self, group: GroupId) -> Vec<Tap> {
+    pub fn backup_readers(&self, group: GroupId) -> Vec<BackupReader> {
         let Node {
             peers,
             replicas,
             requests,
             ..
         } = &*self.node;
-        let Some(members) = replicas.furthest_first(group).first().map(|first| first.members()) else {
+        let Some(members) = replicas.most_applied_first(group).first().map(|first| first.members()) else {
             return Vec::new();
         };
         let members = members.into_iter().map(|(id, place, votes)| (place, id, votes.new));
@@ -429,20 +429,20 @@ impl Replicator<TokioTypes> {
         let is_alone = order.iter().all(|id| replicas.get(*id).is_some());
         let tap = |(rank, id)| {
             let replica = replicas.get(id).filter(|replica| !replica.has_stopped())?;
-            Some(Tap {
+            Some(BackupReader {
                 machine: replica.machine().clone(),
-                elsewhere: requests.clone(),
-                holds: replicas.holds.clone(),
+                remote: requests.clone(),
+                log_pins: replicas.holds.clone(),
                 rank,
-                is_alone,
+                is_single_node: is_alone,
             })
         };
         order.into_iter().enumerate().filter_map(tap).collect()
     }
 
     /// Commits a no-op entry to advance the group's position. Returns whether it succeeded.
-    pub async fn propose_nothing(&self, group: GroupId, within: Duration) -> bool {
-        self.node.requests.propose_nothing(group, within).await
+    pub async fn propose_noop(&self, group: GroupId, timeout: Duration) -> bool {
+        self.node.requests.propose_noop(group, timeout).await
     }
 
     /// Makes local replicas retain their whole logs until [`Replicator::hold_logs`] is called, within the same limit. A starting
@@ -475,13 +475,13 @@ impl<C: Runtime> GroupClient for Replicator<C> {
         &self,
         group: GroupId,
         command: Command,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<Applied, ProposeError>> {
-        Box::pin(self.node.requests.propose(group, command, within))
+        Box::pin(self.node.requests.propose(group, command, timeout))
     }
 
-    fn read_index(&self, group: GroupId, within: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
-        Box::pin(self.node.requests.read_index(group, within))
+    fn read_index(&self, group: GroupId, timeout: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
+        Box::pin(self.node.requests.read_index(group, timeout))
     }
 
     fn query(
@@ -489,14 +489,14 @@ impl<C: Runtime> GroupClient for Replicator<C> {
         group: GroupId,
         at_least: Token,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
-        let deadline = Deadline::after(within);
+        let deadline = Deadline::after(timeout);
         Box::pin(self.node.requests.query(group, at_least, request, deadline))
     }
 
-    fn read_blob(&self, id: BlobId, within: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
-        Box::pin(self.node.requests.read_blob(id, Deadline::after(within)))
+    fn read_blob(&self, id: BlobId, timeout: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
+        Box::pin(self.node.requests.read_blob(id, Deadline::after(timeout)))
     }
 
     fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> BoxFuture<'_, Vec<Option<CheckedPiece>>> {
@@ -520,7 +520,7 @@ impl<C: Runtime> GroupClient for Replicator<C> {
         self.node.replicas.level(group)
     }
 
-    fn applied_here(&self, group: GroupId) -> Option<Token> {
+    fn local_applied_index(&self, group: GroupId) -> Option<Token> {
         self.applied(group)
     }
 }

@@ -71,12 +71,12 @@ pub(crate) trait Record: Sized {
 const ROW_BYTES: usize = 256;
 
 /// Writes the version byte and `row`, then `rest` as it is.
-pub(crate) fn seal<T: Encode<()>>(row: &T, rest: &[u8]) -> Bytes {
-    seal_parts(row, &[rest])
+pub(crate) fn encode_record<T: Encode<()>>(row: &T, rest: &[u8]) -> Bytes {
+    encode_record_parts(row, &[rest])
 }
 
 /// Like [`encode_record`], with the rest in parts. Each part is copied only once, because some hold megabytes.
-pub(crate) fn seal_parts<T: Encode<()>>(row: &T, parts: &[&[u8]]) -> Bytes {
+pub(crate) fn encode_record_parts<T: Encode<()>>(row: &T, parts: &[&[u8]]) -> Bytes {
     let rest_len: usize = parts.iter().map(|part| part.len()).sum();
     let mut bytes = Vec::with_capacity(ROW_BYTES + rest_len);
     bytes.push(VERSION);
@@ -93,7 +93,10 @@ pub(crate) fn seal_parts<T: Encode<()>>(row: &T, parts: &[&[u8]]) -> Bytes {
 }
 
 /// Decodes the output of [`encode_record`]. Returns the row and the bytes after it.
-pub(crate) fn open<T: for<'b> Decode<'b, ()>>(what: &'static str, record: &Bytes) -> Result<(T, Bytes), RecordError> {
+pub(crate) fn decode_record<T: for<'b> Decode<'b, ()>>(
+    what: &'static str,
+    record: &Bytes,
+) -> Result<(T, Bytes), RecordError> {
     let body = match record.split_first() {
         Some((&VERSION, body)) => body,
         Some((version, _)) if *version > VERSION => {
@@ -282,31 +285,31 @@ struct EntryRow {
 
 impl Record for Vote {
     fn to_record(&self) -> Bytes {
-        seal(&VoteRow::from(self), &[])
+        encode_record(&VoteRow::from(self), &[])
     }
 
     fn from_record(record: &Bytes) -> Result<Self, RecordError> {
-        open::<VoteRow>("vote", record).map(|(row, _)| row.into())
+        decode_record::<VoteRow>("vote", record).map(|(row, _)| row.into())
     }
 }
 
 impl Record for LogId {
     fn to_record(&self) -> Bytes {
-        seal(&LogIdRow::from(self), &[])
+        encode_record(&LogIdRow::from(self), &[])
     }
 
     fn from_record(record: &Bytes) -> Result<Self, RecordError> {
-        open::<LogIdRow>("log id", record).map(|(row, _)| row.into())
+        decode_record::<LogIdRow>("log id", record).map(|(row, _)| row.into())
     }
 }
 
 impl Record for StoredMembership {
     fn to_record(&self) -> Bytes {
-        seal(&StoredMembershipRow::from(self), &[])
+        encode_record(&StoredMembershipRow::from(self), &[])
     }
 
     fn from_record(record: &Bytes) -> Result<Self, RecordError> {
-        open::<StoredMembershipRow>("membership", record)?.0.try_into()
+        decode_record::<StoredMembershipRow>("membership", record)?.0.try_into()
     }
 }
 
@@ -330,11 +333,11 @@ impl Record for Entry {
                 (row, &command.payload)
             }
         };
-        seal(&EntryRow { log_id, payload }, rest)
+        encode_record(&EntryRow { log_id, payload }, rest)
     }
 
     fn from_record(record: &Bytes) -> Result<Self, RecordError> {
-        let (row, rest) = open::<EntryRow>("entry", record)?;
+        let (row, rest) = decode_record::<EntryRow>("entry", record)?;
         let payload = match row.payload {
             PayloadRow::Blank => EntryPayload::Blank,
             PayloadRow::Membership { membership } => EntryPayload::Membership(membership.try_into()?),

@@ -8,7 +8,7 @@ use mail_model::{NodeId, ShelfId};
 use crate::api::BoxFuture;
 use crate::members::{RecoveryError, Survivor};
 use crate::node::Node;
-use crate::replicas::{StartError, Starting};
+use crate::replicas::{ReplicaSpec, StartError};
 #[cfg(feature = "simulation")]
 use crate::simulation::SimTypes;
 use crate::types::{GroupTypes, TokioTypes};
@@ -19,7 +19,7 @@ pub trait Runtime: GroupTypes {
     fn answer(node: &Node<Self>, from: NodeId, frame: Bytes) -> BoxFuture<'_, Bytes>;
 
     /// See [`crate::Replicator::start_replicas`].
-    fn start_replicas(node: &Node<Self>, starting: Vec<Starting>) -> BoxFuture<'_, Vec<Result<(), StartError>>>;
+    fn start_replicas(node: &Node<Self>, starting: Vec<ReplicaSpec>) -> BoxFuture<'_, Vec<Result<(), StartError>>>;
 
     /// See [`crate::Replicator::restart_stopped`].
     fn restart_stopped(node: &Node<Self>, shelf: ShelfId) -> BoxFuture<'_, ()>;
@@ -34,13 +34,13 @@ macro_rules! compile_for {
         impl Runtime for $types {
             #[inline(never)]
             fn answer(node: &Node<Self>, from: NodeId, frame: Bytes) -> BoxFuture<'_, Bytes> {
-                Box::pin(node.answer(from, frame))
+                Box::pin(node.handle_frame(from, frame))
             }
 
             #[inline(never)]
             fn start_replicas(
                 node: &Node<Self>,
-                starting: Vec<Starting>,
+                starting: Vec<ReplicaSpec>,
             ) -> BoxFuture<'_, Vec<Result<(), StartError>>> {
                 Box::pin(node.replicas.start(starting))
             }

@@ -55,7 +55,7 @@ pub fn elapsed() -> Duration {
 
 /// Requests whose answers safety depends on. A simulator drops them to disable the corresponding safety rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Question {
+pub enum SafetyRequest {
     /// What other nodes saw from a starting replica.
     Seen,
     /// The digest of a replica's state.
@@ -66,11 +66,11 @@ pub enum Question {
 
 /// Classifies a request between nodes, if it is one of these.
 #[must_use]
-pub fn question(request: &Bytes) -> Option<Question> {
+pub fn safety_request(request: &Bytes) -> Option<SafetyRequest> {
     match rpc::read_request(request).ok()?.0 {
-        RequestRow::Seen { .. } => Some(Question::Seen),
-        RequestRow::Digest { .. } => Some(Question::Digest),
-        RequestRow::Admit { .. } => Some(Question::Admit),
+        RequestRow::Seen { .. } => Some(SafetyRequest::Seen),
+        RequestRow::Digest { .. } => Some(SafetyRequest::Digest),
+        RequestRow::Admit { .. } => Some(SafetyRequest::Admit),
         _ => None,
     }
 }
@@ -96,7 +96,7 @@ pub fn group(request: &Bytes) -> Option<GroupId> {
 
 /// Rewrites a request into a format that only later versions support.
 #[must_use]
-pub fn in_later_form(request: &Bytes) -> Bytes {
+pub fn with_newer_version(request: &Bytes) -> Bytes {
     let mut frame = request.to_vec();
     // Every frame begins with its version.
     if let Some(version) = frame.first_mut() {

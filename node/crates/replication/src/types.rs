@@ -85,7 +85,7 @@ pub struct LogCommand {
 
 impl LogCommand {
     /// A command without a payload. The leader sets its log time.
-    pub(crate) fn bare(kind: CommandKind, request: RequestId) -> Self {
+    pub(crate) fn without_payload(kind: CommandKind, request: RequestId) -> Self {
         Self {
             kind,
             request,

@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn who_waits_is_woken_by_what_it_waits_for_in_its_order() {
+    async fn waiters_wake_in_fifo_order_when_their_condition_holds() {
         let watched = Arc::new(Watched::new(0));
         let woken = Arc::new(Mutex::new(Vec::new()));
         let waits = (0..20).map(|number| {

@@ -16,7 +16,7 @@ use crate::engine::{Batch, BatchOp, Column};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::rocks_engine::{Db, family};
 
-const ASK: &str = "ask for blob files";
+const QUERY_OPERATION: &str = "ask for blob files";
 
 /// One blob file.
 #[derive(Clone, Copy, Debug)]
@@ -30,7 +30,7 @@ pub(crate) struct BlobFile {
 /// Total and garbage bytes in the blob files of a shelf, and the used and free bytes of its disk.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct BlobUsage {
-    pub(crate) all: u64,
+    pub(crate) total: u64,
     pub(crate) garbage: u64,
     pub(crate) used: u64,
     pub(crate) free: u64,
@@ -41,8 +41,8 @@ pub struct BlobFiles {
     label: ShelfLabel,
     db: Arc<Db>,
     /// The key that is being copied; a write to that key clears it. Locked during every write of blobs.
-    copied: Mutex<Option<Vec<u8>>>,
-    one_copy_at_a_time: Mutex<()>,
+    key_being_copied: Mutex<Option<Vec<u8>>>,
+    copy_lock: Mutex<()>,
 }
 
 impl BlobFiles {
@@ -50,8 +50,8 @@ impl BlobFiles {
         Self {
             label,
             db,
-            copied: Mutex::default(),
-            one_copy_at_a_time: Mutex::default(),
+            key_being_copied: Mutex::default(),
+            copy_lock: Mutex::default(),
         }
     }
 
@@ -59,7 +59,7 @@ impl BlobFiles {
     pub(crate) fn before_write(&self, batch: &Batch) -> Option<MutexGuard<'_, Option<Vec<u8>>>> {
         let mut ops = batch.ops().iter().filter(|op| column_of(op) == Column::Blob).peekable();
         ops.peek()?;
-        let mut copied = self.copied.lock();
+        let mut copied = self.key_being_copied.lock();
         copied.take_if(|key| ops.any(|op| changes(op, key)));
         Some(copied)
     }
@@ -73,10 +73,10 @@ impl BlobFiles {
         key: &[u8],
         read: impl FnOnce() -> Result<Option<Bytes>, ShelfError>,
     ) -> Result<Result<usize, ShelfError>, ShelfError> {
-        let _turn = self.one_copy_at_a_time.lock();
-        *self.copied.lock() = Some(key.to_vec());
+        let _guard = self.copy_lock.lock();
+        *self.key_being_copied.lock() = Some(key.to_vec());
         let value = read();
-        let mut copied = self.copied.lock();
+        let mut copied = self.key_being_copied.lock();
         match (copied.take(), value) {
             (Some(_), Ok(Some(value))) => {
                 let written = self.db.put_cf(self.column()?, key, &value);
@@ -88,14 +88,15 @@ impl BlobFiles {
     }
 
     /// The sums over all files. Much cheaper than [`BlobFiles::list`].
-    pub(crate) fn held(&self) -> Result<BlobUsage, ShelfError> {
+    pub(crate) fn usage(&self) -> Result<BlobUsage, ShelfError> {
         let dir = self.db.path();
-        let room = statvfs(dir).map_err(|errno| ShelfError::io(&self.label, ASK, dir.display(), &errno.into()))?;
+        let fs_stats =
+            statvfs(dir).map_err(|errno| ShelfError::io(&self.label, QUERY_OPERATION, dir.display(), &errno.into()))?;
         Ok(BlobUsage {
-            all: self.number("rocksdb.live-blob-file-size")?,
-            garbage: self.number("rocksdb.live-blob-file-garbage-size")?,
-            used: room.blocks().saturating_sub(room.blocks_free()) * room.fragment_size(),
-            free: room.blocks_available() * room.fragment_size(),
+            total: self.numeric_property("rocksdb.live-blob-file-size")?,
+            garbage: self.numeric_property("rocksdb.live-blob-file-garbage-size")?,
+            used: fs_stats.blocks().saturating_sub(fs_stats.blocks_free()) * fs_stats.fragment_size(),
+            free: fs_stats.blocks_available() * fs_stats.fragment_size(),
         })
     }
 
@@ -126,7 +127,7 @@ impl BlobFiles {
     /// Whether a snapshot still sees the database as it was before this change.
     pub(crate) fn has_snapshot_before(&self, change: u64) -> Result<bool, ShelfError> {
         // 0 means that there is none.
-        Ok((1..change).contains(&self.number("rocksdb.oldest-snapshot-sequence")?))
+        Ok((1..change).contains(&self.numeric_property("rocksdb.oldest-snapshot-sequence")?))
     }
 
     fn column(&self) -> Result<&ColumnFamily, ShelfError> {
@@ -138,7 +139,7 @@ impl BlobFiles {
         value.ok().flatten().ok_or_else(|| self.unexpected(name))
     }
 
-    fn number(&self, name: &str) -> Result<u64, ShelfError> {
+    fn numeric_property(&self, name: &str) -> Result<u64, ShelfError> {
         self.property(name)?.parse().map_err(|_| self.unexpected(name))
     }
 
@@ -146,7 +147,7 @@ impl BlobFiles {
         ShelfError::new(
             &self.label,
             ErrorClass::Bug,
-            ASK,
+            QUERY_OPERATION,
             format_args!("unexpected answer: {what}"),
         )
     }

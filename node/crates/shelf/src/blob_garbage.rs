@@ -48,7 +48,7 @@ pub struct Collector {
     /// Whether the last check started a round.
     is_collecting: bool,
     /// Files that a round has selected. Those that still exist hold a piece that could not be copied.
-    taken: BTreeSet<u64>,
+    selected_files: BTreeSet<u64>,
 }
 
 #[derive(Default)]
@@ -74,7 +74,7 @@ impl Shelf {
             full_permille,
             round: None,
             is_collecting: false,
-            taken: BTreeSet::new(),
+            selected_files: BTreeSet::new(),
         }
     }
 }
@@ -114,16 +114,16 @@ impl Collector {
     }
 
     fn begin_round(&mut self, files: &BlobFiles) -> Result<CollectStep, ShelfError> {
-        let held = files.held()?;
-        let (spare, mut chosen) = (spare(held, self.full_permille), Vec::new());
-        if is_worth_it(held.all, held.garbage, spare, self.is_collecting) {
+        let usage = files.usage()?;
+        let (spare, mut chosen) = (garbage_budget(usage, self.full_permille), Vec::new());
+        if should_collect(usage.total, usage.garbage, spare, self.is_collecting) {
             let (stay, others): (Vec<_>, _) = files
                 .list()?
                 .into_iter()
-                .partition(|file| self.taken.contains(&file.number));
-            chosen = choose(others, spare, held.free, self.is_collecting);
-            self.taken = stay.iter().map(|file| file.number).collect();
-            self.taken.extend(&chosen);
+                .partition(|file| self.selected_files.contains(&file.number));
+            chosen = choose_files(others, spare, usage.free, self.is_collecting);
+            self.selected_files = stay.iter().map(|file| file.number).collect();
+            self.selected_files.extend(&chosen);
         }
         self.is_collecting = !chosen.is_empty();
         if !self.is_collecting {
@@ -159,7 +159,7 @@ impl Round {
             match copied.map_err(|error| core.fail(error))? {
                 Ok(copied) => bytes += copied,
                 Err(error) if error.is_damaged_blob() => damaged = piece_in_use(core, key)?,
-                Err(error) => return Err(core.lost(error)),
+                Err(error) => return Err(core.handle_read_error(error)),
             }
             self.keys.next();
         }
@@ -194,20 +194,20 @@ fn piece_in_use(core: &Core, key: &[u8]) -> Result<Option<DamagedPiece>, ShelfEr
 }
 
 /// The bytes of garbage that the disk can afford: the space left until it is `full_permille` full, with a small minimum.
-fn spare(held: BlobUsage, full_permille: u32) -> u64 {
-    let permille = (held.used + held.free) / 1_000;
-    let until_full = (permille * u64::from(full_permille)).saturating_sub(held.used);
+fn garbage_budget(usage: BlobUsage, full_permille: u32) -> u64 {
+    let permille = (usage.used + usage.free) / 1_000;
+    let until_full = (permille * u64::from(full_permille)).saturating_sub(usage.used);
     until_full.max(permille * GARBAGE_PERMILLE_MIN)
 }
 
-fn is_worth_it(all: u64, garbage: u64, spare: u64, is_collecting: bool) -> bool {
-    let much = (all / 4).min(spare);
-    garbage > if is_collecting { much / 2 } else { much }
+fn should_collect(all: u64, garbage: u64, spare: u64, is_collecting: bool) -> bool {
+    let threshold = (all / 4).min(spare);
+    garbage > if is_collecting { threshold / 2 } else { threshold }
 }
 
 /// Selects the files of the next round: those with the largest share of garbage. Their copies use at most an eighth of the `free`
 /// bytes, unless the first file alone needs more.
-fn choose(mut files: Vec<BlobFile>, spare: u64, free: u64, is_collecting: bool) -> Vec<u64> {
+fn choose_files(mut files: Vec<BlobFile>, spare: u64, free: u64, is_collecting: bool) -> Vec<u64> {
     files.sort_by_key(|file| Reverse((file.garbage_bytes * 1_000).div_ceil(file.bytes.max(1))));
     let mut all: u64 = files.iter().map(|file| file.bytes).sum();
     let mut garbage: u64 = files.iter().map(|file| file.garbage_bytes).sum();
@@ -215,11 +215,11 @@ fn choose(mut files: Vec<BlobFile>, spare: u64, free: u64, is_collecting: bool) 
     for file in files {
         bytes += file.bytes;
         copies += file.bytes.saturating_sub(file.garbage_bytes);
-        let is_taken = match chosen.is_empty() {
-            true => is_worth_it(all, garbage, spare, is_collecting),
-            false => is_worth_it(all, garbage, spare, true) && bytes <= GARBAGE_ROUND_BYTES && copies <= free / 8,
+        let is_selected = match chosen.is_empty() {
+            true => should_collect(all, garbage, spare, is_collecting),
+            false => should_collect(all, garbage, spare, true) && bytes <= GARBAGE_ROUND_BYTES && copies <= free / 8,
         };
-        if !is_taken {
+        if !is_selected {
             break;
         }
         all -= file.garbage_bytes;
@@ -234,8 +234,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bodies_are_copied_while_a_quarter_is_garbage_or_the_disk_needs_the_room() {
-        let is_worth_it = |garbage, spare, is_collecting| is_worth_it(1_000, garbage, spare, is_collecting);
+    fn collection_runs_at_a_quarter_garbage_or_low_free_space() {
+        let is_worth_it = |garbage, spare, is_collecting| should_collect(1_000, garbage, spare, is_collecting);
         assert!(!is_worth_it(0, 0, false) && !is_worth_it(0, 0, true));
         assert!(!is_worth_it(250, 10_000, false) && is_worth_it(251, 10_000, false));
         assert!(!is_worth_it(125, 10_000, true) && is_worth_it(126, 10_000, true));
@@ -243,16 +243,16 @@ mod tests {
     }
 
     #[test]
-    fn garbage_goes_before_it_makes_a_shelf_refuse_mail() {
+    fn garbage_is_collected_before_the_shelf_counts_as_full() {
         let begins = |mail: u64, garbage: u64| {
             let used = mail + garbage;
             let held = BlobUsage {
-                all: used,
+                total: used,
                 garbage,
                 used,
                 free: 100_000 - used,
             };
-            is_worth_it(used, garbage, spare(held, 950), false)
+            should_collect(used, garbage, garbage_budget(held, 950), false)
         };
         assert!(!begins(91_000, 2_000) && begins(91_000, 2_001));
         assert!(
@@ -262,14 +262,14 @@ mod tests {
     }
 
     #[test]
-    fn a_round_takes_the_emptiest_files_as_far_as_their_copies_have_room() {
+    fn round_selects_files_with_most_garbage_within_free_space() {
         let chosen = |bytes: u64, free| {
             let file = |(number, percent)| BlobFile {
                 number,
                 bytes,
                 garbage_bytes: bytes * percent / 100,
             };
-            choose(
+            choose_files(
                 (0..).zip([0, 60, 10, 90, 70]).map(file).collect(),
                 u64::MAX,
                 free,

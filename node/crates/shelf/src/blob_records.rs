@@ -33,7 +33,7 @@ pub(crate) fn keys(file: impl Read + Seek) -> io::Result<Vec<BlobKey>> {
                 at += step;
             }
             Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => break,
-            Err(error) if ErrorClass::of_io(&error) == ErrorClass::Medium => {
+            Err(error) if ErrorClass::from_io(&error) == ErrorClass::Medium => {
                 bad_sectors += 1;
                 at = file.seek(SeekFrom::Start((at + 1).next_multiple_of(SECTOR_BYTES)))?;
             }
@@ -62,9 +62,9 @@ mod tests {
     use crate::rocks_engine::tests::scratch;
 
     /// A file of which some bytes cannot be read.
-    struct Bad<'b>(Cursor<&'b [u8]>, Range<u64>, Errno);
+    struct FaultyFile<'b>(Cursor<&'b [u8]>, Range<u64>, Errno);
 
-    impl Read for Bad<'_> {
+    impl Read for FaultyFile<'_> {
         fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
             let Self(file, bad, errno) = self;
             if bad.contains(&file.position()) {
@@ -75,7 +75,7 @@ mod tests {
         }
     }
 
-    impl Seek for Bad<'_> {
+    impl Seek for FaultyFile<'_> {
         fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
             self.0.seek(to)
         }
@@ -91,7 +91,7 @@ mod tests {
         let files = engine.blob_files().unwrap();
         let mut bytes = std::fs::read(files.path(files.list().unwrap()[0].number)).unwrap();
         let found = |bytes: &[u8], bad, errno| {
-            let keys = keys(Bad(Cursor::new(bytes), bad, errno));
+            let keys = keys(FaultyFile(Cursor::new(bytes), bad, errno));
             keys.map(|keys| keys.iter().map(|key| key[0]).collect::<Vec<_>>())
         };
         let nowhere = u64::MAX..u64::MAX;

@@ -11,18 +11,18 @@ use crate::limits::BULK_SENDS_MAX;
 
 /// Throttling state that one bulk step passes to the next.
 #[derive(Debug, Default)]
-pub struct BulkWork {
+pub struct BulkProgress {
     /// Bytes transferred since bulk work last yielded to users.
     pub bytes: usize,
     /// The time that this took.
-    pub took: Duration,
+    pub elapsed: Duration,
     /// How much longer users count as active.
-    pub users_for: Duration,
+    pub users_active_for: Duration,
 }
 
 /// Coordinates the bulk transfers of one shelf, and tracks user activity.
 pub struct Bulk {
-    work: Arc<Mutex<BulkWork>>,
+    work: Arc<Mutex<BulkProgress>>,
     sends: Arc<Semaphore>,
     has_users: AtomicBool,
 }
@@ -39,7 +39,7 @@ impl Default for Bulk {
 
 impl Bulk {
     /// Waits for the lock for one step. Dropping the guard releases it. Cancel safe.
-    pub fn turn(&self) -> impl Future<Output = OwnedMutexGuard<BulkWork>> + Send + 'static + use<> {
+    pub fn lock_step(&self) -> impl Future<Output = OwnedMutexGuard<BulkProgress>> + Send + 'static + use<> {
         self.work.clone().lock_owned()
     }
 
@@ -50,12 +50,12 @@ impl Bulk {
     }
 
     /// Records that the shelf served a user.
-    pub fn note_user(&self) {
+    pub fn record_user_activity(&self) {
         self.has_users.store(true, Ordering::Relaxed);
     }
 
     /// Whether the shelf served a user since the last call.
-    pub fn take_users(&self) -> bool {
+    pub fn take_user_activity(&self) -> bool {
         self.has_users.swap(false, Ordering::Relaxed)
     }
 }

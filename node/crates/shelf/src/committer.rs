@@ -30,36 +30,36 @@ use crate::incident::{Incidents, Reread};
 use crate::key;
 use crate::level::OpenLevel;
 use crate::limits::{COMMIT_BYTES_MAX, QUEUE_BYTES_MAX, RELEASE_POLL};
-use crate::queue::{Queue, Waiting};
+use crate::queue::{Queue, QueueItem};
 use crate::record;
 use crate::replica::Replica;
 use crate::reread::RereadEngine;
 use crate::scrub::DamagedPiece;
-use crate::watch::{Watch, WatchedEngine};
+use crate::watch::{CallTracker, WatchedEngine};
 
 /// Called once with whether an operation is durable. Runs on the committer's thread, so it must only forward the result.
-pub type Done = Box<dyn FnOnce(Result<(), ShelfError>) + Send>;
+pub type Completion = Box<dyn FnOnce(Result<(), ShelfError>) + Send>;
 
 /// An operation in the queue.
-pub(crate) struct Queued {
+pub(crate) struct QueuedOp {
     pub(crate) replica: Arc<Replica>,
     /// The operation's sequence number within its replica.
     pub(crate) number: u64,
     pub(crate) op: Op,
     /// `None` when nobody waits for it to be durable.
-    pub(crate) done: Option<Done>,
+    pub(crate) done: Option<Completion>,
 }
 
 /// A batch that is written and not yet synced.
-struct Written {
-    done: Vec<Done>,
+struct WrittenBatch {
+    done: Vec<Completion>,
     sequence: u64,
     bytes: usize,
 }
 
 #[derive(Default)]
 struct Inbox {
-    queue: Queue<Queued>,
+    queue: Queue<QueuedOp>,
     closing: bool,
     thread_ended: bool,
 }
@@ -76,7 +76,7 @@ pub(crate) struct Core {
     pub(crate) failed: tokio::sync::watch::Sender<bool>,
     pub(crate) replicas: Mutex<BTreeMap<ReplicaId, Arc<Replica>>>,
     /// Held while a replica is created, opened or retired, across calls into the engine.
-    pub(crate) one_replica_at_a_time: Mutex<()>,
+    pub(crate) replica_lifecycle_lock: Mutex<()>,
     pub(crate) incidents: Incidents,
     pub(crate) bulk: Bulk,
     /// The shelf's directory, where damaged pieces are saved. A shelf in memory has none.
@@ -88,19 +88,19 @@ pub(crate) struct Core {
     numbering: Mutex<()>,
     /// Number of the last batch that is durable: the high-water mark (DESIGN D10).
     pub(crate) acknowledged: Arc<AtomicU64>,
-    pub(crate) watch: Arc<Watch>,
+    pub(crate) watch: Arc<CallTracker>,
     /// Alive while anything, such as a view, holds the engine.
-    held: Weak<dyn Engine>,
+    weak_engine: Weak<dyn Engine>,
     /// Batches that wait for [`Core::pump`]; `None` when a thread commits.
-    inline: Option<Mutex<Vec<Written>>>,
+    inline: Option<Mutex<Vec<WrittenBatch>>>,
 }
 
 impl Core {
     /// Creates the core for `engine`, whose last batch had the number `sequence`.
     pub(crate) fn new(label: ShelfLabel, engine: Arc<dyn Engine>, sequence: u64, simulated: bool) -> Arc<Self> {
-        let watch = Watch::new();
+        let watch = CallTracker::new();
         let held = Arc::downgrade(&engine);
-        let level = OpenLevel::new(engine.level_found());
+        let level = OpenLevel::new(engine.level_at_open());
         Arc::new_cyclic(|core| {
             let core = core.clone();
             let engine: Arc<dyn Engine> = Arc::new(WatchedEngine {
@@ -115,7 +115,7 @@ impl Core {
                 failure: OnceLock::new(),
                 failed: tokio::sync::watch::Sender::new(false),
                 replicas: Mutex::default(),
-                one_replica_at_a_time: Mutex::default(),
+                replica_lifecycle_lock: Mutex::default(),
                 incidents: Incidents::default(),
                 bulk: Bulk::default(),
                 dir: OnceLock::new(),
@@ -124,7 +124,7 @@ impl Core {
                 numbering: Mutex::default(),
                 acknowledged: Arc::new(AtomicU64::new(sequence)),
                 watch,
-                held,
+                weak_engine: held,
                 inline: simulated.then(Mutex::default),
             }
         })
@@ -144,7 +144,7 @@ impl Core {
 
     /// Whether nobody holds the engine any more.
     pub(crate) fn is_released(&self) -> bool {
-        self.held.strong_count() == 0
+        self.weak_engine.strong_count() == 0
     }
 
     /// Waits until the engine is released or `deadline` passes. Returns whether it was released.
@@ -188,7 +188,7 @@ impl Core {
 
     /// Queues an operation. The caller holds the replica's lock, which fixes the order. So on failure the callback is returned,
     /// and the caller runs it after unlocking.
-    pub(crate) fn enqueue(&self, queued: Queued) -> Result<(), (Option<Done>, ShelfError)> {
+    pub(crate) fn enqueue(&self, queued: QueuedOp) -> Result<(), (Option<Completion>, ShelfError)> {
         let mut inbox = self.inbox();
         // `fail` sets the failure before it drains the queue. Anything queued after that would never be completed.
         if let Err(error) = self.check() {
@@ -206,7 +206,7 @@ impl Core {
             );
             return Err((queued.done, error));
         }
-        let waiting = Waiting {
+        let waiting = QueueItem {
             bytes: queued.op.bytes(),
             urgent: queued.op.is_vote(),
             op: queued,
@@ -234,7 +234,7 @@ impl Core {
     /// In a simulation: writes what is queued. Otherwise the thread does.
     pub(crate) fn write_inline(&self) {
         let Some(pending) = &self.inline else { return };
-        while let Some(written) = self.write_some() {
+        while let Some(written) = self.write_from_queue() {
             pending.lock().push(written);
         }
     }
@@ -249,15 +249,15 @@ impl Core {
         let sequence = written.last().map_or(0, |last| last.sequence);
         let bytes = written.iter().map(|one| one.bytes).sum();
         let done = written.into_iter().flat_map(|one| one.done).collect();
-        self.settle(Written { done, sequence, bytes });
+        self.sync_and_complete(WrittenBatch { done, sequence, bytes });
         true
     }
 
     /// The main loop of the committer's thread.
     pub(crate) fn run(&self) {
         while self.wait_for_work() {
-            if let Some(written) = self.write_some() {
-                self.settle(written);
+            if let Some(written) = self.write_from_queue() {
+                self.sync_and_complete(written);
             }
         }
         self.inbox().thread_ended = true;
@@ -282,7 +282,7 @@ impl Core {
     }
 
     /// Takes one batch from the queue and writes it. `None` if the queue was empty, or the write failed the shelf.
-    fn write_some(&self) -> Option<Written> {
+    fn write_from_queue(&self) -> Option<WrittenBatch> {
         let mut queued = self.inbox().queue.take(COMMIT_BYTES_MAX);
         if queued.is_empty() {
             return None;
@@ -291,8 +291,8 @@ impl Core {
         let done = queued.iter_mut().filter_map(|one| one.done.take()).collect();
         match outcome {
             Ok(bytes) => {
-                queued.iter().for_each(|one| one.replica.note_written(one.number));
-                Some(Written {
+                queued.iter().for_each(|one| one.replica.mark_written(one.number));
+                Some(WrittenBatch {
                     done,
                     sequence: self.sequence(),
                     bytes,
@@ -308,7 +308,7 @@ impl Core {
 
     /// Writes operations as one batch. An install gets its own batch, since it reads earlier writes and changes the meaning of
     /// later ones.
-    fn write_batches(&self, queued: &[Queued]) -> Result<usize, ShelfError> {
+    fn write_batches(&self, queued: &[QueuedOp]) -> Result<usize, ShelfError> {
         let engine = self.engine()?;
         let mut batch = Batch::new();
         let mut bytes = 0;
@@ -319,9 +319,9 @@ impl Core {
             };
             bytes += self.write_numbered(engine.as_ref(), std::mem::take(&mut batch))?;
             encode::encode(self, &one.replica, &one.op, &mut batch)?;
-            one.replica.note_installing();
+            one.replica.mark_installing();
             bytes += self.write_numbered(engine.as_ref(), std::mem::take(&mut batch))?;
-            one.replica.note_installed(generation);
+            one.replica.mark_installed(generation);
         }
         Ok(bytes + self.write_numbered(engine.as_ref(), batch)?)
     }
@@ -336,7 +336,7 @@ impl Core {
     }
 
     fn write_next(&self, engine: &dyn Engine, mut batch: Batch) -> Result<usize, ShelfError> {
-        let _turn = self.numbering.lock();
+        let _guard = self.numbering.lock();
         let sequence = self.sequence() + 1;
         let key = key::sequence();
         let sealed = record::seal(&key, &sequence.to_be_bytes());
@@ -347,7 +347,7 @@ impl Core {
     }
 
     /// Syncs a written batch if any callback waits for it, and completes the callbacks.
-    fn settle(&self, written: Written) {
+    fn sync_and_complete(&self, written: WrittenBatch) {
         if written.done.is_empty() {
             return;
         }
@@ -355,7 +355,7 @@ impl Core {
         match self.engine().and_then(|engine| engine.sync()) {
             Ok(()) => {
                 self.acknowledged.fetch_max(written.sequence, Ordering::AcqRel);
-                self.measure(started.elapsed(), written.bytes);
+                self.record_sync_metrics(started.elapsed(), written.bytes);
                 complete(written.done, &Ok(()));
             }
             Err(error) => {
@@ -365,7 +365,7 @@ impl Core {
         }
     }
 
-    fn measure(&self, sync: Duration, bytes: usize) {
+    fn record_sync_metrics(&self, sync: Duration, bytes: usize) {
         let shelf = self.label.name.to_string();
         metrics::counter!("shelf_syncs_total", "shelf" => shelf.clone()).increment(1);
         metrics::histogram!("shelf_sync_seconds", "shelf" => shelf.clone()).record(sync.as_secs_f64());
@@ -394,7 +394,7 @@ impl Core {
     }
 
     /// Handles a failed read of required data: damage or a lost link fails the shelf. Returns the error to report.
-    pub(crate) fn lost(&self, error: ShelfError) -> ShelfError {
+    pub(crate) fn handle_read_error(&self, error: ShelfError) -> ShelfError {
         match error.class() {
             ErrorClass::Medium | ErrorClass::Link => self.fail(error),
             _ => error,
@@ -409,7 +409,7 @@ impl Core {
     }
 
     /// Records that a read failed and was retried.
-    pub(crate) fn note_incident(&self, column: Column, error: ShelfError, outcome: Reread) {
+    pub(crate) fn record_incident(&self, column: Column, error: ShelfError, outcome: Reread) {
         let shelf = self.label.name.to_string();
         tracing::warn!(%shelf, column = column.name(), %error, ?outcome, "a read of the shelf failed and was retried");
         let outcome_label = match outcome {
@@ -417,13 +417,13 @@ impl Core {
             Reread::WrongEachTime => "wrong each time",
         };
         metrics::counter!("shelf_misreads_total", "shelf" => shelf, "outcome" => outcome_label).increment(1);
-        self.incidents.note(column, error, outcome);
+        self.incidents.record(column, error, outcome);
     }
 
     /// Records that a damaged piece was replaced.
-    pub(crate) fn note_repaired(&self, piece: DamagedPiece) {
+    pub(crate) fn record_repair(&self, piece: DamagedPiece) {
         metrics::counter!("shelf_mended_pieces_total", "shelf" => self.label.name.to_string()).increment(1);
-        self.incidents.note_repaired(piece);
+        self.incidents.record_repair(piece);
     }
 
     /// In a simulation: fails the callbacks of batches that will never be synced.
@@ -458,7 +458,7 @@ impl Core {
     }
 }
 
-fn complete(done: Vec<Done>, result: &Result<(), ShelfError>) {
+fn complete(done: Vec<Completion>, result: &Result<(), ShelfError>) {
     for one in done {
         one(result.clone());
     }

@@ -12,20 +12,20 @@ use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
 use crate::limits::FILE_READ_BYTES;
 
 /// Drops the clean pages of a file from the page cache.
-pub(crate) fn forget(file: &File) -> io::Result<()> {
+pub(crate) fn evict_from_cache(file: &File) -> io::Result<()> {
     Ok(posix_fadvise(file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED)?)
 }
 
 /// Drops the cached pages of the files of a directory, until `timeout` has passed. Skips files that cannot be opened: their
 /// readers will get the error.
-pub(crate) fn forget_all(dir: &Path, within: Duration) -> io::Result<()> {
+pub(crate) fn evict_dir_from_cache(dir: &Path, timeout: Duration) -> io::Result<()> {
     let began = Instant::now();
     for entry in fs::read_dir(dir)? {
-        if began.elapsed() > within {
+        if began.elapsed() > timeout {
             break;
         }
         if let Ok(file) = File::open(entry?.path()) {
-            forget(&file)?;
+            evict_from_cache(&file)?;
         }
     }
     Ok(())
@@ -34,7 +34,7 @@ pub(crate) fn forget_all(dir: &Path, within: Duration) -> io::Result<()> {
 /// Reads a synced file from the disk.
 pub(crate) fn read(path: &Path) -> io::Result<Vec<u8>> {
     let (mut file, mut bytes) = (File::open(path)?, Vec::new());
-    forget(&file)?;
+    evict_from_cache(&file)?;
     file.read_to_end(&mut bytes)?;
     Ok(bytes)
 }
@@ -43,7 +43,7 @@ pub(crate) fn read(path: &Path) -> io::Result<Vec<u8>> {
 /// cache.
 pub(crate) fn digest(path: &Path) -> io::Result<(blake3::Hash, u64)> {
     let mut file = File::open(path)?;
-    forget(&file)?;
+    evict_from_cache(&file)?;
     let mut hasher = blake3::Hasher::new();
     let mut chunk = vec![0; FILE_READ_BYTES];
     loop {

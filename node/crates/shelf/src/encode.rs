@@ -13,12 +13,12 @@ use mail_model::LogIndex;
 use crate::committer::Core;
 use crate::engine::{Batch, Column, Engine, KeyRange};
 use crate::error::{ErrorClass, ShelfError};
-use crate::key::{self, Generation, LASTING, Prefix};
+use crate::key::{self, Generation, PERMANENT_GENERATION, Prefix};
 use crate::limits::PURGE_BLOBS_MAX;
 use crate::record::{self, EntryRecord, MarkerRecord, ReplicaRecord, ReplicaState};
 use crate::replica::Replica;
 use crate::tail::LogEntry;
-use crate::{aside, piece};
+use crate::{piece, quarantine};
 
 /// An operation that a replica queues for the committer.
 pub(crate) enum Op {
@@ -58,7 +58,7 @@ impl Op {
 
 /// Adds the rows of one operation to `batch`.
 pub(crate) fn encode(core: &Core, replica: &Replica, op: &Op, batch: &mut Batch) -> Result<(), ShelfError> {
-    let lasting = Prefix::new(replica.id, LASTING);
+    let lasting = Prefix::new(replica.id, PERMANENT_GENERATION);
     let installed = Prefix::new(replica.id, replica.generation());
     match op {
         Op::Append(entries) => entries
@@ -157,7 +157,7 @@ fn install(
     for index in entries_after(engine.as_ref(), replica, upto)? {
         let record = match engine.get(Column::Blob, &old.blob(index)) {
             Err(error) if error.class() == ErrorClass::Medium => {
-                aside::quarantine_blob(core, replica.id, index, &old.blob(index))?;
+                quarantine::quarantine_blob(core, replica.id, index, &old.blob(index))?;
                 Some(piece::lost())
             }
             read => read?,
@@ -183,7 +183,7 @@ fn install(
 
 /// The indexes of the entries that the log has after `upto`.
 fn entries_after(engine: &dyn Engine, replica: &Replica, upto: LogIndex) -> Result<Vec<LogIndex>, ShelfError> {
-    let log = Prefix::new(replica.id, LASTING);
+    let log = Prefix::new(replica.id, PERMANENT_GENERATION);
     let range = KeyRange::new(log.entry(upto), log.entries_end());
     let mut indexes = Vec::new();
     engine.snapshot()?.scan(Column::Log, &range, &mut |key, _| {

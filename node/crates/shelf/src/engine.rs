@@ -261,7 +261,7 @@ pub trait Engine: Send + Sync {
 
     /// The level of the shelf when it was opened. The level mark is stored outside the columns, since it is read first. Never
     /// blocks.
-    fn level_found(&self) -> LevelMark;
+    fn level_at_open(&self) -> LevelMark;
 
     /// Durably overwrites the level mark.
     ///
@@ -278,13 +278,13 @@ pub trait Engine: Send + Sync {
     ///
     /// # Errors
     /// When a row cannot be read or fails its checksum.
-    fn scan_once(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
+    fn scan_uncached(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         self.snapshot()?.scan(column, range, visit)
     }
 
     /// Drops one file from the page cache, or with `None` as many files as possible within `timeout`. The next read then goes
     /// to the disk. Does nothing for an engine without files.
-    fn drop_page_cache(&self, _file: Option<&str>, _within: Duration) {}
+    fn drop_page_cache(&self, _file: Option<&str>, _timeout: Duration) {}
 
     /// Reclaims the space of deleted data soon, without waiting for further writes. Returns whether it ran: some calls are
     /// skipped. Does nothing for an engine without files.

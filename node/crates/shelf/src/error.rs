@@ -75,9 +75,9 @@ impl ErrorClass {
 
     /// The class of an error of the operating system.
     #[must_use]
-    pub fn of_io(error: &io::Error) -> Self {
+    pub fn from_io(error: &io::Error) -> Self {
         if let Some(code) = error.raw_os_error() {
-            return Self::of_errno(Errno::from_raw(code));
+            return Self::from_errno(Errno::from_raw(code));
         }
         match error.kind() {
             io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem => Self::Permission,
@@ -89,7 +89,7 @@ impl ErrorClass {
     }
 
     /// The class of an error number. EIO counts as medium: buffered I/O flattens most causes to it.
-    fn of_errno(errno: Errno) -> Self {
+    fn from_errno(errno: Errno) -> Self {
         use Errno as E;
         match errno {
             E::ENOSPC | E::EDQUOT => Self::Full,
@@ -105,19 +105,19 @@ impl ErrorClass {
 
     /// The class of a RocksDB error, from its kind and from the text that the operating system put into its message.
     #[cfg(feature = "rocksdb")]
-    pub(crate) fn of_rocks(error: &rocksdb::Error) -> Self {
+    pub(crate) fn from_rocks(error: &rocksdb::Error) -> Self {
         use rocksdb::ErrorKind as K;
         match error.kind() {
             K::Corruption | K::Incomplete => Self::Medium,
             K::TimedOut | K::Busy => Self::Stalled,
             K::ShutdownInProgress => Self::Closed,
-            K::IOError | K::NotFound | K::Aborted | K::Unknown => Self::of_message(error.as_ref()),
+            K::IOError | K::NotFound | K::Aborted | K::Unknown => Self::from_message(error.as_ref()),
             _ => Self::Bug,
         }
     }
 
     /// RocksDB passes on only `strerror` texts, so this looks up the error number by its text.
-    fn of_message(message: &str) -> Self {
+    fn from_message(message: &str) -> Self {
         const KNOWN: [Errno; 24] = [
             Errno::ENOSPC,
             Errno::EDQUOT,
@@ -149,13 +149,13 @@ impl ErrorClass {
         }
         KNOWN
             .into_iter()
-            .find(|errno| message.contains(&text_of(*errno)))
-            .map_or(Self::Medium, Self::of_errno)
+            .find(|errno| message.contains(&errno_text(*errno)))
+            .map_or(Self::Medium, Self::from_errno)
     }
 }
 
 /// The system's text for an error number.
-fn text_of(errno: Errno) -> String {
+fn errno_text(errno: Errno) -> String {
     let error = io::Error::from_raw_os_error(errno as i32).to_string();
     error.split(" (os error").next().unwrap_or_default().to_owned()
 }
@@ -187,24 +187,24 @@ impl ShelfError {
     pub fn io(label: &ShelfLabel, operation: &'static str, subject: impl std::fmt::Display, error: &io::Error) -> Self {
         Self::new(
             label,
-            ErrorClass::of_io(error),
+            ErrorClass::from_io(error),
             operation,
             format_args!("{subject}: {error}"),
         )
     }
 
     /// Like `io`, for a file that was just listed. "Not found" then counts as a link error.
-    pub(crate) fn of_listed(label: &ShelfLabel, operation: &'static str, path: &Path, error: &io::Error) -> Self {
+    pub(crate) fn listed_file_io(label: &ShelfLabel, operation: &'static str, path: &Path, error: &io::Error) -> Self {
         let class = match error.kind() {
             io::ErrorKind::NotFound => ErrorClass::Link,
-            _ => ErrorClass::of_io(error),
+            _ => ErrorClass::from_io(error),
         };
         Self::new(label, class, operation, format_args!("{}: {error}", path.display()))
     }
 
     /// Like `io`, for listing, linking, renaming or removing files. These errors never indicate damage.
-    pub(crate) fn of_names(label: &ShelfLabel, operation: &'static str, path: &Path, error: &io::Error) -> Self {
-        let class = match ErrorClass::of_io(error) {
+    pub(crate) fn directory_io(label: &ShelfLabel, operation: &'static str, path: &Path, error: &io::Error) -> Self {
+        let class = match ErrorClass::from_io(error) {
             ErrorClass::Medium | ErrorClass::Bug => ErrorClass::Link,
             class => class,
         };
@@ -214,7 +214,7 @@ impl ShelfError {
     /// An error of RocksDB.
     #[cfg(feature = "rocksdb")]
     pub(crate) fn rocks(label: &ShelfLabel, operation: &'static str, error: &rocksdb::Error) -> Self {
-        Self::new(label, ErrorClass::of_rocks(error), operation, error)
+        Self::new(label, ErrorClass::from_rocks(error), operation, error)
     }
 
     /// An error for stored data that is corrupt or missing.
@@ -271,8 +271,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn error_numbers_tell_link_from_medium_from_full() {
-        let class = |errno: Errno| ErrorClass::of_io(&io::Error::from_raw_os_error(errno as i32));
+    fn errno_is_classified_as_link_medium_or_full() {
+        let class = |errno: Errno| ErrorClass::from_io(&io::Error::from_raw_os_error(errno as i32));
         assert_eq!(class(Errno::ENOSPC), ErrorClass::Full);
         assert_eq!(class(Errno::ENOTCONN), ErrorClass::Link);
         assert_eq!(class(Errno::EIO), ErrorClass::Medium);
@@ -281,8 +281,8 @@ mod tests {
     }
 
     #[test]
-    fn messages_of_the_database_are_classed_by_the_error_text_in_them() {
-        let class = ErrorClass::of_message;
+    fn rocksdb_errors_are_classified_by_their_strerror_text() {
+        let class = ErrorClass::from_message;
         assert_eq!(
             class("IO error: No space left on device: While appending to file: a.log"),
             ErrorClass::Full
@@ -310,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_of_the_database_name_its_files() {
+    fn file_name_is_extracted_from_rocksdb_errors() {
         let file = |detail: &str| {
             let error = ShelfError::damage(&ShelfLabel::new("s", 1), "read", detail);
             error.file().map(str::to_owned)

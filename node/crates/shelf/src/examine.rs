@@ -15,7 +15,6 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::thread;
 
-use crate::before;
 use crate::crashsafe;
 use crate::database_files::{self, CURRENT, Kind};
 use crate::disk_bytes;
@@ -23,13 +22,14 @@ use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::identity::{self, DATABASE};
 use crate::limits::{PROBE_BYTES, REREAD_PAUSE, REREADS_MAX};
 use crate::open::ShelfConfig;
+use crate::open_rollback;
 use crate::renew;
 
 const PROBE: &str = "probe";
 /// The file of a requested probe. It has its own name, since an examination may run concurrently.
-const PROBE_ASKED: &str = "probe-asked";
-const IDENTITY: &str = "read the identity twice";
-const WRITE: &str = "write, sync and read a file";
+const REQUESTED_PROBE: &str = "probe-asked";
+const IDENTITY_STEP: &str = "read the identity twice";
+const WRITE_STEP: &str = "write, sync and read a file";
 
 /// One step of an examination.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,20 +37,20 @@ pub struct Finding {
     /// What was tried, as in "read db/CURRENT twice".
     pub step: String,
     /// The class and text of the error, if the step failed.
-    pub trouble: Option<(ErrorClass, String)>,
+    pub error: Option<(ErrorClass, String)>,
 }
 
 impl Finding {
     /// The class of the error, if the step failed.
     #[must_use]
     pub fn class(&self) -> Option<ErrorClass> {
-        self.trouble.as_ref().map(|(class, _)| *class)
+        self.error.as_ref().map(|(class, _)| *class)
     }
 }
 
 impl fmt::Display for Finding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let text = self.trouble.as_ref().map_or("fine", |(_, text)| text);
+        let text = self.error.as_ref().map_or("fine", |(_, text)| text);
         write!(f, "{}: {text}", self.step)
     }
 }
@@ -65,12 +65,12 @@ pub struct Examination {
 impl Examination {
     /// The result to use for an examination that has timed out.
     #[must_use]
-    pub fn hanging() -> Self {
+    pub fn timed_out() -> Self {
         let text = "the examination has not returned".to_owned();
         Self {
             findings: vec![Finding {
                 step: "look at the shelf".to_owned(),
-                trouble: Some((ErrorClass::Stalled, text)),
+                error: Some((ErrorClass::Stalled, text)),
             }],
         }
     }
@@ -81,31 +81,31 @@ impl Examination {
     }
 
     /// The steps that failed.
-    pub(crate) fn troubled(&self) -> impl Iterator<Item = &Finding> {
-        self.findings.iter().filter(|finding| finding.trouble.is_some())
+    pub(crate) fn failed_steps(&self) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().filter(|finding| finding.error.is_some())
     }
 
     /// Whether all steps succeeded.
     #[must_use]
-    pub fn is_fine(&self) -> bool {
-        self.troubled().next().is_none()
+    pub fn all_passed(&self) -> bool {
+        self.failed_steps().next().is_none()
     }
 
     /// Whether every step failed.
-    pub(crate) fn nothing_works(&self) -> bool {
-        !self.findings.is_empty() && self.findings.iter().all(|finding| finding.trouble.is_some())
+    pub(crate) fn all_failed(&self) -> bool {
+        !self.findings.is_empty() && self.findings.iter().all(|finding| finding.error.is_some())
     }
 
     /// Whether this program must not write to the shelf.
-    fn is_not_for_us(&self) -> bool {
-        let mut identity = self.findings.iter().filter(|finding| finding.step == IDENTITY);
+    fn must_not_write(&self) -> bool {
+        let mut identity = self.findings.iter().filter(|finding| finding.step == IDENTITY_STEP);
         identity.any(|finding| matches!(finding.class(), Some(ErrorClass::Refused | ErrorClass::Newer)))
     }
 
-    fn note(&mut self, step: impl Into<String>, outcome: Result<(), StepError>) {
+    fn record(&mut self, step: impl Into<String>, outcome: Result<(), StepError>) {
         self.findings.push(Finding {
             step: step.into(),
-            trouble: outcome.err().map(|trouble| (trouble.class, trouble.detail)),
+            error: outcome.err().map(|failure| (failure.class, failure.detail)),
         });
     }
 }
@@ -128,7 +128,7 @@ impl From<io::Error> for StepError {
     fn from(error: io::Error) -> Self {
         let class = match error.kind() {
             io::ErrorKind::NotFound => ErrorClass::Link,
-            _ => ErrorClass::of_io(&error),
+            _ => ErrorClass::from_io(&error),
         };
         Self {
             class,
@@ -150,117 +150,117 @@ impl From<ShelfError> for StepError {
 /// same. Blocks, indefinitely if the disk hangs.
 #[must_use]
 pub fn examine(config: &ShelfConfig) -> Examination {
-    let found = examine_once(config);
-    for again in 0..REREADS_MAX {
-        if found.first_of(ErrorClass::Medium).is_none() || found.nothing_works() {
+    let first = examine_once(config);
+    for attempt in 0..REREADS_MAX {
+        if first.first_of(ErrorClass::Medium).is_none() || first.all_failed() {
             break;
         }
-        thread::sleep(REREAD_PAUSE * 5_u32.pow(again));
+        thread::sleep(REREAD_PAUSE * 5_u32.pow(attempt));
         let mut other = examine_once(config);
-        if !other.troubled().eq(found.troubled()) {
-            other.note(
+        if !other.failed_steps().eq(first.failed_steps()) {
+            other.record(
                 "look again",
                 Err(StepError::link("the errors differ between examinations")),
             );
             return other;
         }
     }
-    found
+    first
 }
 
 fn examine_once(config: &ShelfConfig) -> Examination {
-    let mut found = read_twice(config);
-    if !found.is_not_for_us() {
-        found.note(WRITE, keeps(&config.dir, PROBE));
+    let mut examination = read_twice(config);
+    if !examination.must_not_write() {
+        examination.record(WRITE_STEP, check_write_read_back(&config.dir, PROBE));
     }
-    found
+    examination
 }
 
 /// Reads, twice, all files that are needed to open a closed shelf.
 fn read_twice(config: &ShelfConfig) -> Examination {
-    let mut found = look(config);
-    let database = database(&config.dir);
+    let mut examination = check_metadata(config);
+    let database = database_dir(&config.dir);
     for name in logs(&database) {
-        found.note(
+        examination.record(
             format!("read {DATABASE}/{name} twice"),
-            same_twice(&database.join(name)),
+            check_reads_agree(&database.join(name)),
         );
     }
-    found
+    examination
 }
 
 /// Probes a shelf on request. If it `is_open`, skips its database, which changes constantly. Writes nothing if the directory has
 /// no shelf, since it may be a bare mount point. Blocks, indefinitely if the disk hangs.
 #[must_use]
 pub fn probe(config: &ShelfConfig, is_open: bool) -> Examination {
-    let mut found = match is_open {
+    let mut examination = match is_open {
         true => Examination::default(),
         false => read_twice(config),
     };
     if is_open {
-        found.note(IDENTITY, identity_twice(config));
+        examination.record(IDENTITY_STEP, check_identity(config));
     }
-    if identity::is_there(&config.dir) && !found.is_not_for_us() {
-        found.note(WRITE, keeps(&config.dir, PROBE_ASKED));
+    if identity::exists(&config.dir) && !examination.must_not_write() {
+        examination.record(WRITE_STEP, check_write_read_back(&config.dir, REQUESTED_PROBE));
     }
-    found
+    examination
 }
 
 /// The database directory that the next open uses. It has another name after an interrupted open or renewal.
-fn database(shelf: &Path) -> PathBuf {
-    let names = [before::BEFORE, DATABASE, renew::NEW];
-    let there = names
+fn database_dir(shelf: &Path) -> PathBuf {
+    let names = [open_rollback::BEFORE, DATABASE, renew::NEW];
+    let existing = names
         .map(|name| shelf.join(name))
         .into_iter()
         .find(|path| path.is_dir());
-    there.unwrap_or_else(|| shelf.join(DATABASE))
+    existing.unwrap_or_else(|| shelf.join(DATABASE))
 }
 
 /// Checks what determines the live files: the identity, the directory listing, CURRENT and the manifest.
-pub(crate) fn look(config: &ShelfConfig) -> Examination {
-    let database = database(&config.dir);
-    let mut found = Examination::default();
-    found.note(IDENTITY, identity_twice(config));
-    let names = names_twice(&database);
-    found.note(
+pub(crate) fn check_metadata(config: &ShelfConfig) -> Examination {
+    let database = database_dir(&config.dir);
+    let mut examination = Examination::default();
+    examination.record(IDENTITY_STEP, check_identity(config));
+    let names = check_listing(&database);
+    examination.record(
         format!("list {DATABASE} twice"),
-        names.as_ref().map(drop).map_err(|trouble| StepError {
-            class: trouble.class,
-            detail: trouble.detail.clone(),
+        names.as_ref().map(drop).map_err(|failure| StepError {
+            class: failure.class,
+            detail: failure.detail.clone(),
         }),
     );
-    found.note(
+    examination.record(
         format!("read {DATABASE}/{CURRENT} twice"),
-        same_twice(&database.join(CURRENT)),
+        check_reads_agree(&database.join(CURRENT)),
     );
-    found.note(
+    examination.record(
         format!("read {DATABASE}/MANIFEST twice"),
-        manifest(&database, &names.unwrap_or_default()),
+        check_manifest(&database, &names.unwrap_or_default()),
     );
-    found
+    examination
 }
 
-fn identity_twice(config: &ShelfConfig) -> Result<(), StepError> {
+fn check_identity(config: &ShelfConfig) -> Result<(), StepError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
-    same_twice(&identity::path(&config.dir))?;
+    check_reads_agree(&identity::path(&config.dir))?;
     config.check(&label)?;
     Ok(())
 }
 
 /// Like [`check_metadata`], but returns the first problem as an error.
-pub(crate) fn expect_fine(config: &ShelfConfig) -> Result<(), ShelfError> {
-    let found = look(config);
-    let trouble = found
+pub(crate) fn require_intact_metadata(config: &ShelfConfig) -> Result<(), ShelfError> {
+    let found = check_metadata(config);
+    let failure = found
         .findings
         .iter()
         .find_map(|finding| Some((finding, finding.class()?)));
-    let Some((finding, class)) = trouble else { return Ok(()) };
+    let Some((finding, class)) = failure else { return Ok(()) };
     let label = ShelfLabel::new(&config.name, config.epoch);
     Err(ShelfError::new(&label, class, "look at shelf", finding))
 }
 
 /// Lists a directory twice. Both listings must agree and include CURRENT.
-fn names_twice(database: &Path) -> Result<Vec<String>, StepError> {
+fn check_listing(database: &Path) -> Result<Vec<String>, StepError> {
     let first = database_files::list_twice(database)?;
     if !first.iter().any(|name| name == CURRENT) {
         return Err(StepError::link(format!(
@@ -272,7 +272,7 @@ fn names_twice(database: &Path) -> Result<Vec<String>, StepError> {
 }
 
 /// Checks that the manifest that CURRENT names is listed, and that two reads of it agree.
-fn manifest(database: &Path, names: &[String]) -> Result<(), StepError> {
+fn check_manifest(database: &Path, names: &[String]) -> Result<(), StepError> {
     let current = disk_bytes::read(&database.join(CURRENT))?;
     if current != disk_bytes::read(&database.join(CURRENT))? {
         return Err(StepError::link(format!("two readings of {CURRENT} differ")));
@@ -280,7 +280,7 @@ fn manifest(database: &Path, names: &[String]) -> Result<(), StepError> {
     let current = String::from_utf8_lossy(&current);
     let name = current.trim_end();
     if names.iter().any(|listed| listed == name) {
-        return same_twice(&database.join(name));
+        return check_reads_agree(&database.join(name));
     }
     // Both CURRENT and the listing were read twice with the same result, so one of them is damaged.
     Err(StepError {
@@ -296,7 +296,7 @@ fn logs(database: &Path) -> Vec<String> {
     names
 }
 
-fn same_twice(path: &Path) -> Result<(), StepError> {
+fn check_reads_agree(path: &Path) -> Result<(), StepError> {
     // Unsynced data would be read from the page cache both times.
     crashsafe::sync_file(path)?;
     if disk_bytes::digest(path)? == disk_bytes::digest(path)? {
@@ -307,7 +307,7 @@ fn same_twice(path: &Path) -> Result<(), StepError> {
 }
 
 /// Writes unique bytes and checks that they read back.
-fn keeps(dir: &Path, file: &str) -> Result<(), StepError> {
+fn check_write_read_back(dir: &Path, file: &str) -> Result<(), StepError> {
     let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
     let mut written = vec![0; PROBE_BYTES];
     let seed = now.unwrap_or_default().as_nanos().to_le_bytes();

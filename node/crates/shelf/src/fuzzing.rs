@@ -21,7 +21,10 @@ macro_rules! twice {
         if let Ok(value) = minicbor::decode::<$record>($bytes) {
             let once = minicbor::to_vec(&value).expect("encoding to a vector cannot fail");
             let value: $record = minicbor::decode(&once).expect("what was written can be read");
-            assert_eq!(minicbor::to_vec(&value).expect("encoding to a vector cannot fail"), once);
+            assert_eq!(
+                minicbor::to_vec(&value).expect("encoding to a vector cannot fail"),
+                once
+            );
         }
     };
 }
@@ -47,7 +50,7 @@ pub fn record(kind: u8, bytes: &[u8]) {
 }
 
 /// The intact prefix of a log must scan without a torn end. Records are also parsed directly, since few inputs pass a checksum.
-fn a_log(log: &[u8]) {
+fn check_log(log: &[u8]) {
     if let Ok(intact) = log_records::scan(log, |_| {}) {
         assert_eq!(log_records::scan(&log[..intact], |_| {}), Ok(intact));
     }
@@ -59,7 +62,7 @@ fn a_log(log: &[u8]) {
     }
 }
 
-fn a_piece(record: &Bytes) {
+fn check_piece(record: &Bytes) {
     let read = piece::decode(record);
     assert_eq!(
         read.is_ok(),
@@ -74,7 +77,7 @@ fn a_piece(record: &Bytes) {
 }
 
 /// A sealed value unseals only under its own key, and to the original bytes.
-fn sealed(bytes: &[u8]) {
+fn check_sealed(bytes: &[u8]) {
     let label = ShelfLabel::new("fuzzed", 0);
     let (key, body) = bytes.split_at(bytes.len() / 2);
     let value = record::seal(key, body);

@@ -78,16 +78,16 @@ fn read_slots(file: &File, shelf: ShelfId) -> io::Result<[Option<(u64, u64)>; 2]
 
 /// A directory that stores marks.
 #[derive(Clone, Debug)]
-pub(crate) struct MarkPlace {
+pub(crate) struct MarkLocation {
     pub(crate) dir: PathBuf,
     /// Set if the directory is another shelf: the highest level at which it gets marks. Above that, only newer programs may write
     /// to it. It must also be a shelf at the time of writing, so that nothing is written into a bare mount point.
-    pub(crate) shelf_up_to: Option<Level>,
+    pub(crate) max_shelf_level: Option<Level>,
 }
 
 /// Returns the highest mark of `shelf` in any of `places`. A location that times out is skipped, so that a hung sibling does not
 /// keep this shelf closed. The timeout is longer while no mark is found, since the shelf's data would be distrusted without one.
-pub(crate) fn highest(label: &ShelfLabel, shelf: ShelfId, places: Vec<MarkPlace>) -> Option<u64> {
+pub(crate) fn highest_mark(label: &ShelfLabel, shelf: ShelfId, places: Vec<MarkLocation>) -> Option<u64> {
     let (sender, receiver) = mpsc::channel();
     for place in places {
         let (sender, label) = (sender.clone(), label.clone());
@@ -124,7 +124,7 @@ fn read_mark(label: &ShelfLabel, shelf: ShelfId, place: &Path) -> Option<u64> {
     let path = mark_path(place, shelf);
     let began = Instant::now();
     loop {
-        let from_disk = |file: File| disk_bytes::forget(&file).and_then(|()| read_slots(&file, shelf));
+        let from_disk = |file: File| disk_bytes::evict_from_cache(&file).and_then(|()| read_slots(&file, shelf));
         match File::open(&path).and_then(from_disk) {
             Ok(slots) => return slots.into_iter().flatten().map(|(_, sequence)| sequence).max(),
             Err(error) if error.kind() == io::ErrorKind::NotFound => return None,
@@ -147,19 +147,19 @@ struct MarkFile {
 }
 
 impl MarkFile {
-    fn open(place: &MarkPlace, shelf: ShelfId) -> io::Result<Self> {
-        if let Some(knows) = place.shelf_up_to {
+    fn open(place: &MarkLocation, shelf: ShelfId) -> io::Result<Self> {
+        if let Some(max_level) = place.max_shelf_level {
             let refused = |why| Err(io::Error::new(io::ErrorKind::NotFound, why));
-            if !identity::is_there(&place.dir) {
+            if !identity::exists(&place.dir) {
                 return refused("there is no shelf");
             }
-            if level::is_newer(&place.dir, knows) {
+            if level::is_newer(&place.dir, max_level) {
                 return refused("only a newer program may write there");
             }
         }
         let path = mark_path(&place.dir, shelf);
         let file = match OpenOptions::new().read(true).write(true).open(&path) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Self::make(place, &path)?,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Self::create(place, &path)?,
             opened => opened?,
         };
         let slots = read_slots(&file, shelf)?;
@@ -172,7 +172,7 @@ impl MarkFile {
         Ok(Self { file, shelf, counter })
     }
 
-    fn make(place: &MarkPlace, path: &Path) -> io::Result<File> {
+    fn create(place: &MarkLocation, path: &Path) -> io::Result<File> {
         let folder = place.dir.join(FOLDER);
         match fs::create_dir(&folder) {
             Err(error) if error.kind() != io::ErrorKind::AlreadyExists => return Err(error),
@@ -198,14 +198,14 @@ impl MarkFile {
 }
 
 #[derive(Default)]
-struct Stop {
+struct StopSignal {
     stopped: Mutex<bool>,
     changed: Condvar,
 }
 
 /// The threads that write one shelf's marks. Dropping this stops them without joining them.
 pub(crate) struct HighWater {
-    stop: Arc<Stop>,
+    stop: Arc<StopSignal>,
 }
 
 impl HighWater {
@@ -214,20 +214,20 @@ impl HighWater {
     pub(crate) fn start(
         label: &ShelfLabel,
         shelf: ShelfId,
-        places: Vec<MarkPlace>,
+        places: Vec<MarkLocation>,
         acknowledged: &Arc<AtomicU64>,
     ) -> Self {
-        let stop = Arc::new(Stop::default());
+        let stop = Arc::new(StopSignal::default());
         for place in places {
             let (label, acknowledged, stop) = (label.clone(), acknowledged.clone(), stop.clone());
             let thread = std::thread::Builder::new().name(format!("{}-mark", label.name));
-            let carrier = MarkWriter {
+            let writer = MarkWriter {
                 label,
                 place,
                 acknowledged,
                 stop,
             };
-            if let Err(error) = thread.spawn(move || carrier.run(shelf)) {
+            if let Err(error) = thread.spawn(move || writer.run(shelf)) {
                 tracing::warn!(%error, "failed to start a thread to write high-water marks");
             }
         }
@@ -244,21 +244,21 @@ impl Drop for HighWater {
 
 struct MarkWriter {
     label: ShelfLabel,
-    place: MarkPlace,
+    place: MarkLocation,
     acknowledged: Arc<AtomicU64>,
-    stop: Arc<Stop>,
+    stop: Arc<StopSignal>,
 }
 
 impl MarkWriter {
     fn run(&self, shelf: ShelfId) {
-        let mut carried = None;
+        let mut written = None;
         let mut failing = false;
         loop {
             let latest = self.acknowledged.load(Ordering::Acquire);
-            if carried != Some(latest) {
+            if written != Some(latest) {
                 // May hang on a dead disk, hence on a thread of its own.
                 match MarkFile::open(&self.place, shelf).and_then(|mut file| file.write(latest)) {
-                    Ok(()) => (carried, failing) = (Some(latest), false),
+                    Ok(()) => (written, failing) = (Some(latest), false),
                     Err(error) if !failing => {
                         failing = true;
                         self.warn(&error);
@@ -299,17 +299,17 @@ mod tests {
         ShelfLabel::new("s", 1)
     }
 
-    fn place(dir: &tempfile::TempDir) -> MarkPlace {
-        MarkPlace {
+    fn place(dir: &tempfile::TempDir) -> MarkLocation {
+        MarkLocation {
             dir: dir.path().to_path_buf(),
-            shelf_up_to: None,
+            max_shelf_level: None,
         }
     }
 
     #[test]
-    fn a_torn_slot_leaves_the_mark_before_it() {
+    fn torn_slot_falls_back_to_the_previous_mark() {
         let dir = tempfile::tempdir().expect("temporary directory");
-        let found = || highest(&label(), SHELF, vec![place(&dir)]);
+        let found = || highest_mark(&label(), SHELF, vec![place(&dir)]);
         assert_eq!(found(), None);
         let mut file = MarkFile::open(&place(&dir), SHELF).expect("opens");
         file.write(10).expect("written");
@@ -324,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn the_highest_mark_of_all_places_counts_and_marks_of_others_do_not() {
+    fn highest_mark_wins_and_marks_of_other_shelves_are_ignored() {
         let (one, two) = (
             tempfile::tempdir().expect("directory"),
             tempfile::tempdir().expect("directory"),
@@ -337,28 +337,31 @@ mod tests {
             .expect("opens")
             .write(8)
             .expect("written");
-        let gone = MarkPlace {
+        let gone = MarkLocation {
             dir: one.path().join("gone"),
-            shelf_up_to: None,
+            max_shelf_level: None,
         };
-        assert_eq!(highest(&label(), SHELF, vec![place(&one), place(&two), gone]), Some(8));
+        assert_eq!(
+            highest_mark(&label(), SHELF, vec![place(&one), place(&two), gone]),
+            Some(8)
+        );
         let other = ShelfId([8; 16]);
         fs::copy(mark_path(one.path(), SHELF), mark_path(one.path(), other)).expect("copied");
-        assert_eq!(highest(&label(), other, vec![place(&one)]), None);
+        assert_eq!(highest_mark(&label(), other, vec![place(&one)]), None);
     }
 
     #[test]
     fn nothing_is_written_into_a_bare_mount_point() {
         let dir = tempfile::tempdir().expect("temporary directory");
-        let bare = MarkPlace {
-            shelf_up_to: Some(Level::KNOWN),
+        let bare = MarkLocation {
+            max_shelf_level: Some(Level::MAX_SUPPORTED),
             ..place(&dir)
         };
         assert!(MarkFile::open(&bare, SHELF).is_err());
         assert_eq!(fs::read_dir(dir.path()).expect("lists").count(), 0);
-        let gone = MarkPlace {
+        let gone = MarkLocation {
             dir: dir.path().join("gone"),
-            shelf_up_to: None,
+            max_shelf_level: None,
         };
         assert!(MarkFile::open(&gone, SHELF).is_err());
         assert_eq!(fs::read_dir(dir.path()).expect("lists").count(), 0);
@@ -367,8 +370,8 @@ mod tests {
     #[test]
     fn nothing_is_written_on_a_shelf_that_only_a_newer_program_can_read() {
         let dir = tempfile::tempdir().expect("temporary directory");
-        let sibling = |up_to| MarkPlace {
-            shelf_up_to: Some(up_to),
+        let sibling = |up_to| MarkLocation {
+            max_shelf_level: Some(up_to),
             ..place(&dir)
         };
         let identity = identity::ShelfIdentity {
@@ -390,19 +393,19 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_that_was_unmounted_is_let_go_of_and_gets_marks_when_it_is_back() {
+    fn unmounted_disk_is_released_and_gets_marks_after_remount() {
         let dir = tempfile::tempdir().expect("temporary directory");
         let (at, away) = (dir.path().join("sibling"), dir.path().join("away"));
-        let sibling = MarkPlace {
+        let sibling = MarkLocation {
             dir: at.clone(),
-            shelf_up_to: Some(Level::KNOWN),
+            max_shelf_level: Some(Level::MAX_SUPPORTED),
         };
         fs::create_dir(&at).expect("made");
         fs::write(identity::path(&at), "").expect("written");
         let acknowledged = Arc::new(AtomicU64::new(3));
         let carried = HighWater::start(&label(), SHELF, vec![sibling.clone()], &acknowledged);
         let wait_for = |mark| {
-            while highest(&label(), SHELF, vec![sibling.clone()]) != Some(mark) {
+            while highest_mark(&label(), SHELF, vec![sibling.clone()]) != Some(mark) {
                 std::thread::yield_now();
             }
         };
@@ -433,15 +436,15 @@ mod tests {
     }
 
     #[test]
-    fn a_thread_carries_the_latest_number() {
+    fn writer_thread_records_the_latest_batch_number() {
         let dir = tempfile::tempdir().expect("temporary directory");
         let acknowledged = Arc::new(AtomicU64::new(3));
         let carried = HighWater::start(&label(), SHELF, vec![place(&dir)], &acknowledged);
-        while highest(&label(), SHELF, vec![place(&dir)]) != Some(3) {
+        while highest_mark(&label(), SHELF, vec![place(&dir)]) != Some(3) {
             std::thread::yield_now();
         }
         acknowledged.store(9, Ordering::Release);
-        while highest(&label(), SHELF, vec![place(&dir)]) != Some(9) {
+        while highest_mark(&label(), SHELF, vec![place(&dir)]) != Some(9) {
             std::thread::yield_now();
         }
         drop(carried);

@@ -64,7 +64,7 @@ pub(crate) fn path(dir: &Path) -> PathBuf {
 }
 
 /// Whether `dir` looks like a shelf: a bare mount point does not.
-pub(crate) fn is_there(dir: &Path) -> bool {
+pub(crate) fn exists(dir: &Path) -> bool {
     dir.join(FILE).is_file()
 }
 
@@ -207,8 +207,8 @@ pub fn reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
 ///
 /// # Errors
 /// As those of [`reserve`].
-pub fn may_reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
-    if is_there(dir) {
+pub fn check_reservable(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
+    if exists(dir) {
         let detail = format_args!("{} has a shelf already", dir.display());
         return Err(ShelfError::new(label, ErrorClass::Refused, INIT, detail));
     }
@@ -218,7 +218,7 @@ pub fn may_reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
 /// Whether `dir` is reserved for a shelf that is not created yet.
 #[must_use]
 pub fn is_reserved(dir: &Path) -> bool {
-    dir.join(UNFINISHED).is_file() && !is_there(dir)
+    dir.join(UNFINISHED).is_file() && !exists(dir)
 }
 
 const INIT: &str = "init shelf";
@@ -281,9 +281,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_second_reservation_leaves_the_database_alone_that_is_being_made() {
+    fn repeated_reserve_does_not_touch_a_database_being_created() {
         let (label, dir) = (ShelfLabel::new("a", 0), tempfile::tempdir().unwrap());
-        may_reserve(&label, dir.path()).unwrap();
+        check_reservable(&label, dir.path()).unwrap();
         assert!(!is_reserved(dir.path()));
         reserve(&label, dir.path()).unwrap();
         fs::create_dir(dir.path().join(DATABASE)).unwrap();

@@ -48,7 +48,7 @@ pub enum Reread {
 #[derive(Default)]
 struct IncidentLog {
     incidents: VecDeque<Incident>,
-    mended: VecDeque<SystemTime>,
+    repair_times: VecDeque<SystemTime>,
     /// Damaged pieces in the current page of a scrub, which reports them itself.
     scrubbed: Vec<DamagedPiece>,
 }
@@ -56,7 +56,7 @@ struct IncidentLog {
 /// The incidents of one opening.
 #[derive(Default)]
 pub(crate) struct Incidents {
-    kept: Mutex<IncidentLog>,
+    log: Mutex<IncidentLog>,
     /// The number of the last incident.
     last: watch::Sender<u64>,
     /// Number of repaired pieces that no scrub had found.
@@ -64,13 +64,13 @@ pub(crate) struct Incidents {
 }
 
 impl Incidents {
-    pub(crate) fn note(&self, column: Column, error: ShelfError, outcome: Reread) {
-        let mut kept = self.kept.lock();
+    pub(crate) fn record(&self, column: Column, error: ShelfError, outcome: Reread) {
+        let mut log = self.log.lock();
         let number = *self.last.borrow() + 1;
-        if kept.incidents.len() == INCIDENTS_KEPT {
-            kept.incidents.pop_front();
+        if log.incidents.len() == INCIDENTS_KEPT {
+            log.incidents.pop_front();
         }
-        kept.incidents.push_back(Incident {
+        log.incidents.push_back(Incident {
             number,
             at: SystemTime::now(),
             column,
@@ -82,8 +82,8 @@ impl Incidents {
 
     /// Returns the incidents with a number above `seen`.
     pub(crate) fn after(&self, seen: u64) -> Vec<Incident> {
-        let kept = self.kept.lock();
-        let later = kept.incidents.iter().filter(|incident| incident.number > seen);
+        let log = self.log.lock();
+        let later = log.incidents.iter().filter(|incident| incident.number > seen);
         later.cloned().collect()
     }
 
@@ -95,8 +95,8 @@ impl Incidents {
     }
 
     /// Records the damaged pieces in the page that a scrub has just read.
-    pub(crate) fn note_scrubbed(&self, damaged: &[DamagedPiece]) {
-        self.kept.lock().scrubbed = damaged.to_vec();
+    pub(crate) fn record_scrubbed(&self, damaged: &[DamagedPiece]) {
+        self.log.lock().scrubbed = damaged.to_vec();
     }
 
     /// See [`crate::Shelf::repaired_in_use`].
@@ -105,27 +105,27 @@ impl Incidents {
     }
 
     /// Records that a damaged piece was repaired.
-    pub(crate) fn note_repaired(&self, piece: DamagedPiece) {
-        let mut kept = self.kept.lock();
-        if !kept.scrubbed.contains(&piece) {
+    pub(crate) fn record_repair(&self, piece: DamagedPiece) {
+        let mut log = self.log.lock();
+        if !log.scrubbed.contains(&piece) {
             self.repaired_in_use.send_modify(|count| *count += 1);
         }
-        if kept.mended.len() == MENDED_KEPT {
-            kept.mended.pop_front();
+        if log.repair_times.len() == MENDED_KEPT {
+            log.repair_times.pop_front();
         }
-        kept.mended.push_back(SystemTime::now());
+        log.repair_times.push_back(SystemTime::now());
     }
 
     /// See [`crate::Shelf::reset_repaired`].
     pub(crate) fn reset_repaired(&self) {
-        self.kept.lock().mended.clear();
+        self.log.lock().repair_times.clear();
     }
 
     /// Number of pieces repaired within the last day.
     pub(crate) fn repaired_recently(&self) -> usize {
-        let kept = self.kept.lock();
-        let lately = |at: &&SystemTime| at.elapsed().is_ok_and(|age| age < DAY);
-        kept.mended.iter().filter(lately).count()
+        let log = self.log.lock();
+        let is_recent = |at: &&SystemTime| at.elapsed().is_ok_and(|age| age < DAY);
+        log.repair_times.iter().filter(is_recent).count()
     }
 }
 
@@ -136,11 +136,11 @@ mod tests {
 
     fn note(incidents: &Incidents) {
         let error = ShelfError::damage(&ShelfLabel::new("s", 1), "read", "checksum mismatch");
-        incidents.note(Column::State, error, Reread::RightAt(2));
+        incidents.record(Column::State, error, Reread::RightAt(2));
     }
 
     #[test]
-    fn the_last_incidents_are_kept_and_numbers_go_on() {
+    fn only_recent_incidents_are_retained_and_numbering_continues() {
         let incidents = Incidents::default();
         (0..INCIDENTS_KEPT + 5).for_each(|_| note(&incidents));
         let kept = incidents.after(0);
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_follows_misses_none() {
+    async fn subscriber_misses_no_incident() {
         let incidents = Incidents::default();
         note(&incidents);
         assert_eq!(incidents.wait_after(0).await.len(), 1);

@@ -19,7 +19,7 @@ use bytes::Bytes;
 use mail_model::LogIndex;
 use parking_lot::MutexGuard;
 
-use crate::committer::Done;
+use crate::committer::Completion;
 use crate::encode::Op;
 use crate::engine::{Batch, Column, KeyRange};
 use crate::error::{ErrorClass, ShelfError};
@@ -33,7 +33,7 @@ use crate::state::StateView;
 pub struct Staging<'s> {
     store: &'s ReplicaStore,
     generation: Generation,
-    gathers: MutexGuard<'s, Option<Vec<u8>>>,
+    staging_tag: MutexGuard<'s, Option<Vec<u8>>>,
 }
 
 /// A completely staged snapshot. No other snapshot can be staged while it waits to be installed.
@@ -50,37 +50,37 @@ impl ReplicaStore {
     /// # Errors
     /// `Refused` while a snapshot waits to be installed, or an engine error.
     pub fn stage(&self, tag: &[u8]) -> Result<Staging<'_>, ShelfError> {
-        let mut gathers = self.gathers()?;
-        *gathers = None;
+        let mut staging_tag = self.lock_staging_tag()?;
+        *staging_tag = None;
         if self.row()?.staging.as_deref() != Some(tag) {
             self.drop_staged(&[Column::State, Column::Log], Some(tag.to_vec()))?;
         }
-        *gathers = Some(tag.to_vec());
-        Ok(self.staging(gathers))
+        *staging_tag = Some(tag.to_vec());
+        Ok(self.staging(staging_tag))
     }
 
     /// The snapshot named by `tag`, if it is the last that [`ReplicaStore::stage`] began since the shelf was opened. Blocks.
     #[must_use]
     pub fn staged(&self, tag: &[u8]) -> Option<Staging<'_>> {
-        let gathers = self.gathers().ok()?;
-        let is_it = gathers.as_deref() == Some(tag);
-        is_it.then(|| self.staging(gathers))
+        let staging_tag = self.lock_staging_tag().ok()?;
+        let tag_matches = staging_tag.as_deref() == Some(tag);
+        tag_matches.then(|| self.staging(staging_tag))
     }
 
     /// Drops all staged data, because its history differs from that of the future log. Blocks.
     ///
     /// # Errors
     /// As [`ReplicaStore::stage`].
-    pub fn forget_staged(&self) -> Result<(), ShelfError> {
-        let mut gathers = self.gathers()?;
-        *gathers = None;
+    pub fn discard_staged(&self) -> Result<(), ShelfError> {
+        let mut staging_tag = self.lock_staging_tag()?;
+        *staging_tag = None;
         self.drop_staged(&[Column::State, Column::Log, Column::Blob], None)
     }
 
     /// Waits for the running step to end.
-    fn gathers(&self) -> Result<MutexGuard<'_, Option<Vec<u8>>>, ShelfError> {
-        let gathers = self.replica.gathers.lock();
-        if self.replica.installs.load(Ordering::Acquire) {
+    fn lock_staging_tag(&self) -> Result<MutexGuard<'_, Option<Vec<u8>>>, ShelfError> {
+        let staging_tag = self.replica.staging_tag.lock();
+        if self.replica.is_installing.load(Ordering::Acquire) {
             let detail = format_args!("replica {}: another snapshot is being installed", self.id().0);
             return Err(ShelfError::new(
                 &self.core.label,
@@ -89,11 +89,11 @@ impl ReplicaStore {
                 detail,
             ));
         }
-        Ok(gathers)
+        Ok(staging_tag)
     }
 
     fn drop_staged(&self, columns: &[Column], tag: Option<Vec<u8>>) -> Result<(), ShelfError> {
-        let _one_at_a_time = self.core.one_replica_at_a_time.lock();
+        let _guard = self.core.replica_lifecycle_lock.lock();
         let row = self.row()?;
         let prefix = Prefix::new(self.id(), row.generation + 1);
         let mut batch = Batch::new();
@@ -111,11 +111,11 @@ impl ReplicaStore {
         load::row(&self.core, self.id())?.ok_or_else(missing)
     }
 
-    fn staging<'s>(&'s self, gathers: MutexGuard<'s, Option<Vec<u8>>>) -> Staging<'s> {
+    fn staging<'s>(&'s self, staging_tag: MutexGuard<'s, Option<Vec<u8>>>) -> Staging<'s> {
         Staging {
             store: self,
             generation: self.replica.generation() + 1,
-            gathers,
+            staging_tag,
         }
     }
 
@@ -124,7 +124,7 @@ impl ReplicaStore {
     ///
     /// # Errors
     /// If the engine fails.
-    pub fn left_behind(&self) -> Result<Vec<StateView>, ShelfError> {
+    pub fn inactive_replica_views(&self) -> Result<Vec<StateView>, ShelfError> {
         let others = self.shelf.replicas()?.into_iter().rev();
         let others = others.filter(|other| other.group == self.group() && other.state != ReplicaState::Active);
         let snapshot = self.core.engine()?.snapshot()?;
@@ -134,13 +134,13 @@ impl ReplicaStore {
                 continue;
             };
             let prefix = Prefix::new(other.id, row.generation);
-            let mut is_there = false;
-            let looked = snapshot.scan(Column::Blob, &prefix.range(&KeyRange::all()), &mut |_, _| {
-                is_there = true;
+            let mut has_blobs = false;
+            let scanned = snapshot.scan(Column::Blob, &prefix.range(&KeyRange::all()), &mut |_, _| {
+                has_blobs = true;
                 ControlFlow::Break(())
             });
             // Intact blobs may follow an unreadable one.
-            if is_there || looked.is_err() {
+            if has_blobs || scanned.is_err() {
                 left.push(StateView::new(snapshot.clone(), prefix));
             }
         }
@@ -183,17 +183,17 @@ impl Staging<'_> {
     ///
     /// # Errors
     /// An engine error, which fails the shelf.
-    pub fn sort_blobs(
+    pub fn retain_blobs(
         &self,
         range: Range<LogIndex>,
         mut wanted: impl FnMut(LogIndex, &[u8]) -> bool,
     ) -> Result<BTreeSet<LogIndex>, ShelfError> {
         let keys = KeyRange::new(self.prefix().blob(range.start), self.prefix().blob(range.end));
-        let (mut stay, mut batch, mut next) = (BTreeSet::new(), Batch::new(), keys.from.clone());
+        let (mut retained, mut batch, mut next) = (BTreeSet::new(), Batch::new(), keys.from.clone());
         let engine = self.store.core.engine()?;
-        let scanned = engine.scan_once(Column::Blob, &keys, &mut |key, record| {
+        let scanned = engine.scan_uncached(Column::Blob, &keys, &mut |key, record| {
             match key::last_index(key).filter(|index| wanted(*index, record)) {
-                Some(index) => drop(stay.insert(index)),
+                Some(index) => drop(retained.insert(index)),
                 None => batch.delete(Column::Blob, key),
             }
             next = [key, &[0]].concat();
@@ -207,7 +207,7 @@ impl Staging<'_> {
         if !batch.is_empty() {
             self.write(&batch)?;
         }
-        Ok(stay)
+        Ok(retained)
     }
 
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
@@ -230,8 +230,8 @@ impl Staging<'_> {
     pub fn complete(mut self) -> Result<StagedSnapshot, ShelfError> {
         let core = &self.store.core;
         core.engine()?.flush_blobs().map_err(|error| core.fail(error))?;
-        *self.gathers = None;
-        self.store.replica.installs.store(true, Ordering::Release);
+        *self.staging_tag = None;
+        self.store.replica.is_installing.store(true, Ordering::Release);
         Ok(StagedSnapshot {
             store: self.store.clone(),
             generation: self.generation,
@@ -243,7 +243,7 @@ impl Staging<'_> {
 impl StagedSnapshot {
     /// Makes the staged rows the replica's state, which then reflects the log up to `upto`. Returns immediately. When `done` gets
     /// `Ok`, the switch is durable and new views show it.
-    pub fn install(mut self, upto: LogIndex, done: Done) {
+    pub fn install(mut self, upto: LogIndex, done: Completion) {
         // The write clears the `is_installing` flag. If the write never happens, the replica is retired or the shelf has failed, so
         // nothing more will be staged.
         self.is_queued = true;
@@ -256,7 +256,7 @@ impl StagedSnapshot {
 impl Drop for StagedSnapshot {
     fn drop(&mut self) {
         if !self.is_queued {
-            self.store.replica.installs.store(false, Ordering::Release);
+            self.store.replica.is_installing.store(false, Ordering::Release);
         }
     }
 }

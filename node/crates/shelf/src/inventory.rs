@@ -35,7 +35,7 @@ pub(crate) struct Inventory {
     /// The manifest, then the write-ahead logs to replay, the oldest first.
     pub(crate) logs: Vec<MemoryLog>,
     /// RocksDB's last sequence number in these files.
-    pub(crate) last_change: u64,
+    pub(crate) last_sequence: u64,
 }
 
 impl Inventory {
@@ -50,19 +50,19 @@ impl Inventory {
         let (logs, last_logged) = reader.write_ahead_logs(manifest.oldest_log())?;
         let inventory = Self {
             files: reader.files,
-            last_change: last_logged.max(manifest.last_change),
+            last_sequence: last_logged.max(manifest.last_sequence),
             logs: std::iter::once(copy).chain(logs).collect(),
             manifest,
             manifest_number,
         };
-        match inventory.incomplete(Kind::Table, &inventory.manifest.tables) {
+        match inventory.find_incomplete(Kind::Table, &inventory.manifest.tables) {
             Some((_, fault)) => Err(ShelfError::damage(label, CHECK, fault)),
             None => Ok(inventory),
         }
     }
 
     /// Returns the number of the first of these files that is missing or has the wrong size, and a description.
-    pub(crate) fn incomplete(&self, kind: Kind, wanted: &Sizes) -> Option<(u64, String)> {
+    pub(crate) fn find_incomplete(&self, kind: Kind, wanted: &Sizes) -> Option<(u64, String)> {
         wanted.iter().find_map(|(number, size)| {
             let name = kind.name(*number);
             match self.files.get(&name) {
@@ -74,7 +74,7 @@ impl Inventory {
     }
 
     /// The first log with a torn end.
-    pub(crate) fn torn(&self) -> Option<&MemoryLog> {
+    pub(crate) fn first_torn_log(&self) -> Option<&MemoryLog> {
         self.logs.iter().find(|log| self.is_torn(log))
     }
 
@@ -83,28 +83,28 @@ impl Inventory {
     }
 
     /// Reports any missing bytes that were `recorded` as durable.
-    pub(crate) fn shortfall(&self, recorded: &LogLengths) -> Option<Shortfall> {
+    pub(crate) fn find_missing_data(&self, recorded: &LogLengths) -> Option<MissingData> {
         if recorded.database_id != self.manifest.database_id || recorded.manifest < self.manifest_number {
             return None;
         }
         let manifest = Kind::Manifest.name(recorded.manifest);
         if recorded.manifest > self.manifest_number {
-            return Some(Shortfall::OlderState(format!("{CURRENT} is older than {manifest}")));
+            return Some(MissingData::OlderState(format!("{CURRENT} is older than {manifest}")));
         }
         let lacks = |name: String, durable: u64| {
             let log = self.logs.iter().find(|log| log.name == name);
             let intact = log.map_or(0, |log| log.bytes);
             (intact < durable).then(|| format!("{name} has {intact} intact bytes, and {durable} were synced"))
         };
-        let of_manifest = lacks(manifest, recorded.manifest_bytes).map(Shortfall::Edits);
+        let of_manifest = lacks(manifest, recorded.manifest_bytes).map(MissingData::Edits);
         let mut logs = recorded.logs.range(self.manifest.oldest_log()..);
         let of_logs = logs.find_map(|(number, durable)| lacks(Kind::Log.name(*number), *durable));
-        of_manifest.or(of_logs.map(Shortfall::OlderState))
+        of_manifest.or(of_logs.map(MissingData::OlderState))
     }
 }
 
 /// Describes durable data that is missing.
-pub(crate) enum Shortfall {
+pub(crate) enum MissingData {
     /// The manifest lacks its last edits: the state may have holes.
     Edits(String),
     /// The state is an older one.
@@ -119,7 +119,7 @@ struct Reader<'r> {
 
 impl<'r> Reader<'r> {
     fn list(label: &'r ShelfLabel, dir: &'r Path) -> Result<Self, ShelfError> {
-        let failed = |path: &Path, error: io::Error| ShelfError::of_names(label, CHECK, path, &error);
+        let failed = |path: &Path, error: io::Error| ShelfError::directory_io(label, CHECK, path, &error);
         let mut files = BTreeMap::new();
         for name in database_files::list_twice(dir).map_err(|error| failed(dir, error))? {
             let path = dir.join(&name);
@@ -178,7 +178,7 @@ impl<'r> Reader<'r> {
             if has_gap {
                 copies.push(self.in_memory(name, &[])?);
             } else {
-                last_change = last_change.max(log.last_change);
+                last_change = last_change.max(log.last_sequence);
                 copies.push(copy);
             }
         }
@@ -231,7 +231,7 @@ impl<'r> Reader<'r> {
     }
 
     fn unreadable(&self, name: &str, error: &io::Error) -> ShelfError {
-        ShelfError::of_listed(self.label, CHECK, &self.dir.join(name), error)
+        ShelfError::listed_file_io(self.label, CHECK, &self.dir.join(name), error)
     }
 
     fn misread(&self, name: &str) -> ShelfError {

@@ -26,16 +26,16 @@ struct Jobs {
     /// Parked threads. The last one has run last: its stack and its allocator's cache are still warm.
     idle: Vec<Thread>,
     /// A thread was woken and has not checked the queue yet. It wakes the next one if needed.
-    is_calling: bool,
+    is_waking: bool,
 }
 
 /// Unlocks the queue, and wakes a thread if a job needs one.
-fn call_thread(mut jobs: MutexGuard<'_, Jobs>) {
-    if !jobs.is_calling
+fn wake_thread(mut jobs: MutexGuard<'_, Jobs>) {
+    if !jobs.is_waking
         && !jobs.waiting.is_empty()
         && let Some(thread) = jobs.idle.pop()
     {
-        jobs.is_calling = true;
+        jobs.is_waking = true;
         drop(jobs);
         thread.unpark();
     }
@@ -98,7 +98,7 @@ impl IoPool {
             ));
         }
         jobs.waiting.push_back(job);
-        call_thread(jobs);
+        wake_thread(jobs);
         Ok(())
     }
 
@@ -142,7 +142,7 @@ fn run(shared: &Shared) {
     let mut jobs = shared.lock();
     loop {
         if let Some(job) = jobs.waiting.pop_front() {
-            call_thread(jobs);
+            wake_thread(jobs);
             if catch_unwind(AssertUnwindSafe(job)).is_err() {
                 tracing::error!("a call on a shelf's i/o thread panicked");
             }
@@ -154,7 +154,7 @@ fn run(shared: &Shared) {
             while jobs.idle.iter().any(|idle| idle.id() == this.id()) {
                 MutexGuard::unlocked(&mut jobs, std::thread::park);
             }
-            jobs.is_calling = false;
+            jobs.is_waking = false;
         }
     }
     jobs.threads -= 1;
@@ -169,7 +169,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_job_waits_behind_those_that_hang_while_a_thread_is_idle() {
+    fn hung_jobs_do_not_delay_others_while_a_thread_is_idle() {
         const THREADS: usize = 4;
         let label = ShelfLabel::new("s", 1);
         let pool = IoPool::start(&label, "io", THREADS).expect("starts");

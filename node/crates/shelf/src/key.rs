@@ -15,7 +15,7 @@ use crate::engine::{KeyRange, prefix_end};
 pub(crate) type Generation = u32;
 
 /// Rows that outlive installs.
-pub(crate) const LASTING: Generation = 0;
+pub(crate) const PERMANENT_GENERATION: Generation = 0;
 /// The generation of a replica that has never installed a snapshot.
 pub(crate) const FIRST_GENERATION: Generation = 1;
 
@@ -184,7 +184,7 @@ mod tests {
 
     #[test]
     fn entries_sort_by_index_between_marker_and_freed_records() {
-        let prefix = Prefix::new(ReplicaId(7), LASTING);
+        let prefix = Prefix::new(ReplicaId(7), PERMANENT_GENERATION);
         let keys = [
             prefix.start(),
             prefix.marker(),

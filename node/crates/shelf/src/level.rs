@@ -34,9 +34,9 @@ pub fn read_level(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfErro
 }
 
 /// Returns the mark of the shelf in `dir`, or an error if its level is too high for this program.
-pub(crate) fn check(label: &ShelfLabel, dir: &Path, knows: Level) -> Result<LevelMark, ShelfError> {
+pub(crate) fn check(label: &ShelfLabel, dir: &Path, max_level: Level) -> Result<LevelMark, ShelfError> {
     let mark = read(label, dir)?;
-    if mark.level > knows {
+    if mark.level > max_level {
         let detail = format_args!("the shelf is at {mark}");
         return Err(ShelfError::new(label, ErrorClass::Newer, "check level", detail));
     }
@@ -44,11 +44,11 @@ pub(crate) fn check(label: &ShelfLabel, dir: &Path, knows: Level) -> Result<Leve
 }
 
 /// Whether only a newer program can read the shelf in `dir`, as far as the shelf says.
-pub(crate) fn is_newer(dir: &Path, knows: Level) -> bool {
+pub(crate) fn is_newer(dir: &Path, max_level: Level) -> bool {
     // Nobody sees these errors.
     let label = ShelfLabel::new("", 0);
-    let known = identity::read(&label, dir).and_then(|_| check(&label, dir, knows));
-    known.is_err_and(|error| error.class() == ErrorClass::Newer)
+    let checked = identity::read(&label, dir).and_then(|_| check(&label, dir, max_level));
+    checked.is_err_and(|error| error.class() == ErrorClass::Newer)
 }
 
 fn read(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
@@ -63,7 +63,7 @@ fn read(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
     });
     let found = found.map_err(|error| {
         // This error says nothing about the database, so it must not count as damage.
-        let class = match ErrorClass::of_io(&error) {
+        let class = match ErrorClass::from_io(&error) {
             ErrorClass::Medium | ErrorClass::Bug => ErrorClass::Link,
             class => class,
         };
@@ -108,14 +108,14 @@ pub(crate) struct OpenLevel {
     /// Locked only briefly.
     mark: Mutex<LevelMark>,
     /// Held while the mark is raised, across a call into the engine.
-    one_at_a_time: Mutex<()>,
+    raise_lock: Mutex<()>,
 }
 
 impl OpenLevel {
     pub(crate) fn new(mark: LevelMark) -> Self {
         Self {
             mark: Mutex::new(mark),
-            one_at_a_time: Mutex::default(),
+            raise_lock: Mutex::default(),
         }
     }
 }
@@ -134,7 +134,7 @@ impl Shelf {
     /// An engine error, which fails the shelf. The caller must then write no data of the level.
     pub fn raise_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
         let core = self.core();
-        let _one_at_a_time = core.level.one_at_a_time.lock();
+        let _guard = core.level.raise_lock.lock();
         if self.level().level >= mark.level {
             return Ok(());
         }
@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn a_level_above_what_is_known_is_refused_with_the_release_that_it_needs() {
+    fn unknown_level_is_refused_and_names_the_required_release() {
         let dir = marked(&record::seal_twice(FILE.as_bytes(), &mark()));
         assert_eq!(check(&label(), dir.path(), Level(2)).expect("known"), mark());
         let error = check(&label(), dir.path(), Level(1)).expect_err("newer");
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn one_good_copy_is_enough_and_none_is_not_the_first_level() {
+    fn one_intact_copy_suffices_and_two_damaged_copies_are_an_error() {
         let good = record::seal_twice(FILE.as_bytes(), &mark());
         let half = good.len() / 2;
         for at in 0..half {
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_that_is_listed_and_cannot_be_read_is_the_links_fault() {
+    fn listed_but_unreadable_file_is_a_link_error() {
         let (hidden, other) = (tempfile::tempdir(), tempfile::tempdir());
         let (hidden, other) = (
             hidden.expect("temporary directory"),

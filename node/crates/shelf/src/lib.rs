@@ -19,9 +19,6 @@
 )]
 
 mod access;
-mod aside;
-#[cfg(feature = "rocksdb")]
-mod before;
 #[cfg(feature = "rocksdb")]
 mod blob_files;
 #[cfg(feature = "rocksdb")]
@@ -64,7 +61,10 @@ mod memory_log;
 mod mismatch;
 #[cfg(feature = "rocksdb")]
 mod open;
+#[cfg(feature = "rocksdb")]
+mod open_rollback;
 pub mod piece;
+mod quarantine;
 mod queue;
 mod record;
 #[cfg(feature = "rocksdb")]
@@ -91,21 +91,21 @@ mod write_ahead_log;
 
 #[cfg(feature = "rocksdb")]
 pub use blob_garbage::{CollectStep, Collector};
-pub use bulk::{Bulk, BulkWork};
-pub use committer::Done;
+pub use bulk::{Bulk, BulkProgress};
+pub use committer::Completion;
 pub use crashsafe::write_file;
 pub use engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVisitor, prefix_end};
 pub use error::{ErrorClass, ShelfError, ShelfLabel};
 #[cfg(feature = "rocksdb")]
 pub use examine::{Examination, Finding, examine, probe};
-pub use identity::{ShelfIdentity, is_reserved, may_reserve, read as read_identity, reserve};
+pub use identity::{ShelfIdentity, check_reservable, is_reserved, read as read_identity, reserve};
 pub use incident::{Incident, Reread};
 pub use install::{StagedSnapshot, Staging};
 pub use level::read_level;
-pub use mem_engine::{Crash, MemDisk, MemEngine, MemFaults, SYNCED_KEPT};
+pub use mem_engine::{Crash, MemDisk, MemEngine, MemFaults, UNDOABLE_BATCHES_MAX};
 pub use mismatch::Mismatch;
 #[cfg(feature = "rocksdb")]
-pub use open::{Doubtful, Opened, RestartVerdict, ShelfConfig, init, keep_copy, open};
+pub use open::{DoubtfulShelf, OpenOutcome, RestartVerdict, ShelfConfig, init, open, store_copy};
 pub use record::ReplicaState;
 #[cfg(feature = "rocksdb")]
 pub use renew::renew;
@@ -117,5 +117,5 @@ pub use shelf::{Shelf, StoredReplica};
 pub use state::{StateChanges, StateEvent, StateTxn, StateView};
 pub use tail::LogEntry;
 #[cfg(feature = "rocksdb")]
-pub use verdict::{Judgement, Next, Trial, Verdict, judge};
+pub use verdict::{Judgement, NextAction, RecoveryEvent, Verdict, judge};
 pub use watch::InFlight;

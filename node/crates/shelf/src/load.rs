@@ -11,7 +11,7 @@ use mail_model::{LogIndex, ReplicaId};
 use crate::committer::Core;
 use crate::engine::{Column, Engine, EngineSnapshot, KeyRange};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
-use crate::key::{self, LASTING, Prefix};
+use crate::key::{self, PERMANENT_GENERATION, Prefix};
 use crate::log_reader;
 use crate::record::{self, MarkerRecord, ReplicaRecord};
 use crate::replica::{Inner, Replica};
@@ -37,16 +37,16 @@ pub(crate) fn row(core: &Core, id: ReplicaId) -> Result<Option<ReplicaRecord>, S
             .map(|value| record::unseal_record(&core.label, "read replica record", &key, &value))
             .transpose()
     });
-    row.map_err(|error| core.lost(error))
+    row.map_err(|error| core.handle_read_error(error))
 }
 
 /// Loads the in-memory state of a replica.
 pub(crate) fn replica(core: &Core, id: ReplicaId, row: &ReplicaRecord) -> Result<Replica, ShelfError> {
     let snapshot = core.engine()?.snapshot()?;
-    let prefix = Prefix::new(id, LASTING);
+    let prefix = Prefix::new(id, PERMANENT_GENERATION);
     let purged = marker(core, snapshot.as_ref(), prefix)?;
     let last = last_entry(core, snapshot.as_ref(), prefix)?;
-    check_ends(core, snapshot.as_ref(), prefix, purged.as_ref().map(|(upto, _)| *upto))?;
+    check_first_entry(core, snapshot.as_ref(), prefix, purged.as_ref().map(|(upto, _)| *upto))?;
     let vote = vote(core, snapshot.as_ref(), id)?;
     let inner = Inner {
         generation: row.generation,
@@ -58,7 +58,12 @@ pub(crate) fn replica(core: &Core, id: ReplicaId, row: &ReplicaRecord) -> Result
     Ok(Replica::new(id, row.group(), inner))
 }
 
-fn sealed(core: &Core, from: &dyn EngineSnapshot, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
+fn read_sealed(
+    core: &Core,
+    from: &dyn EngineSnapshot,
+    column: Column,
+    key: &[u8],
+) -> Result<Option<Bytes>, ShelfError> {
     let value = from.get(column, key)?;
     value
         .map(|value| record::unseal(&core.label, "read vote", key, &value))
@@ -68,8 +73,8 @@ fn sealed(core: &Core, from: &dyn EngineSnapshot, column: Column, key: &[u8]) ->
 /// Reads the vote from its two copies, which are always written in one batch. One bad copy is tolerated. An unreadable vote is an
 /// error, since the replica could otherwise vote twice (DESIGN D10).
 fn vote(core: &Core, from: &dyn EngineSnapshot, id: ReplicaId) -> Result<Option<Bytes>, ShelfError> {
-    let first = sealed(core, from, Column::Vote, &Prefix::new(id, LASTING).vote());
-    let second = sealed(core, from, Column::Shelf, &key::vote_copy(id));
+    let first = read_sealed(core, from, Column::Vote, &Prefix::new(id, PERMANENT_GENERATION).vote());
+    let second = read_sealed(core, from, Column::Shelf, &key::vote_copy(id));
     match (first, second) {
         (Ok(first), Ok(second)) if first == second => Ok(first),
         (Ok(_), Ok(_)) => Err(ShelfError::damage(&core.label, "read vote", "its two copies differ")),
@@ -101,7 +106,7 @@ fn last_entry(core: &Core, from: &dyn EngineSnapshot, prefix: Prefix) -> Result<
 }
 
 /// Checks that the first entry follows the last purged one. Later holes are detected when they are read.
-fn check_ends(
+fn check_first_entry(
     core: &Core,
     from: &dyn EngineSnapshot,
     prefix: Prefix,

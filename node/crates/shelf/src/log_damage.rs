@@ -13,7 +13,7 @@ use crate::log_records::{HEADER_BYTES, fragment_at, has_checksum, rest_of_block,
 const SECTOR: usize = 512;
 /// This many zeros at the end of a sector explain a bad checksum better than one flipped bit does. A flipped bit matches up to
 /// one in 16,000 torn fragments by chance.
-const LOST_ZEROS: usize = 16;
+const LOST_SECTOR_ZEROS: usize = 16;
 /// CRC-32C's polynomial, reflected.
 const POLYNOMIAL: u32 = 0x82f6_3b78;
 
@@ -67,7 +67,7 @@ pub(crate) fn diagnose(log: &[u8], at: usize) -> Option<Damage> {
         ends.any(|end| end <= next && is_zero(&log[end.saturating_sub(count)..end]))
     };
     match flipped_bit(unmask(stored) ^ computed, checked.len()) {
-        Some(bit) if bit < 8 || !has_zeros(LOST_ZEROS) => flipped(8 * (HEADER_BYTES - 1) + bit),
+        Some(bit) if bit < 8 || !has_zeros(LOST_SECTOR_ZEROS) => flipped(8 * (HEADER_BYTES - 1) + bit),
         _ => (!has_zeros(1) && fragment_at(log, next).is_some()).then_some(Damage::Overwritten { at }),
     }
 }
@@ -96,7 +96,7 @@ mod tests {
     use crate::log_records::tests::log_of;
 
     #[test]
-    fn every_flipped_bit_is_found_also_in_the_last_record() {
+    fn every_flipped_bit_is_detected_even_in_the_last_record() {
         let (good, _) = log_of(&[vec![7; 30], vec![9; 600], vec![11; 40]]);
         for (at, bit) in (0..good.len()).flat_map(|at| (0..8).map(move |bit| (at, bit))) {
             let mut log = good.clone();
@@ -133,7 +133,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn no_power_cut_is_called_damage_and_synced_records_stay(
+        fn power_cut_is_never_damage_and_synced_records_survive(
             records in records(),
             places in any::<[prop::sample::Index; 2]>(),
             lost_sectors in any::<u64>(),

@@ -54,7 +54,7 @@ pub(crate) struct LengthRecorder {
     /// The shelf's directory.
     dir: PathBuf,
     database_id: Vec<u8>,
-    one_at_a_time: Mutex<()>,
+    write_lock: Mutex<()>,
 }
 
 impl LengthRecorder {
@@ -63,7 +63,7 @@ impl LengthRecorder {
             label: label.clone(),
             dir: dir.to_owned(),
             database_id,
-            one_at_a_time: Mutex::default(),
+            write_lock: Mutex::default(),
         }
     }
 
@@ -91,7 +91,7 @@ impl LengthRecorder {
     }
 
     fn record(&self, logs: impl FnOnce(&Path) -> io::Result<BTreeMap<u64, u64>>) -> Result<(), ShelfError> {
-        let _turn = self.one_at_a_time.lock();
+        let _guard = self.write_lock.lock();
         let database = self.dir.join(DATABASE);
         let write = || {
             // Measure the logs before the manifest, so that the manifest includes the flushes that removed other logs.
@@ -107,7 +107,7 @@ impl LengthRecorder {
             };
             crashsafe::write_file(&self.dir, FILE, &record::seal_record(FILE.as_bytes(), &lengths))
         };
-        write().map_err(|error| ShelfError::of_listed(&self.label, "record log lengths", &database, &error))
+        write().map_err(|error| ShelfError::listed_file_io(&self.label, "record log lengths", &database, &error))
     }
 }
 
@@ -117,7 +117,7 @@ fn durable_length(path: &Path) -> io::Result<u64> {
     let mut end = file.metadata()?.len();
     file.sync_data()?;
     // If a sync by RocksDB has failed, the page cache holds bytes that are not on the disk.
-    disk_bytes::forget(&file)?;
+    disk_bytes::evict_from_cache(&file)?;
     while end > 0 {
         let start = (end - 1) / BLOCK_BYTES as u64 * BLOCK_BYTES as u64;
         let mut block = vec![0; (end - start) as usize];

@@ -14,7 +14,7 @@ use mail_model::LogIndex;
 use crate::committer::Core;
 use crate::engine::{Column, EngineSnapshot, KeyRange};
 use crate::error::ShelfError;
-use crate::key::{self, LASTING, Prefix};
+use crate::key::{self, PERMANENT_GENERATION, Prefix};
 use crate::record::{self, EntryRecord};
 use crate::replica::Replica;
 use crate::tail::{Budget, LogEntry};
@@ -41,7 +41,7 @@ pub(crate) fn read(
                 return Ok(inner.tail.collect(range.start, range.end, &mut budget, with_blobs));
             }
             let on_disk = range.start..range.end.min(tail_start);
-            (range, on_disk, inner.generation, inner.cuts)
+            (range, on_disk, inner.generation, inner.log_edits)
         };
         let snapshot = engine.snapshot()?;
         let disk = DiskLog {
@@ -52,7 +52,7 @@ pub(crate) fn read(
         };
         let outcome = disk.read(&on_disk, &mut budget, with_blobs);
         let inner = replica.lock();
-        if inner.cuts != cuts {
+        if inner.log_edits != cuts {
             continue;
         }
         let mut entries = outcome?;
@@ -76,7 +76,7 @@ impl DiskLog<'_> {
         let mut entries = Vec::new();
         let mut next = range.start;
         let mut outcome = Ok(());
-        let prefix = Prefix::new(self.replica.id, LASTING);
+        let prefix = Prefix::new(self.replica.id, PERMANENT_GENERATION);
         let keys = KeyRange::new(prefix.entry(range.start), prefix.entry(range.end));
         let mut full = false;
         self.snapshot.scan(Column::Log, &keys, &mut |key, value| {

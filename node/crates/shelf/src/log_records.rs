@@ -122,8 +122,8 @@ pub(crate) mod tests {
             let (mut rest, mut is_first) = (record.as_slice(), true);
             while is_first || !rest.is_empty() {
                 log.resize(skip_padding(log.len()), 0);
-                let room = BLOCK_BYTES - log.len() % BLOCK_BYTES - HEADER_BYTES;
-                let (part, later) = rest.split_at(room.min(rest.len()));
+                let free = BLOCK_BYTES - log.len() % BLOCK_BYTES - HEADER_BYTES;
+                let (part, later) = rest.split_at(free.min(rest.len()));
                 let kind = match (is_first, later.is_empty()) {
                     (true, true) => FULL,
                     (true, false) => FIRST,

@@ -44,7 +44,7 @@ pub(crate) struct Manifest {
     /// The blob files that were live when the manifest was begun. Only RocksDB's own bookkeeping knows which are live later.
     pub(crate) initial_blob_files: Sizes,
     /// RocksDB's last sequence number that is in a table.
-    pub(crate) last_change: u64,
+    pub(crate) last_sequence: u64,
     /// Of each column, the oldest write-ahead log that may have changes which its tables lack.
     column_logs: BTreeMap<u64, u64>,
     oldest_log: u64,
@@ -107,7 +107,7 @@ impl Manifest {
         match tag {
             LOG_NUMBER => edit.log = Some(fields.number()?),
             COLUMN => edit.column = fields.number()?,
-            LAST_SEQUENCE => self.last_change = self.last_change.max(fields.number()?),
+            LAST_SEQUENCE => self.last_sequence = self.last_sequence.max(fields.number()?),
             OLDEST_LOG => self.oldest_log = self.oldest_log.max(fields.number()?),
             DATABASE_ID => self.database_id = fields.bytes()?.to_vec(),
             DELETED_TABLE => {

@@ -47,7 +47,7 @@ pub enum Crash {
 }
 
 /// Number of synced batches that a disk can still lose.
-pub const SYNCED_KEPT: usize = 1_024;
+pub const UNDOABLE_BATCHES_MAX: usize = 1_024;
 
 /// The values that a batch replaced. Restoring them in reverse order undoes the batch.
 type Undo = Vec<(Column, Vec<u8>, Option<Bytes>)>;
@@ -73,7 +73,7 @@ pub struct MemFaults {
 
 impl MemFaults {
     /// The error class of a write, if it fails.
-    fn of_write(&self, grows: bool) -> Option<ErrorClass> {
+    fn write_error_class(&self, grows: bool) -> Option<ErrorClass> {
         self.fail_writes.or((self.full && grows).then_some(ErrorClass::Full))
     }
 }
@@ -99,12 +99,12 @@ impl Medium {
     fn make_durable(&mut self, batch: &Batch) {
         let undo = apply(&mut self.durable, batch);
         self.synced.push_back(undo);
-        if self.synced.len() > SYNCED_KEPT {
+        if self.synced.len() > UNDOABLE_BATCHES_MAX {
             self.synced.pop_front();
         }
     }
 
-    fn forget_synced(&mut self, batches: usize) {
+    fn undo_synced(&mut self, batches: usize) {
         for _ in 0..batches {
             for (column, key, before) in self.synced.pop_back().unwrap_or_default().into_iter().rev() {
                 let rows = Arc::make_mut(&mut self.durable[column.index()]);
@@ -153,16 +153,16 @@ impl MemDisk {
         let mut medium = self.lock();
         medium.epoch += 1;
         let unsynced = std::mem::take(&mut medium.unsynced);
-        let kept = match crash {
+        let surviving = match crash {
             Crash::LoseUnsynced => 0,
             Crash::LoseSynced { batches } => {
-                medium.forget_synced(batches);
+                medium.undo_synced(batches);
                 0
             }
             Crash::KeepPrefix { seed } => usize::try_from(mix(seed) % (unsynced.len() as u64 + 1)).unwrap_or(0),
             Crash::KeepAll => unsynced.len(),
         };
-        for batch in &unsynced[..kept] {
+        for batch in &unsynced[..surviving] {
             medium.make_durable(batch);
         }
         medium.current = medium.durable.clone();
@@ -304,10 +304,10 @@ impl MemEngine {
     }
 
     /// Applies a batch to what readers see.
-    fn change(&self, batch: &Batch) -> Result<MutexGuard<'_, Medium>, ShelfError> {
+    fn apply_batch(&self, batch: &Batch) -> Result<MutexGuard<'_, Medium>, ShelfError> {
         let mut medium = self.medium("write batch")?;
         let grows = batch.ops().iter().any(|op| matches!(op, BatchOp::Put { .. }));
-        if let Some(class) = medium.faults.of_write(grows) {
+        if let Some(class) = medium.faults.write_error_class(grows) {
             return Err(ShelfError::new(&self.label, class, "write batch", "injected fault"));
         }
         apply(&mut medium.current, batch);
@@ -318,7 +318,7 @@ impl MemEngine {
     }
 
     /// Syncs the log.
-    fn synced(&self, operation: &'static str) -> Result<MutexGuard<'_, Medium>, ShelfError> {
+    fn sync_log(&self, operation: &'static str) -> Result<MutexGuard<'_, Medium>, ShelfError> {
         let mut medium = self.medium(operation)?;
         if let Some(class) = medium.faults.fail_syncs {
             return Err(ShelfError::new(&self.label, class, operation, "injected fault"));
@@ -362,17 +362,17 @@ impl MemEngine {
 
 impl Engine for MemEngine {
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
-        self.change(batch)?.unsynced.push(batch.clone());
+        self.apply_batch(batch)?.unsynced.push(batch.clone());
         Ok(())
     }
 
     fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError> {
-        self.change(blobs).map(drop)
+        self.apply_batch(blobs).map(drop)
     }
 
     /// Syncs the log first, as RocksDB does.
     fn flush_blobs(&self) -> Result<(), ShelfError> {
-        let mut medium = self.synced("flush blobs")?;
+        let mut medium = self.sync_log("flush blobs")?;
         if !medium.faults.lie_about_syncs {
             medium.durable[Column::Blob.index()] = medium.current[Column::Blob.index()].clone();
         }
@@ -380,17 +380,17 @@ impl Engine for MemEngine {
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
-        self.synced("sync log").map(drop)
+        self.sync_log("sync log").map(drop)
     }
 
-    fn level_found(&self) -> LevelMark {
+    fn level_at_open(&self) -> LevelMark {
         self.disk.level()
     }
 
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
         const WRITE: &str = "write level";
         let mut medium = self.medium(WRITE)?;
-        if let Some(class) = medium.faults.of_write(true).or(medium.faults.fail_syncs) {
+        if let Some(class) = medium.faults.write_error_class(true).or(medium.faults.fail_syncs) {
             return Err(ShelfError::new(&self.label, class, WRITE, "injected fault"));
         }
         medium.level = mark.clone();
@@ -500,7 +500,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_disk_that_forgets_is_as_it_was_before_the_last_synced_batches() {
+    fn lose_synced_crash_undoes_the_last_synced_batches() {
         let disk = MemDisk::new("m");
         let engine = disk.open();
         let (mut first, mut second, mut third) = (Batch::new(), Batch::new(), Batch::new());

@@ -11,7 +11,7 @@ pub struct Mismatch(String);
 impl Mismatch {
     /// The mismatch that `error` reports, if any.
     #[must_use]
-    pub fn of(error: &ShelfError) -> Option<Self> {
+    pub fn from_error(error: &ShelfError) -> Option<Self> {
         let text = error.to_string();
         let (_, block) = text.split_once("block checksum mismatch: ")?;
         // The text after the offset depends on which operation read the block.

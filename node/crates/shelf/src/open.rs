@@ -16,19 +16,19 @@ use std::time::Duration;
 
 use mail_model::{ClusterId, Level, NodeId, ShelfId};
 
-use crate::before;
 use crate::clean_stop;
 use crate::crashsafe;
 use crate::error::{ShelfError, ShelfLabel};
 use crate::examine;
-use crate::high_water::{self, HighWater, MarkPlace};
+use crate::high_water::{self, HighWater, MarkLocation};
 use crate::identity::{self, DATABASE, ShelfIdentity};
 use crate::level;
 use crate::log_lengths::LengthRecorder;
+use crate::open_rollback;
 use crate::recover::Recovery;
 use crate::renew;
 use crate::rocks_engine::{self, OwningShelf, SharedPool};
-use crate::shelf::{AtStop, Shelf};
+use crate::shelf::{Shelf, ShutdownResources};
 
 /// Which shelf to open, and where its high-water marks go.
 #[derive(Clone, Debug)]
@@ -48,24 +48,24 @@ pub struct ShelfConfig {
     /// Number of this opening within the process: the previous number plus one.
     pub epoch: u64,
     /// The highest level that this program can read. A shelf above it needs a newer program.
-    pub knows: Level,
+    pub max_level: Level,
 }
 
 impl ShelfConfig {
     /// Checks that the shelf is this node's, and that this program can read it. Changes nothing.
     pub(crate) fn check(&self, label: &ShelfLabel) -> Result<(), ShelfError> {
         identity::check(label, &self.dir, self.cluster, self.node)?;
-        level::check(label, &self.dir, self.knows).map(drop)
+        level::check(label, &self.dir, self.max_level).map(drop)
     }
 
-    pub(crate) fn mark_places(&self) -> Vec<MarkPlace> {
-        let siblings = self.siblings.iter().map(|dir| MarkPlace {
+    pub(crate) fn mark_locations(&self) -> Vec<MarkLocation> {
+        let siblings = self.siblings.iter().map(|dir| MarkLocation {
             dir: dir.clone(),
-            shelf_up_to: Some(self.knows),
+            max_shelf_level: Some(self.max_level),
         });
-        std::iter::once(MarkPlace {
+        std::iter::once(MarkLocation {
             dir: self.state_dir.clone(),
-            shelf_up_to: None,
+            max_shelf_level: None,
         })
         .chain(siblings)
         .collect()
@@ -124,11 +124,11 @@ impl fmt::Display for RestartVerdict {
 impl RestartVerdict {
     /// Whether replicas may continue under their ids.
     #[must_use]
-    pub fn is_sound(&self) -> bool {
+    pub fn is_trusted(&self) -> bool {
         matches!(self, Self::CleanStop | Self::Intact { .. })
     }
 
-    fn of(clean_stop: Option<u64>, mark: Option<u64>, recovered: u64) -> Self {
+    fn from_marks(clean_stop: Option<u64>, mark: Option<u64>, recovered: u64) -> Self {
         match mark {
             Some(mark) if mark > recovered => Self::LostAcknowledged { mark, recovered },
             _ if clean_stop == Some(recovered) => Self::CleanStop,
@@ -139,16 +139,16 @@ impl RestartVerdict {
 }
 
 /// An opened shelf.
-pub enum Opened {
+pub enum OpenOutcome {
     /// The shelf is ready for use.
-    Sound(Shelf, RestartVerdict),
+    Trusted(Shelf, RestartVerdict),
     /// The shelf's replicas must not run in their current state.
-    Doubtful(Doubtful),
+    Doubtful(DoubtfulShelf),
 }
 
 /// A shelf that may have lost writes that its replicas acknowledged. It writes no high-water marks and no clean shutdown marker
 /// until each replica is marked as doubtful, since those would make the next open trust it.
-pub struct Doubtful {
+pub struct DoubtfulShelf {
     shelf: Shelf,
     verdict: RestartVerdict,
     id: ShelfId,
@@ -156,7 +156,7 @@ pub struct Doubtful {
     lengths: Arc<LengthRecorder>,
 }
 
-impl Doubtful {
+impl DoubtfulShelf {
     /// Why the shelf is doubtful.
     #[must_use]
     pub fn verdict(&self) -> RestartVerdict {
@@ -174,9 +174,9 @@ impl Doubtful {
     ///
     /// # Errors
     /// An engine error. The shelf is then still doubtful.
-    pub fn doubt_replicas(self) -> Result<Shelf, ShelfError> {
-        self.shelf.doubt_all()?;
-        trusted(self.shelf, self.id, &self.config, self.lengths)
+    pub fn mark_replicas_doubtful(self) -> Result<Shelf, ShelfError> {
+        self.shelf.mark_all_doubtful()?;
+        start_recording(self.shelf, self.id, &self.config, self.lengths)
     }
 }
 
@@ -196,15 +196,15 @@ pub fn init(name: &str, dir: &Path, identity: &ShelfIdentity, pool: &SharedPool)
 ///
 /// # Errors
 /// `Refused` if the directory is not a shelf of this node, `Newer` if only a newer program can read it, or an I/O error.
-pub fn keep_copy(config: &ShelfConfig, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
+pub fn store_copy(config: &ShelfConfig, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
     config.check(&label)?;
-    let there = crashsafe::read_file(&config.dir, name);
-    let kept = there.and_then(|there| match there.as_deref() == Some(bytes) {
+    let existing = crashsafe::read_file(&config.dir, name);
+    let stored = existing.and_then(|existing| match existing.as_deref() == Some(bytes) {
         true => Ok(()),
         false => crashsafe::write_file(&config.dir, name, bytes),
     });
-    kept.map_err(|error| ShelfError::io(&label, "keep a copy", config.dir.join(name).display(), &error))
+    stored.map_err(|error| ShelfError::io(&label, "keep a copy", config.dir.join(name).display(), &error))
 }
 
 /// Opens a shelf. Blocks for as long as RocksDB takes to replay its log.
@@ -212,27 +212,27 @@ pub fn keep_copy(config: &ShelfConfig, name: &str, bytes: &[u8]) -> Result<(), S
 /// # Errors
 /// `Refused` if the directory is not a shelf of this node or is in use, `Newer` if only a newer program can read it, `Link` if
 /// two reads differ, `Medium` if it is damaged, or an I/O error. A failed open loses no data.
-pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfError> {
+pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, ShelfError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
     let found = identity::check(&label, &config.dir, config.cluster, config.node)?;
     let mut lock = identity::lock(&label, &config.dir)?;
-    let level = level::check(&label, &config.dir, config.knows)?;
-    let settled = before::settle(&config.dir).and_then(|()| renew::settle(&config.dir));
-    settled.map_err(|error| ShelfError::of_names(&label, "open shelf", &config.dir, &error))?;
-    examine::expect_fine(config)?;
+    let level = level::check(&label, &config.dir, config.max_level)?;
+    let cleaned_up = open_rollback::recover(&config.dir).and_then(|()| renew::finish_interrupted(&config.dir));
+    cleaned_up.map_err(|error| ShelfError::directory_io(&label, "open shelf", &config.dir, &error))?;
+    examine::require_intact_metadata(config)?;
 
-    let mark = high_water::highest(&label, found.shelf, config.mark_places());
+    let mark = high_water::highest_mark(&label, found.shelf, config.mark_locations());
     let clean_stop = clean_stop::read(&label, &config.dir)?;
     let recovery = Recovery {
         label: &label,
         dir: &config.dir,
         pool,
         acknowledged: mark.max(clean_stop).unwrap_or(0),
-        was_stopped: clean_stop.is_some(),
+        was_clean_shutdown: clean_stop.is_some(),
     };
     let mut recovered = recovery.open()?;
     let lengths = Arc::new(LengthRecorder::new(&label, &config.dir, recovered.database_id));
-    if recovered.is_proved {
+    if recovered.is_verified {
         lengths.record_manifest()?;
     }
     identity::raise_format(&label, &config.dir, &mut lock)?;
@@ -243,21 +243,24 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfErro
         _lock: lock,
     });
     let mark = mark.max(clean_stop.filter(|at_stop| *at_stop > recovered.batch));
-    let verdict = match recovered.is_proved {
-        true => RestartVerdict::of(clean_stop, mark, recovered.batch),
+    let verdict = match recovered.is_verified {
+        true => RestartVerdict::from_marks(clean_stop, mark, recovered.batch),
         false => RestartVerdict::Unproved,
     };
     let shelf = Shelf::start_numbered(label, Arc::new(recovered.engine), mark.unwrap_or(0))?;
     shelf.set_quarantine_dir(&config.dir);
-    if verdict.is_sound() {
+    if verdict.is_trusted() {
         tracing::info!(shelf = %config.name, ?verdict, "shelf opened");
-        return Ok(Opened::Sound(trusted(shelf, found.shelf, config, lengths)?, verdict));
+        return Ok(OpenOutcome::Trusted(
+            start_recording(shelf, found.shelf, config, lengths)?,
+            verdict,
+        ));
     }
     // A new shelf that replaces a lost one finds the marks of the old one.
     if clean_stop != Some(0) {
         tracing::error!(shelf = %config.name, ?verdict, "shelf may have lost what it acknowledged");
     }
-    Ok(Opened::Doubtful(Doubtful {
+    Ok(OpenOutcome::Doubtful(DoubtfulShelf {
         shelf,
         verdict,
         id: found.shelf,
@@ -267,10 +270,15 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfErro
 }
 
 /// Starts recording the shelf's progress: high-water marks while it runs, and a marker at shutdown.
-fn trusted(shelf: Shelf, id: ShelfId, config: &ShelfConfig, lengths: Arc<LengthRecorder>) -> Result<Shelf, ShelfError> {
+fn start_recording(
+    shelf: Shelf,
+    id: ShelfId,
+    config: &ShelfConfig,
+    lengths: Arc<LengthRecorder>,
+) -> Result<Shelf, ShelfError> {
     clean_stop::remove(shelf.label(), &config.dir)?;
-    let marks = HighWater::start(shelf.label(), id, config.mark_places(), &shelf.acknowledged());
-    shelf.at_stop(AtStop {
+    let marks = HighWater::start(shelf.label(), id, config.mark_locations(), &shelf.acknowledged());
+    shelf.set_shutdown_resources(ShutdownResources {
         dir: config.dir.clone(),
         lengths,
         _marks: marks,
@@ -283,16 +291,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_mark_above_the_recovered_number_outweighs_an_orderly_stop() {
+    fn mark_above_the_recovered_batch_overrides_a_clean_shutdown() {
         use RestartVerdict as V;
         let lost = V::LostAcknowledged { mark: 9, recovered: 8 };
-        assert_eq!(V::of(Some(8), Some(9), 8), lost);
-        assert_eq!(V::of(None, Some(9), 8), lost);
-        assert_eq!(V::of(Some(8), Some(8), 8), V::CleanStop);
-        assert_eq!(V::of(Some(8), None, 8), V::CleanStop);
-        assert_eq!(V::of(Some(7), None, 8), V::NoMark { recovered: 8 });
-        assert_eq!(V::of(None, None, 0), V::NoMark { recovered: 0 });
-        assert_eq!(V::of(None, Some(8), 8), V::Intact { mark: 8, recovered: 8 });
-        assert!(!lost.is_sound() && !V::NoMark { recovered: 8 }.is_sound() && V::CleanStop.is_sound());
+        assert_eq!(V::from_marks(Some(8), Some(9), 8), lost);
+        assert_eq!(V::from_marks(None, Some(9), 8), lost);
+        assert_eq!(V::from_marks(Some(8), Some(8), 8), V::CleanStop);
+        assert_eq!(V::from_marks(Some(8), None, 8), V::CleanStop);
+        assert_eq!(V::from_marks(Some(7), None, 8), V::NoMark { recovered: 8 });
+        assert_eq!(V::from_marks(None, None, 0), V::NoMark { recovered: 0 });
+        assert_eq!(V::from_marks(None, Some(8), 8), V::Intact { mark: 8, recovered: 8 });
+        assert!(!lost.is_trusted() && !V::NoMark { recovered: 8 }.is_trusted() && V::CleanStop.is_trusted());
     }
 }

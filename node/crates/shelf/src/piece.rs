@@ -23,7 +23,7 @@ const CODEC_RAW: u8 = 0;
 const CODEC_ZSTD: u8 = 1;
 /// The record is a placeholder without data: see [`lost`].
 const CODEC_LOST: u8 = 2;
-const KEY_CLEAR: u16 = 0;
+const KEY_UNENCRYPTED: u16 = 0;
 const PLACE_WHOLE: u32 = u32::MAX;
 const HEADER_BYTES: usize = 44;
 
@@ -40,7 +40,7 @@ thread_local! {
 
 /// The position of a piece in its body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PiecePlace {
+pub enum PiecePosition {
     /// The piece is the whole body; its value is the body's BLAKE3.
     Whole,
     /// The piece with this number, from 0, of a body with several pieces; its value is a subtree's chaining value.
@@ -51,7 +51,7 @@ pub enum PiecePlace {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PieceSummary {
     /// Its position in the body.
-    pub place: PiecePlace,
+    pub place: PiecePosition,
     /// Bytes of plain text, at most [`PIECE_BYTES`].
     pub plain_len: u32,
     /// Its BLAKE3 hash or chaining value. See [`PiecePosition`].
@@ -105,7 +105,7 @@ pub enum PieceError {
 ///
 /// # Errors
 /// [`PieceError::Size`] for more than [`PIECE_BYTES`], or a part without bytes.
-pub fn encode(plain: &[u8], place: PiecePlace) -> Result<EncodedPiece, PieceError> {
+pub fn encode(plain: &[u8], place: PiecePosition) -> Result<EncodedPiece, PieceError> {
     let plain_len = u32::try_from(plain.len()).ok().filter(|_| plain.len() <= PIECE_BYTES);
     let plain_len = plain_len.ok_or(PieceError::Size(plain.len()))?;
     let value = value_of(plain, place).ok_or(PieceError::Size(plain.len()))?;
@@ -117,11 +117,11 @@ pub fn encode(plain: &[u8], place: PiecePlace) -> Result<EncodedPiece, PieceErro
     let mut record = BytesMut::with_capacity(HEADER_BYTES + body.len());
     record.put_u8(VERSION);
     record.put_u8(codec);
-    record.put_u16_le(KEY_CLEAR);
+    record.put_u16_le(KEY_UNENCRYPTED);
     record.put_u32_le(plain_len);
     record.put_u32_le(match place {
-        PiecePlace::Whole => PLACE_WHOLE,
-        PiecePlace::Part(number) => number,
+        PiecePosition::Whole => PLACE_WHOLE,
+        PiecePosition::Part(number) => number,
     });
     record.put_slice(&value);
     record.put_slice(body);
@@ -145,12 +145,12 @@ pub fn lost() -> Bytes {
 }
 
 /// The BLAKE3 value of plain bytes at a position; `None` where BLAKE3 defines none.
-fn value_of(plain: &[u8], place: PiecePlace) -> Option<[u8; 32]> {
+fn value_of(plain: &[u8], place: PiecePosition) -> Option<[u8; 32]> {
     match place {
-        PiecePlace::Whole => Some(*blake3::hash(plain).as_bytes()),
-        PiecePlace::Part(PLACE_WHOLE) => None,
-        PiecePlace::Part(_) if plain.is_empty() => None,
-        PiecePlace::Part(number) => {
+        PiecePosition::Whole => Some(*blake3::hash(plain).as_bytes()),
+        PiecePosition::Part(PLACE_WHOLE) => None,
+        PiecePosition::Part(_) if plain.is_empty() => None,
+        PiecePosition::Part(number) => {
             let offset = u64::from(number) * PIECE_BYTES as u64;
             let mut hasher = blake3::Hasher::new();
             hasher.set_input_offset(offset).update(plain);
@@ -184,7 +184,7 @@ fn header(mut record: &[u8]) -> Result<(u8, PieceSummary), PieceError> {
         return unknown("codec", codec.into());
     }
     let key = record.get_u16_le();
-    if key != KEY_CLEAR {
+    if key != KEY_UNENCRYPTED {
         return unknown("key id", key.into());
     }
     let plain_len = record.get_u32_le();
@@ -192,8 +192,8 @@ fn header(mut record: &[u8]) -> Result<(u8, PieceSummary), PieceError> {
         return Err(PieceError::Length);
     }
     let place = match record.get_u32_le() {
-        PLACE_WHOLE => PiecePlace::Whole,
-        number => PiecePlace::Part(number),
+        PLACE_WHOLE => PiecePosition::Whole,
+        number => PiecePosition::Part(number),
     };
     let mut value = [0; 32];
     record.copy_to_slice(&mut value);
@@ -253,14 +253,14 @@ pub fn verify(record: &Bytes) -> Result<PieceSummary, PieceError> {
 pub fn root_of(pieces: &[PieceSummary]) -> Result<[u8; 32], PieceError> {
     let (last, full) = pieces.split_last().ok_or(PieceError::Sequence(0))?;
     if full.is_empty() {
-        return if last.place == PiecePlace::Whole {
+        return if last.place == PiecePosition::Whole {
             Ok(last.value)
         } else {
             Err(PieceError::Sequence(0))
         };
     }
     for (number, piece) in pieces.iter().enumerate() {
-        let placed = u32::try_from(number).is_ok_and(|number| piece.place == PiecePlace::Part(number));
+        let placed = u32::try_from(number).is_ok_and(|number| piece.place == PiecePosition::Part(number));
         let sized = piece.plain_len > 0 && (number == full.len() || piece.plain_len as usize == PIECE_BYTES);
         if !placed || !sized {
             return Err(PieceError::Sequence(number));
@@ -286,12 +286,12 @@ fn left_pieces(count: usize) -> usize {
 
 /// Splits a streamed body into encoded pieces, with at most one piece and one write in memory.
 #[derive(Default)]
-pub struct PieceCutter {
-    held: BytesMut,
-    next: u32,
+pub struct PieceSplitter {
+    buffer: BytesMut,
+    next_number: u32,
 }
 
-impl PieceCutter {
+impl PieceSplitter {
     /// Takes the next bytes and returns the pieces that they complete. A full piece is held back until a byte follows
     /// it, since the last piece of a body is encoded differently if it is the only one.
     ///
@@ -300,13 +300,13 @@ impl PieceCutter {
     pub fn push(&mut self, mut bytes: &[u8]) -> Result<Vec<EncodedPiece>, PieceError> {
         let mut pieces = Vec::new();
         while !bytes.is_empty() {
-            if self.held.len() == PIECE_BYTES {
-                pieces.push(encode(&self.held, PiecePlace::Part(self.next))?);
-                self.next += 1;
-                self.held.clear();
+            if self.buffer.len() == PIECE_BYTES {
+                pieces.push(encode(&self.buffer, PiecePosition::Part(self.next_number))?);
+                self.next_number += 1;
+                self.buffer.clear();
             }
-            let taken = bytes.len().min(PIECE_BYTES - self.held.len());
-            self.held.extend_from_slice(&bytes[..taken]);
+            let taken = bytes.len().min(PIECE_BYTES - self.buffer.len());
+            self.buffer.extend_from_slice(&bytes[..taken]);
             bytes.advance(taken);
         }
         Ok(pieces)
@@ -317,12 +317,12 @@ impl PieceCutter {
     /// # Errors
     /// None for bodies below 2^50 bytes.
     pub fn finish(self) -> Result<EncodedPiece, PieceError> {
-        let place = if self.next == 0 {
-            PiecePlace::Whole
+        let place = if self.next_number == 0 {
+            PiecePosition::Whole
         } else {
-            PiecePlace::Part(self.next)
+            PiecePosition::Part(self.next_number)
         };
-        encode(&self.held, place)
+        encode(&self.buffer, place)
     }
 }
 
@@ -332,7 +332,7 @@ mod tests {
     use proptest::prelude::*;
 
     fn cut(body: &[u8], step: usize) -> Vec<EncodedPiece> {
-        let mut cutter = PieceCutter::default();
+        let mut cutter = PieceSplitter::default();
         let mut pieces = Vec::new();
         for part in body.chunks(step.max(1)) {
             pieces.extend(cutter.push(part).expect("small"));
@@ -352,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn merged_values_are_the_hash_of_the_whole_at_every_boundary() {
+    fn merged_values_equal_the_body_hash_at_every_size_boundary() {
         for pieces in [0, 1, 2, 3, 4, 5, 7, 8, 9] {
             for around in [-1_i64, 0, 1, 1024] {
                 let Ok(len) = usize::try_from(pieces * PIECE_BYTES as i64 + around) else {
@@ -366,9 +366,9 @@ mod tests {
     }
 
     #[test]
-    fn a_flipped_bit_never_gives_other_bytes() {
+    fn flipped_bit_never_decodes_to_different_bytes() {
         let text = &b"some text, some text, some text, some text, some text"[..];
-        for (plain, place) in [(text, PiecePlace::Whole), (b"raw", PiecePlace::Part(3))] {
+        for (plain, place) in [(text, PiecePosition::Whole), (b"raw", PiecePosition::Part(3))] {
             let record = encode(plain, place).expect("small").record;
             for bit in 0..record.len() * 8 {
                 let mut bad = record.to_vec();
@@ -383,7 +383,7 @@ mod tests {
     }
 
     #[test]
-    fn pieces_in_the_wrong_order_make_no_body() {
+    fn pieces_in_the_wrong_order_are_rejected() {
         let pieces: Vec<_> = cut(&body(3 * PIECE_BYTES, 1), 99_999)
             .iter()
             .map(|piece| piece.summary)
@@ -404,8 +404,8 @@ mod tests {
         stored.extend_from_slice(blake3::hash(b"hi").as_bytes());
         stored.extend_from_slice(b"hi");
         let (summary, plain) = decode(&Bytes::from(stored.clone())).expect("decodes");
-        assert_eq!((summary.place, plain.as_ref()), (PiecePlace::Whole, &b"hi"[..]));
-        assert_eq!(encode(b"hi", PiecePlace::Whole).expect("small").record, stored);
+        assert_eq!((summary.place, plain.as_ref()), (PiecePosition::Whole, &b"hi"[..]));
+        assert_eq!(encode(b"hi", PiecePosition::Whole).expect("small").record, stored);
         stored[0] = 2;
         assert_eq!(
             verify(&Bytes::from(stored)),
@@ -417,15 +417,15 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_piece_is_told_from_a_damaged_one() {
+    fn lost_piece_is_distinguished_from_a_damaged_one() {
         assert_eq!(verify(&lost()), Err(PieceError::Lost));
         assert_eq!(summary(&lost()), Err(PieceError::Lost));
     }
 
     #[test]
-    fn what_does_not_compress_is_kept_raw_within_the_overhead() {
+    fn incompressible_data_is_stored_raw_within_the_overhead_limit() {
         let noise = body(PIECE_BYTES, 2);
-        let record = encode(&noise, PiecePlace::Part(0)).expect("small").record;
+        let record = encode(&noise, PiecePosition::Part(0)).expect("small").record;
         assert!(record.len() <= PIECE_BYTES + PIECE_OVERHEAD_MAX);
         assert_eq!(decode(&record).expect("decodes").1, noise);
     }
@@ -433,7 +433,7 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(24))]
         #[test]
-        fn a_body_comes_back_however_it_arrives(len in 0_usize..1_200_000, step in 1_usize..400_000, seed: u32) {
+        fn body_round_trips_for_any_write_size(len in 0_usize..1_200_000, step in 1_usize..400_000, seed: u32) {
             let body = body(len, seed);
             let pieces = cut(&body, step);
             let mut back = Vec::new();

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, VecDeque};
 use mail_model::ReplicaId;
 
 /// One waiting operation.
-pub(crate) struct Waiting<T> {
+pub(crate) struct QueueItem<T> {
     pub(crate) bytes: usize,
     /// Whether this is a vote.
     pub(crate) urgent: bool,
@@ -18,23 +18,23 @@ pub(crate) struct Waiting<T> {
 }
 
 struct ReplicaQueue<T> {
-    waiting: VecDeque<Waiting<T>>,
+    waiting: VecDeque<QueueItem<T>>,
     urgent: usize,
 }
 
 pub(crate) struct Queue<T> {
     /// Only non-empty sub-queues.
-    lanes: BTreeMap<ReplicaId, ReplicaQueue<T>>,
+    sub_queues: BTreeMap<ReplicaId, ReplicaQueue<T>>,
     /// The same replicas, in round-robin order.
-    turns: VecDeque<ReplicaId>,
+    round_robin: VecDeque<ReplicaId>,
     bytes: usize,
 }
 
 impl<T> Default for Queue<T> {
     fn default() -> Self {
         Self {
-            lanes: BTreeMap::new(),
-            turns: VecDeque::new(),
+            sub_queues: BTreeMap::new(),
+            round_robin: VecDeque::new(),
             bytes: 0,
         }
     }
@@ -42,7 +42,7 @@ impl<T> Default for Queue<T> {
 
 impl<T> Queue<T> {
     pub(crate) fn is_empty(&self) -> bool {
-        self.lanes.is_empty()
+        self.sub_queues.is_empty()
     }
 
     /// Total bytes queued.
@@ -50,72 +50,76 @@ impl<T> Queue<T> {
         self.bytes
     }
 
-    pub(crate) fn push(&mut self, replica: ReplicaId, waiting: Waiting<T>) {
-        let lane = self.lanes.entry(replica).or_insert_with(|| {
-            self.turns.push_back(replica);
+    pub(crate) fn push(&mut self, replica: ReplicaId, waiting: QueueItem<T>) {
+        let sub_queue = self.sub_queues.entry(replica).or_insert_with(|| {
+            self.round_robin.push_back(replica);
             ReplicaQueue {
                 waiting: VecDeque::new(),
                 urgent: 0,
             }
         });
         self.bytes += waiting.bytes;
-        lane.urgent += usize::from(waiting.urgent);
-        lane.waiting.push_back(waiting);
+        sub_queue.urgent += usize::from(waiting.urgent);
+        sub_queue.waiting.push_back(waiting);
     }
 
     /// Takes operations of at most `bytes_max` in total, but at least one unless the queue is empty.
     pub(crate) fn take(&mut self, bytes_max: usize) -> Vec<T> {
-        let mut taken = Taken {
+        let mut taken = Selection {
             ops: Vec::new(),
-            left: bytes_max,
+            bytes_left: bytes_max,
         };
-        for replica in self.turns.clone() {
-            while self.lanes.get(&replica).is_some_and(|lane| lane.urgent > 0) {
+        for replica in self.round_robin.clone() {
+            while self
+                .sub_queues
+                .get(&replica)
+                .is_some_and(|sub_queue| sub_queue.urgent > 0)
+            {
                 if !self.take_one(replica, &mut taken) {
                     return taken.ops;
                 }
             }
         }
-        while let Some(replica) = self.turns.front().copied() {
+        while let Some(replica) = self.round_robin.front().copied() {
             if !self.take_one(replica, &mut taken) {
                 break;
             }
-            if self.turns.front() == Some(&replica) {
-                self.turns.rotate_left(1);
+            if self.round_robin.front() == Some(&replica) {
+                self.round_robin.rotate_left(1);
             }
         }
         taken.ops
     }
 
     /// Takes the oldest operation of one replica, unless it does not fit any more.
-    fn take_one(&mut self, replica: ReplicaId, taken: &mut Taken<T>) -> bool {
-        let Some(lane) = self.lanes.get_mut(&replica) else {
+    fn take_one(&mut self, replica: ReplicaId, taken: &mut Selection<T>) -> bool {
+        let Some(sub_queue) = self.sub_queues.get_mut(&replica) else {
             return false;
         };
-        let fits = lane
+        let fits = sub_queue
             .waiting
             .front()
-            .is_some_and(|next| taken.ops.is_empty() || next.bytes <= taken.left);
+            .is_some_and(|next| taken.ops.is_empty() || next.bytes <= taken.bytes_left);
         if !fits {
             return false;
         }
-        if let Some(next) = lane.waiting.pop_front() {
-            lane.urgent -= usize::from(next.urgent);
+        if let Some(next) = sub_queue.waiting.pop_front() {
+            sub_queue.urgent -= usize::from(next.urgent);
             self.bytes -= next.bytes;
-            taken.left = taken.left.saturating_sub(next.bytes);
+            taken.bytes_left = taken.bytes_left.saturating_sub(next.bytes);
             taken.ops.push(next.op);
         }
-        if lane.waiting.is_empty() {
-            self.lanes.remove(&replica);
-            self.turns.retain(|turn| *turn != replica);
+        if sub_queue.waiting.is_empty() {
+            self.sub_queues.remove(&replica);
+            self.round_robin.retain(|other| *other != replica);
         }
         true
     }
 }
 
-struct Taken<T> {
+struct Selection<T> {
     ops: Vec<T>,
-    left: usize,
+    bytes_left: usize,
 }
 
 #[cfg(test)]
@@ -124,11 +128,11 @@ mod tests {
 
     fn push(queue: &mut Queue<&'static str>, replica: u64, op: &'static str, bytes: usize) {
         let urgent = op.starts_with("vote");
-        queue.push(ReplicaId(replica), Waiting { bytes, urgent, op });
+        queue.push(ReplicaId(replica), QueueItem { bytes, urgent, op });
     }
 
     #[test]
-    fn replicas_take_turns() {
+    fn replicas_are_served_round_robin() {
         let mut queue = Queue::default();
         for op in ["a1", "a2", "a3"] {
             push(&mut queue, 1, op, 10);
@@ -152,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn an_operation_larger_than_a_batch_goes_alone() {
+    fn oversized_operation_gets_its_own_batch() {
         let mut queue = Queue::default();
         push(&mut queue, 1, "big", 1000);
         push(&mut queue, 2, "b1", 1);
@@ -161,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_starves_behind_a_busy_replica() {
+    fn busy_replica_does_not_starve_others() {
         let mut queue = Queue::default();
         for _ in 0..10 {
             push(&mut queue, 1, "a", 10);

@@ -165,7 +165,7 @@ pub(crate) struct ScrubRow {
     pub(crate) ended: u64,
     /// The next position to read, as `scrub.rs` encodes it.
     #[cbor(n(2), with = "minicbor::bytes")]
-    pub(crate) place: Vec<u8>,
+    pub(crate) position: Vec<u8>,
     #[n(3)]
     pub(crate) rows: u64,
     #[n(4)]
@@ -174,7 +174,7 @@ pub(crate) struct ScrubRow {
     pub(crate) damaged: u64,
     #[n(6)]
     #[cbor(default)]
-    pub(crate) mended: u64,
+    pub(crate) repaired: u64,
 }
 
 impl ReplicaRecord {
@@ -203,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn every_flipped_bit_is_noticed() {
+    fn every_flipped_bit_is_detected() {
         let value = seal(b"key", b"body");
         for bit in 0..value.len() * 8 {
             let mut bad = value.to_vec();
@@ -216,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_newer_program_wrote_is_not_called_damage() {
+    fn record_from_a_newer_program_is_not_classified_as_damage() {
         let mut value = seal(b"key", b"body").to_vec();
         let mut class_of_version = |version| {
             value[0] = version;
@@ -251,18 +251,18 @@ mod tests {
         let scrub = ScrubRow {
             began: 1,
             ended: 2,
-            place: vec![3],
+            position: vec![3],
             rows: 4,
             bytes: 5,
             damaged: 6,
-            mended: 7,
+            repaired: 7,
         };
         assert_eq!(
             minicbor::to_vec(&scrub).expect("encodes"),
             [0x87, 1, 2, 0x41, 3, 4, 5, 6, 7]
         );
         let first: ScrubRow = minicbor::decode(&[0x86, 1, 2, 0x41, 3, 4, 5, 6]).expect("decodes");
-        assert_eq!(first, ScrubRow { mended: 0, ..scrub });
+        assert_eq!(first, ScrubRow { repaired: 0, ..scrub });
         let entry = EntryRecord {
             head: b"h",
             blob_len: Some(7),

@@ -23,18 +23,18 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::aside;
-use crate::before;
 use crate::crashsafe;
 use crate::database_files::{self, CURRENT, Kind};
 use crate::disk_bytes;
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::identity::DATABASE;
-use crate::inventory::{CHECK, Inventory, Shortfall};
+use crate::inventory::{CHECK, Inventory, MissingData};
 use crate::load;
 use crate::log_lengths;
 use crate::log_records::{self, Record};
 use crate::manifest::Manifest;
+use crate::open_rollback;
+use crate::quarantine;
 use crate::rocks_engine::{RocksEngine, SharedPool};
 
 const OPEN: &str = "open database";
@@ -48,7 +48,7 @@ pub(crate) struct Recovery<'r> {
     /// The highest acknowledged batch number of which a record survives.
     pub(crate) acknowledged: u64,
     /// Whether the shelf has a clean shutdown marker.
-    pub(crate) was_stopped: bool,
+    pub(crate) was_clean_shutdown: bool,
 }
 
 /// An opened database.
@@ -58,7 +58,7 @@ pub(crate) struct Recovered {
     /// The number of its last batch.
     pub(crate) batch: u64,
     /// `false` if RocksDB's reading differs from ours, on a file system where that cannot be rolled back.
-    pub(crate) is_proved: bool,
+    pub(crate) is_verified: bool,
 }
 
 impl Recovery<'_> {
@@ -67,7 +67,7 @@ impl Recovery<'_> {
         let opened = self.check_and_open();
         if opened.is_err() {
             // Otherwise the next opening would get a misread page from the cache. If this fails, that opening reports the cause.
-            let _ = disk_bytes::forget_all(&self.database(), Duration::MAX);
+            let _ = disk_bytes::evict_dir_from_cache(&self.database(), Duration::MAX);
         }
         opened
     }
@@ -75,15 +75,15 @@ impl Recovery<'_> {
     fn check_and_open(&self) -> Result<Recovered, ShelfError> {
         let inventory = Inventory::read(self.label, &self.database())?;
         let older = self.older_than_recorded(&inventory)?;
-        if !before::keep(self.dir, inventory.files.keys()).map_err(|error| self.io(&error))? {
+        if !open_rollback::create_links(self.dir, inventory.files.keys()).map_err(|error| self.io(&error))? {
             return self.open_in_place(&inventory, older);
         }
         let opened = self.open_from_memory(&inventory, older);
-        let settled = match &opened {
-            Ok(_) => before::forget(self.dir),
-            Err(_) => before::roll_back(self.dir),
+        let cleaned_up = match &opened {
+            Ok(_) => open_rollback::remove_links(self.dir),
+            Err(_) => open_rollback::roll_back(self.dir),
         };
-        settled.map_err(|error| self.io(&error)).and(opened)
+        cleaned_up.map_err(|error| self.io(&error)).and(opened)
     }
 
     /// Compares the logs with their recorded lengths. If the state is older than recorded, returns the evidence as text.
@@ -91,12 +91,12 @@ impl Recovery<'_> {
         let Some(mut recorded) = log_lengths::read(self.label, self.dir)? else {
             return Ok(None);
         };
-        if !self.was_stopped {
+        if !self.was_clean_shutdown {
             recorded.logs.clear();
         }
-        match inventory.shortfall(&recorded) {
-            Some(Shortfall::Edits(fault)) => Err(ShelfError::damage(self.label, CHECK, fault)),
-            Some(Shortfall::OlderState(fault)) => Ok(Some(fault)),
+        match inventory.find_missing_data(&recorded) {
+            Some(MissingData::Edits(fault)) => Err(ShelfError::damage(self.label, CHECK, fault)),
+            Some(MissingData::OlderState(fault)) => Ok(Some(fault)),
             None => Ok(None),
         }
     }
@@ -113,7 +113,7 @@ impl Recovery<'_> {
         let written = self.expect_same_reading(inventory, &recovered.engine)?;
         self.expect_blob_files(inventory, &written)?;
         let (batch, acknowledged) = (recovered.batch, self.acknowledged);
-        match (inventory.torn(), older) {
+        match (inventory.first_torn_log(), older) {
             (Some(log), _) if batch < acknowledged => {
                 let name = &log.name;
                 let detail =
@@ -121,8 +121,8 @@ impl Recovery<'_> {
                 return Err(ShelfError::damage(self.label, CHECK, detail));
             }
             // The marks make the shelf doubtful. A new shelf that replaces a lost one also finds them, but has no files to save.
-            _ if batch < acknowledged && (batch > 0 || !self.was_stopped) => {
-                self.keep_replaced(inventory, &written)?;
+            _ if batch < acknowledged && (batch > 0 || !self.was_clean_shutdown) => {
+                self.quarantine_replaced(inventory, &written)?;
             }
             (_, Some(fault)) if batch >= acknowledged => return Err(ShelfError::damage(self.label, CHECK, fault)),
             _ => {}
@@ -143,14 +143,14 @@ impl Recovery<'_> {
         tracing::warn!(shelf = %self.label.name, "the file system has no hard links, so a misread opening cannot be rolled back");
         let database = self.database();
         let cut_off = || {
-            let folder = aside::make_folder_for_files(self.dir)?;
+            let folder = quarantine::make_folder_for_files(self.dir)?;
             for log in inventory.logs.iter().filter(|log| inventory.is_torn(log)) {
                 crashsafe::write_file(&folder, &log.name, &fs::read(database.join(&log.name))?)?;
                 log.write(&database)?;
             }
             io::Result::Ok(())
         };
-        if inventory.torn().is_some() {
+        if inventory.first_torn_log().is_some() {
             cut_off().map_err(|error| self.io(&error))?;
         }
         let mut recovered = self.replay(inventory)?;
@@ -162,7 +162,7 @@ impl Recovery<'_> {
         };
         if let Some(doubt) = doubt {
             tracing::error!(shelf = %self.label.name, doubt, "failed to verify the opened state, and cannot roll it back");
-            recovered.is_proved = false;
+            recovered.is_verified = false;
         }
         Ok(recovered)
     }
@@ -173,7 +173,7 @@ impl Recovery<'_> {
             batch: load::sequence(self.label, &engine)?,
             engine,
             database_id: inventory.manifest.database_id.clone(),
-            is_proved: true,
+            is_verified: true,
         })
     }
 
@@ -185,7 +185,7 @@ impl Recovery<'_> {
             "the new manifest does not read back"
         } else if written.initial_tables != inventory.manifest.tables {
             "RocksDB found other tables than the manifest names"
-        } else if Some(written.oldest_log()) <= newest_log || engine.last_change() < inventory.last_change {
+        } else if Some(written.oldest_log()) <= newest_log || engine.last_sequence() < inventory.last_sequence {
             "RocksDB did not replay all of the write-ahead log"
         } else {
             return Ok(written);
@@ -212,7 +212,7 @@ impl Recovery<'_> {
     /// Checks that the blob files exist and have the right size. RocksDB opens a blob file only when a body in it is read.
     fn expect_blob_files(&self, inventory: &Inventory, written: &Manifest) -> Result<(), ShelfError> {
         let wanted = &written.initial_blob_files;
-        let Some((number, fault)) = inventory.incomplete(Kind::Blobs, wanted) else {
+        let Some((number, fault)) = inventory.find_incomplete(Kind::Blobs, wanted) else {
             return Ok(());
         };
         let (size, path) = (wanted[&number], self.database().join(Kind::Blobs.name(number)));
@@ -224,7 +224,7 @@ impl Recovery<'_> {
     }
 
     /// Quarantines the files that are not part of the opened database: the old logs, and tables that the manifest does not name.
-    fn keep_replaced(&self, inventory: &Inventory, written: &Manifest) -> Result<(), ShelfError> {
+    fn quarantine_replaced(&self, inventory: &Inventory, written: &Manifest) -> Result<(), ShelfError> {
         let is_live = |name: &str| {
             let table = Kind::Table
                 .number(name)
@@ -234,13 +234,16 @@ impl Recovery<'_> {
                 .and_then(|number| written.initial_blob_files.get(&number));
             table.or(blobs).is_some()
         };
-        let keep = || {
-            let (from, to) = (self.dir.join(before::BEFORE), aside::make_folder_for_files(self.dir)?);
+        let link_replaced = || {
+            let (from, to) = (
+                self.dir.join(open_rollback::BEFORE),
+                quarantine::make_folder_for_files(self.dir)?,
+            );
             let mut replaced = inventory.files.keys().filter(|name| !is_live(name));
             replaced.try_for_each(|name| fs::hard_link(from.join(name), to.join(name)))?;
             crashsafe::sync_dir(&to)
         };
-        keep().map_err(|error| self.io(&error))
+        link_replaced().map_err(|error| self.io(&error))
     }
 
     fn database(&self) -> PathBuf {
@@ -248,6 +251,6 @@ impl Recovery<'_> {
     }
 
     fn io(&self, error: &io::Error) -> ShelfError {
-        ShelfError::of_names(self.label, OPEN, self.dir, error)
+        ShelfError::directory_io(self.label, OPEN, self.dir, error)
     }
 }

@@ -14,8 +14,6 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::aside;
-use crate::before;
 use crate::clean_stop;
 use crate::crashsafe;
 use crate::engine::{Batch, Column, Engine};
@@ -26,6 +24,8 @@ use crate::key;
 use crate::level;
 use crate::limits::RENEWAL_BATCHES;
 use crate::open::ShelfConfig;
+use crate::open_rollback;
+use crate::quarantine;
 use crate::record;
 use crate::rocks_engine::{self, RocksEngine, SharedPool};
 
@@ -43,26 +43,26 @@ pub fn renew(config: &ShelfConfig, pool: &SharedPool) -> Result<PathBuf, ShelfEr
     let io = |error: io::Error| ShelfError::io(&label, RENEW, config.dir.display(), &error);
     let found = identity::check(&label, &config.dir, config.cluster, config.node)?;
     let _lock = identity::lock(&label, &config.dir)?;
-    level::check(&label, &config.dir, config.knows)?;
-    before::settle(&config.dir)
-        .and_then(|()| settle(&config.dir))
+    level::check(&label, &config.dir, config.max_level)?;
+    open_rollback::recover(&config.dir)
+        .and_then(|()| finish_interrupted(&config.dir))
         .map_err(io)?;
 
-    let mark = high_water::highest(&label, found.shelf, config.mark_places());
-    let remembered = mark.max(clean_stop::read(&label, &config.dir)?).unwrap_or(0);
-    let first = (remembered / RENEWAL_BATCHES + 1) * RENEWAL_BATCHES;
-    make(&label, &config.dir.join(NEW), first, pool)?;
+    let mark = high_water::highest_mark(&label, found.shelf, config.mark_locations());
+    let recorded = mark.max(clean_stop::read(&label, &config.dir)?).unwrap_or(0);
+    let first = (recorded / RENEWAL_BATCHES + 1) * RENEWAL_BATCHES;
+    create_database(&label, &config.dir.join(NEW), first, pool)?;
     clean_stop::write(&label, &config.dir, first)?;
 
-    let old = aside::place_for_database(&config.dir).map_err(io)?;
+    let old = quarantine::path_for_database(&config.dir).map_err(io)?;
     crashsafe::move_to(&config.dir.join(DATABASE), &old).map_err(io)?;
-    settle(&config.dir).map_err(io)?;
+    finish_interrupted(&config.dir).map_err(io)?;
     tracing::warn!(shelf = %config.name, old = %old.display(), "replaced the shelf's database with an empty one");
     Ok(old)
 }
 
 /// Completes an interrupted renewal that had already moved the old database.
-pub(crate) fn settle(shelf: &Path) -> io::Result<()> {
+pub(crate) fn finish_interrupted(shelf: &Path) -> io::Result<()> {
     let (new, database) = (shelf.join(NEW), shelf.join(DATABASE));
     if new.try_exists()? && !database.try_exists()? {
         crashsafe::rename(shelf, &new, &database)?;
@@ -71,7 +71,7 @@ pub(crate) fn settle(shelf: &Path) -> io::Result<()> {
 }
 
 /// Creates an empty database whose last batch has the number `last`.
-fn make(label: &ShelfLabel, dir: &Path, last: u64, pool: &SharedPool) -> Result<(), ShelfError> {
+fn create_database(label: &ShelfLabel, dir: &Path, last: u64, pool: &SharedPool) -> Result<(), ShelfError> {
     match fs::remove_dir_all(dir) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => {
             return Err(ShelfError::io(

@@ -17,14 +17,14 @@ use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
 use parking_lot::{Condvar, Mutex, MutexGuard};
 
-use crate::aside;
-use crate::committer::{Core, Done, Queued};
+use crate::committer::{Completion, Core, QueuedOp};
 use crate::encode::Op;
 use crate::engine::{Batch, Column};
 use crate::error::{ErrorClass, ShelfError};
 use crate::key::{Generation, Prefix};
 use crate::limits::{BLOB_BYTES_MAX, HEAD_BYTES_MAX};
 use crate::log_reader;
+use crate::quarantine;
 use crate::scrub::DamagedPiece;
 use crate::shelf::Shelf;
 use crate::state::StateView;
@@ -53,11 +53,11 @@ pub(crate) struct Inner {
     /// The last entry, unless all are purged or cut off.
     pub(crate) last: Option<LogIndex>,
     /// Counts purges, truncations and installs, so that a reader can detect a race with one.
-    pub(crate) cuts: u64,
+    pub(crate) log_edits: u64,
     pub(crate) vote: Option<Bytes>,
     pub(crate) retired: bool,
     /// An install is being written, so the current generation is uncertain.
-    pub(crate) switching: bool,
+    pub(crate) is_switching: bool,
 }
 
 impl Inner {
@@ -94,13 +94,13 @@ pub(crate) struct Replica {
     changed: Condvar,
     pub(crate) cache: StateCache,
     /// Held while the applied state is changed.
-    changing: Mutex<()>,
+    state_lock: Mutex<()>,
     /// Held while a blob is repaired.
-    mending: Mutex<()>,
+    repair_lock: Mutex<()>,
     /// The tag of the snapshot being staged in this opening of the shelf. Locked during each step.
-    pub(crate) gathers: Mutex<Option<Vec<u8>>>,
+    pub(crate) staging_tag: Mutex<Option<Vec<u8>>>,
     /// A completely staged snapshot waits to be installed.
-    pub(crate) installs: AtomicBool,
+    pub(crate) is_installing: AtomicBool,
 }
 
 impl Replica {
@@ -111,10 +111,10 @@ impl Replica {
             inner: Mutex::new(inner),
             changed: Condvar::new(),
             cache: StateCache::default(),
-            changing: Mutex::default(),
-            mending: Mutex::default(),
-            gathers: Mutex::default(),
-            installs: AtomicBool::default(),
+            state_lock: Mutex::default(),
+            repair_lock: Mutex::default(),
+            staging_tag: Mutex::default(),
+            is_installing: AtomicBool::default(),
         }
     }
 
@@ -127,7 +127,7 @@ impl Replica {
     }
 
     /// Records that operation `number` and all before it are written.
-    pub(crate) fn note_written(&self, number: u64) {
+    pub(crate) fn mark_written(&self, number: u64) {
         let mut inner = self.lock();
         inner.written = inner.written.max(number);
         let written = inner.written;
@@ -136,24 +136,24 @@ impl Replica {
     }
 
     /// An install is about to be written.
-    pub(crate) fn note_installing(&self) {
-        self.lock().switching = true;
+    pub(crate) fn mark_installing(&self) {
+        self.lock().is_switching = true;
     }
 
     /// Records that the install is written.
-    pub(crate) fn note_installed(&self, generation: Generation) {
+    pub(crate) fn mark_installed(&self, generation: Generation) {
         let mut inner = self.lock();
         inner.generation = generation;
-        inner.switching = false;
-        inner.cuts += 1;
-        self.installs.store(false, Ordering::Release);
+        inner.is_switching = false;
+        inner.log_edits += 1;
+        self.is_installing.store(false, Ordering::Release);
         self.changed.notify_all();
     }
 
     /// Whether `generation` is still current, so that data read under it is valid.
-    fn is_still(&self, generation: Generation) -> bool {
+    fn is_current(&self, generation: Generation) -> bool {
         let inner = self.lock();
-        inner.generation == generation && !inner.switching
+        inner.generation == generation && !inner.is_switching
     }
 
     /// Wakes waiting threads so that they see the shelf's failure.
@@ -202,7 +202,7 @@ impl ReplicaStore {
     ///
     /// Back-pressure: the queue accepts up to [`crate::limits::QUEUE_BYTES_MAX`] per shelf, so proposers should check
     /// [`crate::Shelf::queued_bytes`] first. Above the limit, `done` gets an error of class `Stalled`.
-    pub fn append(&self, entries: Vec<LogEntry>, done: Done) {
+    pub fn append(&self, entries: Vec<LogEntry>, done: Completion) {
         if entries.is_empty() {
             // There is nothing to write, but the callback must still come after those of earlier operations.
             return self.queue(Op::Append(entries), Some(done), |_, _| Ok(()));
@@ -221,12 +221,12 @@ impl ReplicaStore {
     }
 
     /// Removes all entries after `after`, or the whole log for `None`. Never truncates below the purge marker.
-    pub fn truncate_after(&self, after: Option<LogIndex>, done: Done) {
+    pub fn truncate_after(&self, after: Option<LogIndex>, done: Completion) {
         self.queue(Op::Truncate(after), Some(done), |inner, _| {
             if inner.purged.as_ref().is_some_and(|(upto, _)| after < Some(*upto)) {
                 return Err("truncation below the purge marker".to_owned());
             }
-            inner.cuts += 1;
+            inner.log_edits += 1;
             inner.tail.truncate_after(after);
             let first = inner.first();
             inner.last = inner.last.min(after).filter(|last| *last >= first);
@@ -236,14 +236,14 @@ impl ReplicaStore {
 
     /// Removes all entries up to and including `upto`, and the blobs that they had freed. Stores `marker` to describe the last
     /// removed entry. `upto` may be past the last entry. Earlier purges are never undone.
-    pub fn purge(&self, upto: LogIndex, marker: Bytes, done: Done) {
-        let kept = marker.clone();
+    pub fn purge(&self, upto: LogIndex, marker: Bytes, done: Completion) {
+        let stored_marker = marker.clone();
         self.queue(Op::Purge { upto, marker }, Some(done), move |inner, _| {
             if inner.purged.as_ref().is_some_and(|(before, _)| *before > upto) {
                 return Err(format!("purge up to {} below the purge marker", upto.0));
             }
-            inner.cuts += 1;
-            inner.purged = Some((upto, kept));
+            inner.log_edits += 1;
+            inner.purged = Some((upto, stored_marker));
             inner.tail.purge(upto);
             inner.last = inner.last.filter(|last| *last > upto);
             Ok(())
@@ -265,10 +265,10 @@ impl ReplicaStore {
     }
 
     /// Stores the vote. [`ReplicaStore::vote`] returns it immediately, but it is durable only once `done` reports success.
-    pub fn save_vote(&self, vote: Bytes, done: Done) {
-        let kept = vote.clone();
+    pub fn save_vote(&self, vote: Bytes, done: Completion) {
+        let stored_vote = vote.clone();
         self.queue(Op::Vote(vote), Some(done), move |inner, _| {
-            inner.vote = Some(kept);
+            inner.vote = Some(stored_vote);
             Ok(())
         });
     }
@@ -280,7 +280,12 @@ impl ReplicaStore {
     }
 
     /// Applies `change` to the in-memory state and queues `op`, both under the replica's lock.
-    pub(crate) fn queue(&self, op: Op, done: Option<Done>, change: impl FnOnce(&mut Inner, u64) -> Result<(), String>) {
+    pub(crate) fn queue(
+        &self,
+        op: Op,
+        done: Option<Completion>,
+        change: impl FnOnce(&mut Inner, u64) -> Result<(), String>,
+    ) {
         let refused = {
             let mut inner = self.replica.lock();
             let number = inner.queued + 1;
@@ -292,7 +297,7 @@ impl ReplicaStore {
             match checked {
                 Ok(()) => {
                     inner.queued = number;
-                    let queued = Queued {
+                    let queued = QueuedOp {
                         replica: self.replica.clone(),
                         number,
                         op,
@@ -335,7 +340,7 @@ impl ReplicaStore {
         loop {
             let (purged, last, cuts) = {
                 let inner = self.replica.lock();
-                (inner.purged.clone(), inner.last, inner.cuts)
+                (inner.purged.clone(), inner.last, inner.log_edits)
             };
             let Some(last) = last else {
                 return Ok(LogBounds { purged, last: None });
@@ -347,7 +352,7 @@ impl ReplicaStore {
                     last: Some((last, entry.head)),
                 });
             }
-            if self.replica.lock().cuts == cuts {
+            if self.replica.lock().log_edits == cuts {
                 let detail = format_args!("replica {}: entry {} is missing", self.replica.id.0, last.0);
                 return Err(ShelfError::damage(&self.core.label, "read log", detail));
             }
@@ -369,7 +374,7 @@ impl ReplicaStore {
         with_blobs: bool,
     ) -> Result<Vec<LogEntry>, ShelfError> {
         log_reader::read(&self.core, &self.replica, &range, byte_limit, with_blobs)
-            .map_err(|error| self.core.lost(error))
+            .map_err(|error| self.core.handle_read_error(error))
     }
 
     /// Like [`ReplicaStore::read_log`], but reads only from memory and never blocks. `None` if a disk read is needed, or the
@@ -420,7 +425,7 @@ impl ReplicaStore {
                 found[at] = value;
             }
             // An install may have moved the blobs while we looked.
-            if self.replica.is_still(generation) {
+            if self.replica.is_current(generation) {
                 return Ok(found);
             }
         }
@@ -435,18 +440,18 @@ impl ReplicaStore {
         let key = Prefix::new(self.replica.id, self.replica.generation()).blob(index);
         // Several readers may have hit the same damage. Without the lock, a second one would count it again and quarantine the
         // good bytes.
-        let _turn = self.replica.mending.lock();
+        let _guard = self.replica.repair_lock.lock();
         if self.has_blob(&key, &record)? {
             return Ok(());
         }
         // A blob that arrived marked as lost is not this disk's fault.
-        let is_disks_fault = aside::quarantine_blob(&self.core, self.id(), index, &key)?;
+        let is_disks_fault = quarantine::quarantine_blob(&self.core, self.id(), index, &key)?;
         let mut batch = Batch::new();
         batch.put(Column::Blob, key, record);
         self.core.write_synced(&batch)?;
         if is_disks_fault {
             let replica = self.id();
-            self.core.note_repaired(DamagedPiece { replica, index });
+            self.core.record_repair(DamagedPiece { replica, index });
         }
         Ok(())
     }
@@ -465,7 +470,7 @@ impl ReplicaStore {
     /// When the shelf is closed or has failed.
     pub fn quarantine_lost(&self, index: LogIndex) -> Result<(), ShelfError> {
         let key = Prefix::new(self.replica.id, self.replica.generation()).blob(index);
-        aside::quarantine_blob(&self.core, self.id(), index, &key).map(drop)
+        quarantine::quarantine_blob(&self.core, self.id(), index, &key).map(drop)
     }
 
     /// The applied state as it is now. Blocks.
@@ -476,15 +481,15 @@ impl ReplicaStore {
         let engine = self.core.engine()?;
         loop {
             let generation = self.wait_switched()?.generation;
-            let edition = self.replica.cache.edition();
+            let version = self.replica.cache.version();
             let snapshot = engine.snapshot()?;
-            if !self.replica.is_still(generation) {
+            if !self.replica.is_current(generation) {
                 continue;
             }
             let view = StateView::new(snapshot, Prefix::new(self.replica.id, generation));
-            return Ok(match edition {
-                Some(edition) if self.replica.cache.edition() == Some(edition) => {
-                    view.with_cache(self.replica.clone(), edition)
+            return Ok(match version {
+                Some(version) if self.replica.cache.version() == Some(version) => {
+                    view.with_cache(self.replica.clone(), version)
                 }
                 _ => view,
             });
@@ -496,10 +501,10 @@ impl ReplicaStore {
     #[must_use]
     pub fn memory_view(&self) -> Option<StateView> {
         self.core.check().ok()?;
-        let edition = self.replica.cache.edition()?;
+        let version = self.replica.cache.version()?;
         let nothing = Arc::new(NotInMemory(self.core.label.clone()));
         let view = StateView::new(nothing, Prefix::new(self.replica.id, self.replica.generation()));
-        Some(view.with_cache(self.replica.clone(), edition))
+        Some(view.with_cache(self.replica.clone(), version))
     }
 
     /// Waits until the entry at `index` is written, though maybe not synced. Blocks.
@@ -525,7 +530,7 @@ impl ReplicaStore {
     /// Waits while an install is being written.
     fn wait_switched(&self) -> Result<MutexGuard<'_, Inner>, ShelfError> {
         let mut inner = self.replica.lock();
-        while inner.switching {
+        while inner.is_switching {
             self.core.check()?;
             self.replica.changed.wait(&mut inner);
         }
@@ -537,7 +542,7 @@ impl ReplicaStore {
     #[must_use]
     pub fn lock_state(&self) -> StateGuard<'_> {
         StateGuard {
-            _changing: self.replica.changing.lock(),
+            _changing: self.replica.state_lock.lock(),
         }
     }
 

@@ -35,25 +35,25 @@ pub(crate) struct RereadEngine {
 }
 
 impl RereadEngine {
-    fn reading(&self, column: Column) -> Reading<'_> {
-        Reading {
-            by: self,
+    fn retry_state(&self, column: Column) -> RetryState<'_> {
+        RetryState {
+            engine: self,
             column,
-            wrong: None,
-            times: 0,
+            first_error: None,
+            failures: 0,
             has_varied: false,
         }
     }
 
     /// Visits the rows of a range with `scan`. After a failure, restarts it after the last visited row.
-    fn visit(
+    fn scan_with_retry(
         &self,
-        (column, range, cut): (Column, &KeyRange, Cut),
+        (column, range, cut): (Column, &KeyRange, ShrinkRange),
         visit: &mut RowVisitor<'_>,
         scan: impl Fn(&KeyRange, &mut RowVisitor<'_>) -> Result<(), ShelfError>,
         multi_get: impl Fn(&[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError>,
     ) -> Result<(), ShelfError> {
-        let mut reading = self.reading(column);
+        let mut reading = self.retry_state(column);
         let mut left = range.clone();
         let mut last = Vec::new();
         loop {
@@ -65,17 +65,17 @@ impl RereadEngine {
                 visit(key, value)
             });
             if visited {
-                reading.was_right();
+                reading.record_success();
                 cut(&mut left, &last);
             }
             match outcome {
                 Ok(()) => {
-                    reading.was_right();
+                    reading.record_success();
                     return Ok(());
                 }
                 Err(error) => {
                     let is_header = blob_header::may_be_misread(&error);
-                    reading.was_wrong(error)?;
+                    reading.record_failure(error)?;
                     if is_header {
                         // The next scan shows whether this has helped.
                         let _ = multi_get(&[blob_header::first_key(&left, &scan)]);
@@ -86,14 +86,14 @@ impl RereadEngine {
     }
 
     /// Reads one value by `get`. A blob is read again by `multi_get`, which also reads its file's header again.
-    fn value(
+    fn get_with_retry(
         &self,
         (column, key): (Column, &[u8]),
         get: impl Fn() -> Result<Option<Bytes>, ShelfError>,
         multi_get: impl Fn(&[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError>,
     ) -> Result<Option<Bytes>, ShelfError> {
         let mut is_first = true;
-        self.again(column, || {
+        self.with_retry(column, || {
             match std::mem::take(&mut is_first) || column != Column::Blob {
                 true => get(),
                 false => Ok(multi_get(&[key.to_vec()])?.pop().flatten()),
@@ -103,98 +103,101 @@ impl RereadEngine {
 
     /// A failed write may report a compaction's read error. Drop the cached pages, so that the next opening reads them from the
     /// disk.
-    fn forget_after<T>(&self, written: Result<T, ShelfError>) -> Result<T, ShelfError> {
+    fn drop_cache_on_mismatch<T>(&self, written: Result<T, ShelfError>) -> Result<T, ShelfError> {
         written.inspect_err(|error| {
-            if Mismatch::of(error).is_some() {
+            if Mismatch::from_error(error).is_some() {
                 self.engine.drop_page_cache(error.file(), FORGET_WITHIN);
             }
         })
     }
 
-    fn again<T>(&self, column: Column, mut read: impl FnMut() -> Result<T, ShelfError>) -> Result<T, ShelfError> {
-        let mut reading = self.reading(column);
+    fn with_retry<T>(&self, column: Column, mut read: impl FnMut() -> Result<T, ShelfError>) -> Result<T, ShelfError> {
+        let mut reading = self.retry_state(column);
         loop {
             match read() {
                 Ok(answer) => {
-                    reading.was_right();
+                    reading.record_success();
                     return Ok(answer);
                 }
-                Err(error) => reading.was_wrong(error)?,
+                Err(error) => reading.record_failure(error)?,
             }
         }
     }
 }
 
 /// Shrinks a range to exclude the keys up to the last visited one.
-type Cut = fn(&mut KeyRange, &[u8]);
+type ShrinkRange = fn(&mut KeyRange, &[u8]);
 
-fn cut_front(left: &mut KeyRange, last: &[u8]) {
+fn shrink_front(left: &mut KeyRange, last: &[u8]) {
     left.from = [last, &[0]].concat();
 }
 
-fn cut_back(left: &mut KeyRange, last: &[u8]) {
+fn shrink_back(left: &mut KeyRange, last: &[u8]) {
     left.to = Some(last.to_vec());
 }
 
 /// The retry state of one read.
-struct Reading<'e> {
-    by: &'e RereadEngine,
+struct RetryState<'e> {
+    engine: &'e RereadEngine,
     column: Column,
     /// The first error.
-    wrong: Option<ShelfError>,
+    first_error: Option<ShelfError>,
     /// Number of failed attempts.
-    times: u32,
+    failures: u32,
     /// Whether the attempts did not all give the same checksum mismatch.
     has_varied: bool,
 }
 
-impl Reading<'_> {
+impl RetryState<'_> {
     /// Records a successful attempt, and resets the state for the next read.
-    fn was_right(&mut self) {
-        if let Some(error) = self.wrong.take() {
-            self.note(error, Reread::RightAt(self.times + 1));
-            (self.times, self.has_varied) = (0, false);
+    fn record_success(&mut self) {
+        if let Some(error) = self.first_error.take() {
+            self.record_incident(error, Reread::RightAt(self.failures + 1));
+            (self.failures, self.has_varied) = (0, false);
         }
     }
 
     /// Records a failed attempt. Returns `Ok` after the retry delay, or the error if there is no further retry.
-    fn was_wrong(&mut self, error: ShelfError) -> Result<(), ShelfError> {
+    fn record_failure(&mut self, error: ShelfError) -> Result<(), ShelfError> {
         if !matches!(error.class(), ErrorClass::Medium | ErrorClass::Link) {
             return Err(error);
         }
-        self.times += 1;
-        let mismatch = Mismatch::of(&error);
-        self.has_varied |= self.wrong.as_ref().is_some_and(|first| Mismatch::of(first) != mismatch);
-        if self.times > REREADS_MAX {
-            let error = match self.by.core.upgrade() {
+        self.failures += 1;
+        let mismatch = Mismatch::from_error(&error);
+        self.has_varied |= self
+            .first_error
+            .as_ref()
+            .is_some_and(|first| Mismatch::from_error(first) != mismatch);
+        if self.failures > REREADS_MAX {
+            let error = match self.engine.core.upgrade() {
                 Some(core) if self.has_varied && mismatch.is_some() => {
                     let detail = format_args!("the readings differ, and the last one failed: {error}");
                     ShelfError::new(&core.label, ErrorClass::Link, "read again", detail)
                 }
                 _ => error,
             };
-            self.note(error.clone(), Reread::WrongEachTime);
-            return Err(self.lost(error));
+            self.record_incident(error.clone(), Reread::WrongEachTime);
+            return Err(self.handle_final_error(error));
         }
-        if let Some(core) = self.by.core.upgrade() {
+        if let Some(core) = self.engine.core.upgrade() {
             core.check()?;
-            self.by.engine.drop_page_cache(error.file(), FORGET_WITHIN);
-            core.pause(REREAD_PAUSE * 5_u32.pow(self.times - 1));
+            self.engine.engine.drop_page_cache(error.file(), FORGET_WITHIN);
+            core.pause(REREAD_PAUSE * 5_u32.pow(self.failures - 1));
         }
-        self.wrong.get_or_insert(error);
+        self.first_error.get_or_insert(error);
         Ok(())
     }
 
-    fn note(&self, error: ShelfError, outcome: Reread) {
-        if let Some(core) = self.by.core.upgrade() {
-            core.note_incident(self.column, error, outcome);
+    fn record_incident(&self, error: ShelfError, outcome: Reread) {
+        if let Some(core) = self.engine.core.upgrade() {
+            core.record_incident(self.column, error, outcome);
         }
     }
 
-    fn lost(&self, error: ShelfError) -> ShelfError {
+    fn handle_final_error(&self, error: ShelfError) -> ShelfError {
         let is_needed = matches!(self.column, Column::Log | Column::State) || error.class() == ErrorClass::Link;
-        match self.by.core.upgrade() {
-            Some(core) if is_needed => core.lost(error),
+        match self.engine.core.upgrade() {
+            Some(core) if is_needed => core.handle_read_error(error),
             _ => error,
         }
     }
@@ -202,24 +205,24 @@ impl Reading<'_> {
 
 impl Engine for RereadEngine {
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
-        self.forget_after(self.engine.write(batch))
+        self.drop_cache_on_mismatch(self.engine.write(batch))
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
-        self.forget_after(self.engine.sync())
+        self.drop_cache_on_mismatch(self.engine.sync())
     }
 
     fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError> {
-        self.forget_after(self.engine.write_unlogged(blobs))
+        self.drop_cache_on_mismatch(self.engine.write_unlogged(blobs))
     }
 
     fn flush_blobs(&self) -> Result<(), ShelfError> {
-        self.forget_after(self.engine.flush_blobs())
+        self.drop_cache_on_mismatch(self.engine.flush_blobs())
     }
 
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         let multi_get = |keys: &[Vec<u8>]| self.engine.multi_get(column, keys);
-        self.value((column, key), || self.engine.get(column, key), multi_get)
+        self.get_with_retry((column, key), || self.engine.get(column, key), multi_get)
     }
 
     fn get_unchecked(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
@@ -227,7 +230,7 @@ impl Engine for RereadEngine {
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
-        self.again(column, || self.engine.multi_get(column, keys))
+        self.with_retry(column, || self.engine.multi_get(column, keys))
     }
 
     fn snapshot(&self) -> Result<Arc<dyn EngineSnapshot>, ShelfError> {
@@ -237,8 +240,8 @@ impl Engine for RereadEngine {
         }))
     }
 
-    fn level_found(&self) -> LevelMark {
-        self.engine.level_found()
+    fn level_at_open(&self) -> LevelMark {
+        self.engine.level_at_open()
     }
 
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
@@ -249,18 +252,18 @@ impl Engine for RereadEngine {
         self.engine.write_buffer_bytes()
     }
 
-    fn scan_once(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        let scan = |left: &KeyRange, visit: &mut RowVisitor<'_>| self.engine.scan_once(column, left, visit);
+    fn scan_uncached(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
+        let scan = |left: &KeyRange, visit: &mut RowVisitor<'_>| self.engine.scan_uncached(column, left, visit);
         let multi_get = |keys: &[Vec<u8>]| self.engine.multi_get(column, keys);
-        self.visit((column, range, cut_front), visit, scan, multi_get)
+        self.scan_with_retry((column, range, shrink_front), visit, scan, multi_get)
     }
 
-    fn drop_page_cache(&self, file: Option<&str>, within: Duration) {
-        self.engine.drop_page_cache(file, within);
+    fn drop_page_cache(&self, file: Option<&str>, timeout: Duration) {
+        self.engine.drop_page_cache(file, timeout);
     }
 
     fn reclaim(&self) -> Result<bool, ShelfError> {
-        self.forget_after(self.engine.reclaim())
+        self.drop_cache_on_mismatch(self.engine.reclaim())
     }
 
     fn reclaim_range(&self, deleted: &KeyRange) {
@@ -282,23 +285,25 @@ impl EngineSnapshot for RereadSnapshot {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         let multi_get = |keys: &[Vec<u8>]| self.snapshot.multi_get(column, keys);
         self.engine
-            .value((column, key), || self.snapshot.get(column, key), multi_get)
+            .get_with_retry((column, key), || self.snapshot.get(column, key), multi_get)
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
-        self.engine.again(column, || self.snapshot.multi_get(column, keys))
+        self.engine.with_retry(column, || self.snapshot.multi_get(column, keys))
     }
 
     fn scan(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         let scan = |left: &KeyRange, visit: &mut RowVisitor<'_>| self.snapshot.scan(column, left, visit);
         let multi_get = |keys: &[Vec<u8>]| self.snapshot.multi_get(column, keys);
-        self.engine.visit((column, range, cut_front), visit, scan, multi_get)
+        self.engine
+            .scan_with_retry((column, range, shrink_front), visit, scan, multi_get)
     }
 
     fn scan_reverse(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         let scan = |left: &KeyRange, visit: &mut RowVisitor<'_>| self.snapshot.scan_reverse(column, left, visit);
         let multi_get = |keys: &[Vec<u8>]| self.snapshot.multi_get(column, keys);
-        self.engine.visit((column, range, cut_back), visit, scan, multi_get)
+        self.engine
+            .scan_with_retry((column, range, shrink_back), visit, scan, multi_get)
     }
 }
 
@@ -315,7 +320,7 @@ mod tests {
             core: Arc::downgrade(shelf.core()),
         };
         let mut computed = computed.into_iter();
-        let read = engine.again::<()>(Column::State, || {
+        let read = engine.with_retry::<()>(Column::State, || {
             let computed = computed.next().unwrap();
             let detail = format!("block checksum mismatch: stored = 1, computed = {computed} in 9.sst offset 0 size 9");
             Err(ShelfError::damage(shelf.label(), "read", detail))
@@ -325,11 +330,11 @@ mod tests {
     }
 
     #[test]
-    fn readings_that_fail_with_different_checksums_are_a_link_error() {
-        assert!(Mismatch::of(&failure([2, 2, 2, 2])).is_some());
+    fn varying_checksum_mismatches_are_a_link_error() {
+        assert!(Mismatch::from_error(&failure([2, 2, 2, 2])).is_some());
         for computed in [[3, 2, 2, 2], [2, 3, 2, 2], [2, 2, 2, 3]] {
             let error = failure(computed);
-            assert_eq!((error.class(), Mismatch::of(&error)), (ErrorClass::Link, None));
+            assert_eq!((error.class(), Mismatch::from_error(&error)), (ErrorClass::Link, None));
         }
     }
 }

@@ -81,9 +81,9 @@ pub struct RocksEngine {
     memtables: WriteBufferManager,
     blob_files: BlobFiles,
     /// When deletions were last flushed only to reclaim space.
-    reclaimed: Mutex<Option<Instant>>,
+    last_reclaim: Mutex<Option<Instant>>,
     /// Dropped after the database.
-    home: Option<OwningShelf>,
+    owner: Option<OwningShelf>,
 }
 
 /// The shelf that a database belongs to.
@@ -123,22 +123,22 @@ impl RocksEngine {
             blob_files: BlobFiles::new(label.clone(), db.clone()),
             db,
             memtables,
-            reclaimed: Mutex::default(),
-            home: None,
+            last_reclaim: Mutex::default(),
+            owner: None,
         })
     }
 
     /// Attaches the database to its shelf.
-    pub(crate) fn attach_to(&mut self, home: OwningShelf) {
-        self.home = Some(home);
+    pub(crate) fn attach_to(&mut self, owner: OwningShelf) {
+        self.owner = Some(owner);
     }
 
     /// RocksDB's latest sequence number.
-    pub(crate) fn last_change(&self) -> u64 {
+    pub(crate) fn last_sequence(&self) -> u64 {
         self.db.latest_sequence_number()
     }
 
-    fn write_as(&self, batch: &Batch, options: &WriteOptions) -> Result<(), ShelfError> {
+    fn write_with_options(&self, batch: &Batch, options: &WriteOptions) -> Result<(), ShelfError> {
         let mut rows = WriteBatch::with_capacity_bytes(batch.approximate_bytes());
         for op in batch.ops() {
             match op {
@@ -160,7 +160,7 @@ impl RocksEngine {
         flushed.map_err(|error| self.error("flush blobs", &error))
     }
 
-    fn get_as(&self, column: Column, key: &[u8], options: &ReadOptions) -> Result<Option<Bytes>, ShelfError> {
+    fn get_with_options(&self, column: Column, key: &[u8], options: &ReadOptions) -> Result<Option<Bytes>, ShelfError> {
         let family = family(&self.label, &self.db, column)?;
         let value = self.db.get_pinned_cf_opt(family, key, options);
         let value = value.map_err(|error| self.error("read", &error))?;
@@ -180,19 +180,21 @@ pub(crate) fn family<'d>(label: &ShelfLabel, db: &'d Db, column: Column) -> Resu
 
 impl Engine for RocksEngine {
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
-        self.write_as(batch, &WriteOptions::default())
+        self.write_with_options(batch, &WriteOptions::default())
     }
 
     fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError> {
         let mut options = WriteOptions::default();
         options.disable_wal(true);
-        self.write_as(blobs, &options)
+        self.write_with_options(blobs, &options)
     }
 
     fn flush_blobs(&self) -> Result<(), ShelfError> {
         self.flush_blob_column()?;
         // Only the manifest knows of blobs that are in no write-ahead log.
-        self.home.as_ref().map_or(Ok(()), |home| home.lengths.record_manifest())
+        self.owner
+            .as_ref()
+            .map_or(Ok(()), |home| home.lengths.record_manifest())
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
@@ -200,14 +202,14 @@ impl Engine for RocksEngine {
     }
 
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        self.get_as(column, key, &ReadOptions::default())
+        self.get_with_options(column, key, &ReadOptions::default())
     }
 
     fn get_unchecked(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         let mut options = ReadOptions::default();
         options.set_verify_checksums(false);
         options.fill_cache(false);
-        self.get_as(column, key, &options)
+        self.get_with_options(column, key, &options)
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
@@ -225,22 +227,22 @@ impl Engine for RocksEngine {
         Ok(Arc::new(RocksSnapshot::take(self.label.clone(), self.db.clone())))
     }
 
-    fn level_found(&self) -> LevelMark {
-        self.home
+    fn level_at_open(&self) -> LevelMark {
+        self.owner
             .as_ref()
             .map_or_else(LevelMark::default, |home| home.level.clone())
     }
 
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
-        let alone = || ShelfError::new(&self.label, ErrorClass::Bug, "write level", "the database has no shelf");
-        level::write(&self.label, &self.home.as_ref().ok_or_else(alone)?.dir, mark)
+        let no_shelf = || ShelfError::new(&self.label, ErrorClass::Bug, "write level", "the database has no shelf");
+        level::write(&self.label, &self.owner.as_ref().ok_or_else(no_shelf)?.dir, mark)
     }
 
     fn write_buffer_bytes(&self) -> u64 {
         self.memtables.get_usage() as u64
     }
 
-    fn scan_once(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
+    fn scan_uncached(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         let mut options = ReadOptions::default();
         options.fill_cache(false);
         options.set_iterate_lower_bound(range.from.as_slice());
@@ -261,7 +263,7 @@ impl Engine for RocksEngine {
     }
 
     fn reclaim(&self) -> Result<bool, ShelfError> {
-        let Some(mut reclaimed) = self.reclaimed.try_lock() else {
+        let Some(mut reclaimed) = self.last_reclaim.try_lock() else {
             return Ok(false);
         };
         if reclaimed.is_some_and(|at| at.elapsed() < RECLAIM_EVERY) {
@@ -288,13 +290,13 @@ impl Engine for RocksEngine {
         Some(&self.blob_files)
     }
 
-    fn drop_page_cache(&self, file: Option<&str>, within: Duration) {
+    fn drop_page_cache(&self, file: Option<&str>, timeout: Duration) {
         let dir = self.db.path();
-        let forgotten = match file {
-            Some(name) => File::open(dir.join(name)).and_then(|file| disk_bytes::forget(&file)),
-            None => disk_bytes::forget_all(dir, within),
+        let evicted = match file {
+            Some(name) => File::open(dir.join(name)).and_then(|file| disk_bytes::evict_from_cache(&file)),
+            None => disk_bytes::evict_dir_from_cache(dir, timeout),
         };
-        if let Err(error) = forgotten {
+        if let Err(error) = evicted {
             // The next read will show whether this matters.
             tracing::debug!(shelf = %self.label.name, %error, "failed to drop cached pages");
         }
@@ -318,7 +320,7 @@ pub(crate) mod tests {
     /// Hardware checksums save a tenth of the cost of a delivery. A build with custom compiler flags can lose them.
     #[test]
     #[cfg(target_arch = "x86_64")]
-    fn checksums_are_those_of_the_processor() {
+    fn hardware_crc32_is_enabled() {
         let dir = tempfile::tempdir().expect("temporary directory");
         let label = ShelfLabel::new("s", 1);
         create(&label, dir.path(), &SharedPool::new(1, 1 << 20).expect("pool")).expect("created");
@@ -327,7 +329,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn what_is_written_shows_in_the_write_buffers() {
+    fn writes_increase_write_buffer_usage() {
         let dir = tempfile::tempdir().expect("temporary directory");
         let label = ShelfLabel::new("s", 1);
         let pool = SharedPool::new(1, 1 << 20).expect("pool");
@@ -355,7 +357,7 @@ pub(crate) mod tests {
             .db
             .wait_for_compact(&rocksdb::WaitForCompactOptions::default())
             .expect("compacted");
-        assert_eq!(engine.blob_files.held().expect("told").garbage / (64 << 10), 3);
+        assert_eq!(engine.blob_files.usage().expect("told").garbage / (64 << 10), 3);
     }
 
     #[test]
@@ -373,11 +375,11 @@ pub(crate) mod tests {
         engine.flush_blobs().expect("flushed");
         let compacted = engine.db.wait_for_compact(&rocksdb::WaitForCompactOptions::default());
         compacted.expect("compacted");
-        assert!(engine.blob_files.held().expect("told").garbage >= u64::from(pieces) * 1_000);
+        assert!(engine.blob_files.usage().expect("told").garbage >= u64::from(pieces) * 1_000);
     }
 
     #[test]
-    fn the_room_of_a_range_that_was_deleted_comes_back_at_once() {
+    fn reclaim_range_frees_deleted_space_immediately() {
         let dir = tempfile::tempdir().expect("temporary directory");
         let label = ShelfLabel::new("s", 1);
         let pool = SharedPool::new(1, 1 << 20).expect("pool");

@@ -112,7 +112,7 @@ mod tests {
     use crate::rocks_engine::{RocksEngine, create};
 
     /// The options that determine the file format of every column.
-    const OF_COLUMNS: &[&str] = &[
+    const COLUMN_FORMAT_OPTIONS: &[&str] = &[
         "comparator=leveldb.BytewiseComparator",
         "merge_operator=nullptr",
         "prefix_extractor=nullptr",
@@ -133,7 +133,7 @@ mod tests {
     ];
 
     /// The options that determine the format of tables.
-    const OF_TABLES: &[&str] = &[
+    const TABLE_FORMAT_OPTIONS: &[&str] = &[
         "format_version=6",
         "checksum=kXXH3",
         "filter_policy=bloomfilter",
@@ -152,7 +152,7 @@ mod tests {
     ];
 
     /// The options that determine the format of logs and the manifest.
-    const OF_DATABASE: &[&str] = &[
+    const DATABASE_FORMAT_OPTIONS: &[&str] = &[
         "wal_compression=kNoCompression",
         "recycle_log_file_num=0",
         "track_and_verify_wals=true",
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn the_database_uses_the_options_that_safety_rests_on() {
+    fn safety_critical_options_are_in_effect() {
         let options = options_in_use();
         let of_database = [
             "max_bgerror_resume_count=0",
@@ -227,18 +227,22 @@ mod tests {
     /// After a downgrade, an older library reads these files, and it reports unknown features as damage. So change a value here
     /// only if the oldest program that a downgrade may return to can read the result.
     #[test]
-    fn files_look_as_older_programs_know_them() {
+    fn file_format_options_stay_compatible_with_older_programs() {
         let options = options_in_use();
         // Another library may have new options that change files: they belong to the lists above.
         assert_has(&options, "Version", &["rocksdb_version=11.8.1"]);
-        assert_has(&options, "DBOptions", OF_DATABASE);
+        assert_has(&options, "DBOptions", DATABASE_FORMAT_OPTIONS);
         for column in Column::ALL {
             let name = column.name();
             let of_column = format!("CFOptions \"{name}\"");
-            assert_has(&options, &of_column, OF_COLUMNS);
+            assert_has(&options, &of_column, COLUMN_FORMAT_OPTIONS);
             let has_blob_files = format!("enable_blob_files={}", column == Column::Blob);
             assert_has(&options, &of_column, &[&has_blob_files]);
-            assert_has(&options, &format!("TableOptions/BlockBasedTable \"{name}\""), OF_TABLES);
+            assert_has(
+                &options,
+                &format!("TableOptions/BlockBasedTable \"{name}\""),
+                TABLE_FORMAT_OPTIONS,
+            );
         }
     }
 }

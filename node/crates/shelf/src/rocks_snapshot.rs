@@ -34,7 +34,7 @@ enum Request {
     },
 }
 
-enum Answer {
+enum Response {
     Value(Option<Bytes>),
     Values(Vec<Option<Bytes>>),
     Page(Page),
@@ -71,7 +71,7 @@ impl Page {
 #[derive(Default)]
 struct Exchange {
     request: Option<Request>,
-    answer: Option<Result<Answer, ShelfError>>,
+    answer: Option<Result<Response, ShelfError>>,
 }
 
 type Reader = Pin<Box<dyn Future<Output = ()> + Send>>;
@@ -95,7 +95,7 @@ impl RocksSnapshot {
         }
     }
 
-    fn ask(&self, request: Request) -> Result<Answer, ShelfError> {
+    fn send_request(&self, request: Request) -> Result<Response, ShelfError> {
         let mut reader = self.reader.lock();
         self.exchange.lock().request = Some(request);
         let _waits = reader.as_mut().poll(&mut Context::from_waker(Waker::noop()));
@@ -112,7 +112,7 @@ impl RocksSnapshot {
         )
     }
 
-    fn pages(
+    fn scan_pages(
         &self,
         column: Column,
         range: &KeyRange,
@@ -131,7 +131,7 @@ impl RocksSnapshot {
                 reverse,
                 rows_max,
             };
-            let Answer::Page(page) = self.ask(request)? else {
+            let Response::Page(page) = self.send_request(request)? else {
                 return Err(self.bug());
             };
             let mut last: &[u8] = &[];
@@ -169,14 +169,14 @@ fn answer(
     db: &Db,
     snapshot: &SnapshotWithThreadMode<'_, Db>,
     request: Request,
-) -> Result<Answer, ShelfError> {
+) -> Result<Response, ShelfError> {
     let failed = |operation| move |error: rocksdb::Error| ShelfError::rocks(label, operation, &error);
     match request {
         Request::Get(column, key) => {
             let value = snapshot
                 .get_pinned_cf(family(label, db, column)?, key)
                 .map_err(failed("read"))?;
-            Ok(Answer::Value(value.map(|value| Bytes::copy_from_slice(&value))))
+            Ok(Response::Value(value.map(|value| Bytes::copy_from_slice(&value))))
         }
         Request::MultiGet(column, keys) => {
             let mut options = ReadOptions::default();
@@ -190,7 +190,7 @@ fn answer(
                         .map(|value| Bytes::copy_from_slice(&value)),
                 );
             }
-            Ok(Answer::Values(copies))
+            Ok(Response::Values(copies))
         }
         Request::Page {
             column,
@@ -223,31 +223,31 @@ fn answer(
                 if reverse { rows.prev() } else { rows.next() }
             }
             page.more = rows.status().map_err(failed("scan")).and(page.more);
-            Ok(Answer::Page(page))
+            Ok(Response::Page(page))
         }
     }
 }
 
 impl EngineSnapshot for RocksSnapshot {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        match self.ask(Request::Get(column, key.to_vec()))? {
-            Answer::Value(value) => Ok(value),
+        match self.send_request(Request::Get(column, key.to_vec()))? {
+            Response::Value(value) => Ok(value),
             _ => Err(self.bug()),
         }
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
-        match self.ask(Request::MultiGet(column, keys.to_vec()))? {
-            Answer::Values(values) => Ok(values),
+        match self.send_request(Request::MultiGet(column, keys.to_vec()))? {
+            Response::Values(values) => Ok(values),
             _ => Err(self.bug()),
         }
     }
 
     fn scan(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        self.pages(column, range, false, visit)
+        self.scan_pages(column, range, false, visit)
     }
 
     fn scan_reverse(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        self.pages(column, range, true, visit)
+        self.scan_pages(column, range, true, visit)
     }
 }

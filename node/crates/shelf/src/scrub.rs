@@ -40,7 +40,7 @@ pub struct ScrubReport {
     /// Damaged pieces found.
     pub damaged: u64,
     /// How many of those were repaired or are no longer referenced, as reported to [`Scrub::record_repair`].
-    pub mended: u64,
+    pub repaired: u64,
 }
 
 /// A piece that is corrupt at every read.
@@ -58,7 +58,7 @@ pub enum ScrubStep {
     /// There is more to read. These pieces of the page are damaged.
     Page(Vec<DamagedPiece>),
     /// Everything was read.
-    Whole(ScrubReport),
+    Finished(ScrubReport),
 }
 
 /// A running scrub. After it is dropped, the next one resumes at the same position.
@@ -95,7 +95,7 @@ impl Shelf {
     ///
     /// # Errors
     /// If the engine fails.
-    pub fn is_scrub_under_way(&self) -> Result<bool, ShelfError> {
+    pub fn is_scrub_in_progress(&self) -> Result<bool, ShelfError> {
         Ok(read_row(self.core(), key::scrub())?.is_some())
     }
 
@@ -131,7 +131,7 @@ impl ScrubRow {
             rows: self.rows,
             bytes: self.bytes,
             damaged: self.damaged,
-            mended: self.mended,
+            repaired: self.repaired,
         }
     }
 }
@@ -146,14 +146,14 @@ fn now() -> u64 {
 fn read_row(core: &Core, key: Vec<u8>) -> Result<Option<ScrubRow>, ShelfError> {
     let value = core.engine()?.get(Column::Shelf, &key)?;
     let read = value.map(|value| record::unseal_record(&core.label, "read scrub record", &key, &value));
-    read.transpose().map_err(|error| core.lost(error))
+    read.transpose().map_err(|error| core.handle_read_error(error))
 }
 
 /// The columns in scrub order. The last one is read replica by replica.
 const COLUMNS: [Column; 5] = [Column::Shelf, Column::Vote, Column::Log, Column::State, Column::Blob];
 
 /// A key range that a scrub reads from start to end. A position is the number of the column in [`COLUMNS`], then the key.
-struct Part {
+struct ScrubRange {
     column: Column,
     start: Vec<u8>,
     end: Vec<u8>,
@@ -161,17 +161,17 @@ struct Part {
     blobs: Option<(ReplicaId, Prefix)>,
 }
 
-impl Part {
+impl ScrubRange {
     /// The keys from `position` to the end.
-    fn from(&self, place: &[u8]) -> KeyRange {
+    fn keys_from(&self, position: &[u8]) -> KeyRange {
         KeyRange {
-            from: place.max(&self.start)[1..].to_vec(),
+            from: position.max(&self.start)[1..].to_vec(),
             to: Some(self.end[1..].to_vec()).filter(|to| !to.is_empty()),
         }
     }
 }
 
-fn place(column: Column, key: &[u8]) -> Vec<u8> {
+fn encode_position(column: Column, key: &[u8]) -> Vec<u8> {
     let number = COLUMNS.iter().take_while(|other| **other != column).count();
     let mut place = vec![u8::try_from(number).unwrap_or(u8::MAX)];
     place.extend_from_slice(key);
@@ -180,8 +180,8 @@ fn place(column: Column, key: &[u8]) -> Vec<u8> {
 
 impl Scrub {
     /// Records that one of the damaged pieces was repaired, or is no longer referenced.
-    pub fn note_repaired(&mut self) {
-        self.row.mended += 1;
+    pub fn record_repair(&mut self) {
+        self.row.repaired += 1;
     }
 
     /// Reads the next page, then waits for the rate limit and for other work on the shelf. Blocks.
@@ -190,14 +190,14 @@ impl Scrub {
     /// When the shelf is closed or has failed, for instance because of what was found.
     pub fn step(&mut self) -> Result<ScrubStep, ShelfError> {
         // Save the position only now, when the last page's damage is repaired. After an earlier crash, the damage is found again.
-        self.note(key::scrub())?;
+        self.save_row(key::scrub())?;
         let (began, bytes_before) = (Instant::now(), self.row.bytes);
-        let parts = self.parts()?;
-        let Some(part) = parts.into_iter().find(|part| part.end > self.row.place) else {
-            return self.end();
+        let parts = self.ranges()?;
+        let Some(part) = parts.into_iter().find(|part| part.end > self.row.position) else {
+            return self.finish();
         };
         let damaged = self.read(&part)?;
-        self.shelf.core().incidents.note_scrubbed(&damaged);
+        self.shelf.core().incidents.record_scrubbed(&damaged);
         self.row.damaged += damaged.len() as u64;
         self.shelf
             .throttle(began, self.row.bytes - bytes_before, self.bytes_per_second)?;
@@ -205,12 +205,12 @@ impl Scrub {
     }
 
     /// Lists all ranges to read, in order.
-    fn parts(&self) -> Result<Vec<Part>, ShelfError> {
+    fn ranges(&self) -> Result<Vec<ScrubRange>, ShelfError> {
         let core = self.shelf.core();
-        let whole = COLUMNS.windows(2).map(|columns| Part {
+        let whole = COLUMNS.windows(2).map(|columns| ScrubRange {
             column: columns[0],
-            start: place(columns[0], &[]),
-            end: place(columns[1], &[]),
+            start: encode_position(columns[0], &[]),
+            end: encode_position(columns[1], &[]),
             blobs: None,
         });
         let mut parts: Vec<_> = whole.collect();
@@ -218,10 +218,10 @@ impl Scrub {
             let row = load::row(core, replica.id)?.filter(|row| row.state == ReplicaState::Active);
             parts.extend(row.map(|row| {
                 let prefix = Prefix::new(replica.id, row.generation);
-                Part {
+                ScrubRange {
                     column: Column::Blob,
-                    start: place(Column::Blob, &prefix.start()),
-                    end: place(Column::Blob, &prefix.end()),
+                    start: encode_position(Column::Blob, &prefix.start()),
+                    end: encode_position(Column::Blob, &prefix.end()),
                     blobs: Some((replica.id, prefix)),
                 }
             }));
@@ -230,17 +230,17 @@ impl Scrub {
     }
 
     /// Reads one page of a range, and advances past it. Returns its damaged pieces.
-    fn read(&mut self, part: &Part) -> Result<Vec<DamagedPiece>, ShelfError> {
+    fn read(&mut self, part: &ScrubRange) -> Result<Vec<DamagedPiece>, ShelfError> {
         let core = self.shelf.core().clone();
         let mut damaged = Vec::new();
         let (mut rows, mut bytes) = (0, 0);
-        let mut next = self.row.place.clone().max(part.start.clone());
+        let mut next = self.row.position.clone().max(part.start.clone());
         let scanned = core
             .engine()?
-            .scan_once(part.column, &part.from(&next), &mut |key, value| {
+            .scan_uncached(part.column, &part.keys_from(&next), &mut |key, value| {
                 rows += 1;
                 bytes += key.len() + value.len();
-                next = place(part.column, key);
+                next = encode_position(part.column, key);
                 next.push(0);
                 damaged.extend(part.blobs.and_then(|(replica, _)| check(replica, key, value)));
                 if bytes < SCRUB_PAGE_BYTES {
@@ -251,32 +251,32 @@ impl Scrub {
             });
         self.row.rows += rows;
         self.row.bytes += bytes as u64;
-        self.row.place = match (scanned, part.blobs) {
+        self.row.position = match (scanned, part.blobs) {
             (Ok(()), _) if bytes < SCRUB_PAGE_BYTES => part.end.clone(),
             (Ok(()), _) => next,
             (Err(error), Some((replica, prefix))) if error.is_damaged_blob() => {
                 let first = key::index_at(&next[1..]);
-                place(
+                encode_position(
                     part.column,
                     &find_damaged(&core, (replica, prefix), first, &mut damaged)?,
                 )
             }
-            (Err(error), _) => return Err(core.lost(error)),
+            (Err(error), _) => return Err(core.handle_read_error(error)),
         };
         Ok(damaged)
     }
 
-    fn end(&mut self) -> Result<ScrubStep, ShelfError> {
-        self.shelf.core().incidents.note_scrubbed(&[]);
+    fn finish(&mut self) -> Result<ScrubStep, ShelfError> {
+        self.shelf.core().incidents.record_scrubbed(&[]);
         self.row.ended = now();
-        self.note(key::last_scrub())?;
+        self.save_row(key::last_scrub())?;
         let mut batch = Batch::new();
         batch.delete(Column::Shelf, key::scrub());
         self.write(&batch)?;
-        Ok(ScrubStep::Whole(self.row.report()))
+        Ok(ScrubStep::Finished(self.row.report()))
     }
 
-    fn note(&self, key: Vec<u8>) -> Result<(), ShelfError> {
+    fn save_row(&self, key: Vec<u8>) -> Result<(), ShelfError> {
         let mut batch = Batch::new();
         let value = record::seal_record(&key, &self.row);
         batch.put(Column::Shelf, key, value);

@@ -27,7 +27,7 @@ use crate::high_water::HighWater;
 use crate::identity;
 use crate::incident::Incident;
 use crate::io_pool::IoPool;
-use crate::key::{self, FIRST_GENERATION, LASTING, Prefix};
+use crate::key::{self, FIRST_GENERATION, PERMANENT_GENERATION, Prefix};
 use crate::limits::{GIVE_WAY_PAUSE, GIVE_WAY_PAUSES_MAX, IO_THREADS, RELEASE_POLL};
 use crate::load;
 use crate::log_lengths::LengthRecorder;
@@ -48,7 +48,7 @@ pub struct StoredReplica {
 }
 
 /// The resources that an on-disk shelf uses at shutdown.
-pub(crate) struct AtStop {
+pub(crate) struct ShutdownResources {
     /// The directory for the clean shutdown marker.
     pub(crate) dir: PathBuf,
     pub(crate) lengths: Arc<LengthRecorder>,
@@ -61,14 +61,14 @@ struct Threads {
     /// For foreground calls.
     io: IoPool,
     /// One thread for long background work.
-    aside: IoPool,
+    background: IoPool,
 }
 
 impl Threads {
     fn start(label: &ShelfLabel) -> Result<Self, ShelfError> {
         let io = IoPool::start(label, "io", IO_THREADS)?;
         match IoPool::start(label, "aside", 1) {
-            Ok(aside) => Ok(Self { io, aside }),
+            Ok(aside) => Ok(Self { io, background: aside }),
             Err(error) => {
                 io.close();
                 Err(error)
@@ -79,7 +79,7 @@ impl Threads {
     /// Queued foreground calls still run. Queued background work is dropped.
     fn close(&self) {
         self.io.close();
-        self.aside.fail();
+        self.background.fail();
     }
 }
 
@@ -87,7 +87,7 @@ struct Handle {
     core: Arc<Core>,
     /// `None` in a simulation.
     threads: Option<Threads>,
-    at_stop: Mutex<Option<AtStop>>,
+    shutdown_resources: Mutex<Option<ShutdownResources>>,
 }
 
 impl Handle {
@@ -141,7 +141,7 @@ impl Shelf {
             handle: Arc::new(Handle {
                 core,
                 threads: Some(threads),
-                at_stop: Mutex::default(),
+                shutdown_resources: Mutex::default(),
             }),
         })
     }
@@ -157,7 +157,7 @@ impl Shelf {
             handle: Arc::new(Handle {
                 core,
                 threads: None,
-                at_stop: Mutex::default(),
+                shutdown_resources: Mutex::default(),
             }),
         })
     }
@@ -226,7 +226,7 @@ impl Shelf {
         let core = self.core();
         core.check()?;
         match &self.handle.threads {
-            Some(threads) => threads.aside.submit(&core.label, Box::new(work)),
+            Some(threads) => threads.background.submit(&core.label, Box::new(work)),
             None => {
                 work();
                 Ok(())
@@ -355,7 +355,7 @@ impl Shelf {
         core.fail(ShelfError::new(&core.label, class, "use shelf", detail));
         if let Some(threads) = &self.handle.threads {
             threads.io.fail();
-            threads.aside.fail();
+            threads.background.fail();
         }
     }
 
@@ -372,7 +372,7 @@ impl Shelf {
 
     /// Durably marks all active replicas as doubtful. Call it only before any replica is open. It must be one batch: its number
     /// is above the marks, so the next opening is sound.
-    pub(crate) fn doubt_all(&self) -> Result<(), ShelfError> {
+    pub(crate) fn mark_all_doubtful(&self) -> Result<(), ShelfError> {
         let (core, mut batch) = (self.core(), Batch::new());
         for replica in self.replicas()? {
             if let Some(row) = load::row(core, replica.id)?.filter(|row| row.state == ReplicaState::Active) {
@@ -389,8 +389,8 @@ impl Shelf {
         let _first = self.core().dir.set(dir.to_owned());
     }
 
-    pub(crate) fn at_stop(&self, at_stop: AtStop) {
-        *self.handle.at_stop.lock() = Some(at_stop);
+    pub(crate) fn set_shutdown_resources(&self, at_stop: ShutdownResources) {
+        *self.handle.shutdown_resources.lock() = Some(at_stop);
     }
 
     /// Stops accepting work, commits what is queued, and releases the engine. Returns whether every thread and view released it
@@ -402,9 +402,9 @@ impl Shelf {
         self.handle.begin_shutdown();
         let mut ended = core.wait_ended(deadline);
         if let Some(threads) = &self.handle.threads {
-            ended &= threads.io.wait_ended(deadline) && threads.aside.wait_ended(deadline);
+            ended &= threads.io.wait_ended(deadline) && threads.background.wait_ended(deadline);
         }
-        let at_stop = self.handle.at_stop.lock().take();
+        let at_stop = self.handle.shutdown_resources.lock().take();
         let Some(engine) = core.take_engine() else {
             // An earlier call took it out, and its thread may still wait for the last view.
             return ended && core.wait_released(deadline);
@@ -443,7 +443,7 @@ impl Shelf {
                     ControlFlow::Continue(())
                 }
                 Err(error) => {
-                    outcome = Err(core.lost(error));
+                    outcome = Err(core.handle_read_error(error));
                     ControlFlow::Break(())
                 }
             },
@@ -458,7 +458,7 @@ impl Shelf {
     pub fn create_replica(&self, id: ReplicaId, group: GroupId) -> Result<ReplicaStore, ShelfError> {
         let core = self.core();
         {
-            let _one_at_a_time = core.one_replica_at_a_time.lock();
+            let _guard = core.replica_lifecycle_lock.lock();
             let key = key::replica_record(id);
             if core.engine()?.get(Column::Shelf, &key)?.is_some() {
                 return Err(self.refused("create replica", id, "this id has already been used"));
@@ -482,7 +482,7 @@ impl Shelf {
     /// `Refused` if the replica does not exist or is retired, `Medium` if its vote or log is damaged.
     pub fn replica(&self, id: ReplicaId) -> Result<ReplicaStore, ShelfError> {
         let core = self.core();
-        let _one_at_a_time = core.one_replica_at_a_time.lock();
+        let _guard = core.replica_lifecycle_lock.lock();
         let open = self.open_replicas().get(&id).cloned();
         let replica = match open {
             Some(replica) => replica,
@@ -491,7 +491,7 @@ impl Shelf {
                 if row.state == ReplicaState::Retired {
                     return Err(self.refused("open replica", id, "it is retired"));
                 }
-                let replica = load::replica(core, id, &row).map_err(|error| core.lost(error))?;
+                let replica = load::replica(core, id, &row).map_err(|error| core.handle_read_error(error))?;
                 let replica = Arc::new(replica);
                 self.open_replicas().insert(id, replica.clone());
                 replica
@@ -515,7 +515,7 @@ impl Shelf {
     ///
     /// # Errors
     /// `Refused` if the replica does not exist or is retired, or an engine error.
-    pub fn doubt_replica(&self, id: ReplicaId) -> Result<(), ShelfError> {
+    pub fn mark_replica_doubtful(&self, id: ReplicaId) -> Result<(), ShelfError> {
         self.set_state("doubt replica", id, ReplicaState::Doubtful)
     }
 
@@ -530,7 +530,7 @@ impl Shelf {
 
     fn set_state(&self, operation: &'static str, id: ReplicaId, state: ReplicaState) -> Result<(), ShelfError> {
         let core = self.core();
-        let _one_at_a_time = core.one_replica_at_a_time.lock();
+        let _guard = core.replica_lifecycle_lock.lock();
         let row = || load::row(core, id)?.ok_or_else(|| self.refused(operation, id, "no such replica"));
         if row()?.state == ReplicaState::Retired && state != ReplicaState::Retired {
             return Err(self.refused(operation, id, "it is retired"));
@@ -555,7 +555,7 @@ impl Shelf {
     /// `Refused` if the replica is not retired, or an engine error.
     pub fn remove_retired(&self, id: ReplicaId) -> Result<(), ShelfError> {
         let core = self.core();
-        let one_at_a_time = core.one_replica_at_a_time.lock();
+        let guard = core.replica_lifecycle_lock.lock();
         if load::row(core, id)?.is_none_or(|row| row.state != ReplicaState::Retired) {
             return Err(self.refused("remove replica", id, "it is not retired"));
         }
@@ -565,13 +565,16 @@ impl Shelf {
             self.store_of(replica).wait_drained()?;
         }
         let mut batch = Batch::new();
-        let (from, to) = (Prefix::new(id, LASTING).start(), Prefix::new(id, u32::MAX).end());
+        let (from, to) = (
+            Prefix::new(id, PERMANENT_GENERATION).start(),
+            Prefix::new(id, u32::MAX).end(),
+        );
         for column in [Column::Log, Column::Vote, Column::State, Column::Blob] {
             batch.delete_range(column, from.clone(), to.clone());
         }
         batch.delete(Column::Shelf, key::vote_copy(id));
         core.write_synced(&batch)?;
-        drop(one_at_a_time);
+        drop(guard);
         // The replica may have been moved away to free space.
         core.engine()?.reclaim_range(&KeyRange::new(from, to));
         Ok(())
@@ -600,15 +603,15 @@ impl Shelf {
 }
 
 /// Records a clean shutdown, drops the engine, and waits until the last view has released it.
-fn release(core: &Core, engine: Arc<dyn Engine>, at_stop: Option<&AtStop>) {
+fn release(core: &Core, engine: Arc<dyn Engine>, at_stop: Option<&ShutdownResources>) {
     // The disk may have been unmounted a moment ago. An empty mount point stays empty.
-    if let Some(at_stop) = at_stop.filter(|at_stop| identity::is_there(&at_stop.dir)) {
+    if let Some(at_stop) = at_stop.filter(|at_stop| identity::exists(&at_stop.dir)) {
         let sequence = core.sequence();
-        let noted = engine
+        let recorded = engine
             .sync()
             .and_then(|()| at_stop.lengths.record_all())
             .and_then(|()| clean_stop::write(&core.label, &at_stop.dir, sequence));
-        if let Err(error) = noted {
+        if let Err(error) = recorded {
             tracing::warn!(shelf = %core.label.name, %error, "failed to record the clean shutdown");
         }
     }

@@ -17,7 +17,7 @@ use crate::engine::{Batch, Column, EngineSnapshot, KeyRange, RowVisitor};
 use crate::error::ShelfError;
 use crate::key::{self, Prefix};
 use crate::replica::Replica;
-use crate::state_cache::Edition;
+use crate::state_cache::CacheVersion;
 
 /// The state of one replica at one instant. Cheap to clone; holding it keeps old data on disk.
 #[derive(Clone)]
@@ -25,7 +25,7 @@ pub struct StateView {
     snapshot: Arc<dyn EngineSnapshot>,
     prefix: Prefix,
     /// The replica's cache, valid while this state is the current one.
-    cached: Option<(Arc<Replica>, Edition)>,
+    cache: Option<(Arc<Replica>, CacheVersion)>,
 }
 
 impl StateView {
@@ -34,14 +34,14 @@ impl StateView {
         Self {
             snapshot,
             prefix,
-            cached,
+            cache: cached,
         }
     }
 
     /// Attaches `version` of the replica's cache, which must match this state.
-    pub(crate) fn with_cache(self, replica: Arc<Replica>, edition: Edition) -> Self {
-        let cached = Some((replica, edition));
-        Self { cached, ..self }
+    pub(crate) fn with_cache(self, replica: Arc<Replica>, version: CacheVersion) -> Self {
+        let cached = Some((replica, version));
+        Self { cache: cached, ..self }
     }
 
     /// The value of `key`.
@@ -50,14 +50,14 @@ impl StateView {
     /// When it cannot be read or fails its checksum.
     pub fn get(&self, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         let key = self.prefix.join(key);
-        let Some((replica, edition)) = &self.cached else {
+        let Some((replica, version)) = &self.cache else {
             return self.snapshot.get(Column::State, &key);
         };
-        if let Some(value) = replica.cache.get(*edition, &key) {
+        if let Some(value) = replica.cache.get(*version, &key) {
             return Ok(value);
         }
         let value = self.snapshot.get(Column::State, &key)?;
-        replica.cache.fill(*edition, key, value.clone());
+        replica.cache.fill(*version, key, value.clone());
         Ok(value)
     }
 

@@ -28,22 +28,22 @@ const ROW_OVERHEAD_BYTES: usize = 96;
 
 /// The version of the cached state. Each write starts a new one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Edition(u64);
+pub(crate) struct CacheVersion(u64);
 
 struct Row {
     /// `None` for a row that is known not to be there.
     value: Option<Bytes>,
     /// The era in which it was last used.
-    used: u64,
+    last_used_era: u64,
 }
 
 #[derive(Default)]
 struct Rows {
-    edition: u64,
+    version: u64,
     /// A write is under way, or has failed.
-    is_open: bool,
+    is_writing: bool,
     /// The cached rows, by full key.
-    known: HashMap<Vec<u8>, Row, RandomState>,
+    by_key: HashMap<Vec<u8>, Row, RandomState>,
     /// An era ends when half of the bytes have been used in it.
     era: u64,
     era_bytes: usize,
@@ -63,43 +63,43 @@ pub(crate) struct StateCache {
 impl StateCache {
     /// The current version, unless a write is in progress. Call it before and after taking a snapshot. If both results are equal,
     /// the version matches the snapshot.
-    pub(crate) fn edition(&self) -> Option<Edition> {
+    pub(crate) fn version(&self) -> Option<CacheVersion> {
         let rows = self.rows.lock();
-        (!rows.is_open).then_some(Edition(rows.edition))
+        (!rows.is_writing).then_some(CacheVersion(rows.version))
     }
 
     /// Looks up a row: `None` on a cache miss, `Some(None)` if the row is known to be absent.
-    pub(crate) fn get(&self, edition: Edition, key: &[u8]) -> Option<Option<Bytes>> {
+    pub(crate) fn get(&self, version: CacheVersion, key: &[u8]) -> Option<Option<Bytes>> {
         let mut rows = self.rows.lock();
-        if !rows.lasts(edition) {
+        if !rows.is_current(version) {
             return None;
         }
         rows.use_row(key)
     }
 
     /// Caches a row that was read from the snapshot of `version`.
-    pub(crate) fn fill(&self, edition: Edition, key: Vec<u8>, value: Option<Bytes>) {
+    pub(crate) fn fill(&self, version: CacheVersion, key: Vec<u8>, value: Option<Bytes>) {
         let mut rows = self.rows.lock();
-        if rows.lasts(edition) {
+        if rows.is_current(version) {
             rows.insert(key, value);
         }
     }
 
     /// Marks the start of a write.
     pub(crate) fn begin(&self) {
-        self.rows.lock().is_open = true;
+        self.rows.lock().is_writing = true;
     }
 
     /// Applies a written batch to the cache, and starts a new version.
     pub(crate) fn publish(&self, batch: &Batch) {
         let mut rows = self.rows.lock();
-        rows.edition += 1;
-        rows.is_open = false;
+        rows.version += 1;
+        rows.is_writing = false;
         for op in batch.ops() {
             match op {
                 BatchOp::Put { column, key, value } if *column == Column::State => rows.replace(key, Some(value)),
                 BatchOp::Delete { column, key } if *column == Column::State => rows.replace(key, None),
-                BatchOp::DeleteRange { column, .. } if *column == Column::State => rows.forget(),
+                BatchOp::DeleteRange { column, .. } if *column == Column::State => rows.clear(),
                 _ => {}
             }
         }
@@ -135,15 +135,15 @@ impl EngineSnapshot for NotInMemory {
 }
 
 impl Rows {
-    fn lasts(&self, edition: Edition) -> bool {
-        !self.is_open && Edition(self.edition) == edition
+    fn is_current(&self, version: CacheVersion) -> bool {
+        !self.is_writing && CacheVersion(self.version) == version
     }
 
     fn use_row(&mut self, key: &[u8]) -> Option<Option<Bytes>> {
-        let row = self.known.get_mut(key)?;
+        let row = self.by_key.get_mut(key)?;
         let value = row.value.clone();
-        if row.used != self.era {
-            row.used = self.era;
+        if row.last_used_era != self.era {
+            row.last_used_era = self.era;
             self.era_bytes += cost(key, value.as_ref());
             self.end_era_if_full();
         }
@@ -157,8 +157,13 @@ impl Rows {
         }
         let used = self.era;
         // Two readers may fill the same row, with the same value.
-        if let Some(before) = self.known.insert(key, Row { value, used })
-            && before.used == used
+        if let Some(before) = self.by_key.insert(
+            key,
+            Row {
+                value,
+                last_used_era: used,
+            },
+        ) && before.last_used_era == used
         {
             return;
         }
@@ -168,17 +173,17 @@ impl Rows {
 
     /// Updates a written row if it is cached.
     fn replace(&mut self, key: &[u8], value: Option<&Bytes>) {
-        let Some(row) = self.known.get_mut(key) else { return };
-        if row.used == self.era {
+        let Some(row) = self.by_key.get_mut(key) else { return };
+        if row.last_used_era == self.era {
             self.era_bytes -= cost(key, row.value.as_ref());
         }
         if cost(key, value) > STATE_CACHE_BYTES / 8 {
-            self.known.remove(key);
+            self.by_key.remove(key);
             return;
         }
         *row = Row {
             value: value.cloned(),
-            used: self.era,
+            last_used_era: self.era,
         };
         self.era_bytes += cost(key, value);
         self.end_era_if_full();
@@ -187,14 +192,14 @@ impl Rows {
     fn end_era_if_full(&mut self) {
         if self.era_bytes >= STATE_CACHE_BYTES / 2 {
             let era = self.era;
-            self.known.retain(|_, row| row.used == era);
+            self.by_key.retain(|_, row| row.last_used_era == era);
             self.era += 1;
             self.era_bytes = 0;
         }
     }
 
-    fn forget(&mut self) {
-        self.known.clear();
+    fn clear(&mut self) {
+        self.by_key.clear();
         self.era_bytes = 0;
     }
 }
@@ -213,16 +218,16 @@ mod tests {
         batch
     }
 
-    fn write(cache: &StateCache, batch: &Batch) -> Edition {
+    fn write(cache: &StateCache, batch: &Batch) -> CacheVersion {
         cache.begin();
         cache.publish(batch);
-        cache.edition().expect("nothing is under way")
+        cache.version().expect("nothing is under way")
     }
 
     #[test]
-    fn a_row_that_was_asked_for_follows_what_is_written() {
+    fn cached_row_is_updated_by_writes() {
         let cache = StateCache::default();
-        let first = cache.edition().expect("nothing is under way");
+        let first = cache.version().expect("nothing is under way");
         cache.fill(first, b"k".to_vec(), value("v1"));
         assert_eq!(cache.get(first, b"k"), Some(value("v1")));
         let second = write(&cache, &put("k", "v2"));
@@ -234,25 +239,25 @@ mod tests {
     }
 
     #[test]
-    fn an_edition_is_over_once_a_write_begins() {
+    fn version_is_invalid_once_a_write_begins() {
         let cache = StateCache::default();
-        let first = cache.edition().expect("nothing is under way");
+        let first = cache.version().expect("nothing is under way");
         cache.fill(first, b"k".to_vec(), value("v1"));
         cache.begin();
-        assert_eq!(cache.edition(), None);
+        assert_eq!(cache.version(), None);
         assert_eq!(cache.get(first, b"k"), None);
         cache.fill(first, b"j".to_vec(), value("late"));
         cache.publish(&put("j", "new"));
-        let second = cache.edition().expect("nothing is under way");
+        let second = cache.version().expect("nothing is under way");
         assert_eq!(cache.get(first, b"k"), None, "of an edition that is over");
         cache.fill(first, b"j".to_vec(), value("later"));
         assert_eq!(cache.get(second, b"j"), None, "nobody asked for it");
     }
 
     #[test]
-    fn another_column_is_none_of_its_business() {
+    fn writes_to_other_columns_are_ignored() {
         let cache = StateCache::default();
-        let first = cache.edition().expect("nothing is under way");
+        let first = cache.version().expect("nothing is under way");
         cache.fill(first, b"k".to_vec(), value("v1"));
         let mut batch = Batch::new();
         batch.put(Column::Log, b"k".as_slice(), b"other".as_slice());
@@ -261,9 +266,9 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_used_is_forgotten_and_what_is_used_stays() {
+    fn unused_rows_are_evicted_and_used_rows_stay() {
         let cache = StateCache::default();
-        let edition = cache.edition().expect("nothing is under way");
+        let edition = cache.version().expect("nothing is under way");
         cache.fill(edition, b"used".to_vec(), value("v"));
         cache.fill(edition, b"unused".to_vec(), value("v"));
         for number in 0..STATE_CACHE_BYTES / ROW_OVERHEAD_BYTES {
@@ -274,9 +279,9 @@ mod tests {
         let edition = write(&cache, &put("used", "and grown"));
         assert_eq!(cache.get(edition, b"used"), Some(value("and grown")));
         let rows = cache.rows.lock();
-        let bytes: usize = rows.known.iter().map(|(key, row)| cost(key, row.value.as_ref())).sum();
+        let bytes: usize = rows.by_key.iter().map(|(key, row)| cost(key, row.value.as_ref())).sum();
         assert!(bytes <= STATE_CACHE_BYTES + STATE_CACHE_BYTES / 4, "{bytes}");
-        let of_era = rows.known.iter().filter(|(_, row)| row.used == rows.era);
+        let of_era = rows.by_key.iter().filter(|(_, row)| row.last_used_era == rows.era);
         let of_era: usize = of_era.map(|(key, row)| cost(key, row.value.as_ref())).sum();
         assert_eq!(of_era, rows.era_bytes);
     }

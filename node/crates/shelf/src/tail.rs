@@ -45,7 +45,7 @@ impl LogEntry {
         self.head.len() + self.blob.as_ref().map_or(0, Bytes::len)
     }
 
-    fn shown(&self, with_blob: bool) -> Self {
+    fn clone_for_reader(&self, with_blob: bool) -> Self {
         Self {
             blob: self.blob.clone().filter(|_| with_blob),
             ..self.clone()
@@ -128,7 +128,7 @@ impl Tail {
         let mut index = from;
         while index < to {
             let Some(entry) = self.get(index) else { break };
-            let entry = entry.shown(with_blobs);
+            let entry = entry.clone_for_reader(with_blobs);
             if !budget.admit(entry.bytes()) {
                 break;
             }
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_is_bounded_and_never_empty() {
+    fn read_respects_the_budget_but_returns_at_least_one_entry() {
         let mut tail = Tail::default();
         (1..=4).for_each(|index| tail.push(entry(index, 100), index));
         assert_eq!(indexes(&tail, 0), [1]);

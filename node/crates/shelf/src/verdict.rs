@@ -58,7 +58,7 @@ impl Verdict {
         }
     }
 
-    fn of(class: ErrorClass) -> Self {
+    fn from_class(class: ErrorClass) -> Self {
         match class {
             ErrorClass::Link => Self::LinkDown,
             ErrorClass::Stalled => Self::Hanging,
@@ -78,22 +78,22 @@ impl fmt::Display for Verdict {
 
 /// An event in the history of a shelf's failure and recovery.
 #[derive(Clone, Debug)]
-pub enum Trial {
+pub enum RecoveryEvent {
     /// The shelf failed while it was open.
     Failed(ShelfError),
     /// It was examined.
-    Looked(Examination),
+    Examined(Examination),
     /// It could not be opened.
-    NotOpened(ShelfError),
+    OpenFailed(ShelfError),
     /// It was opened.
     Opened(RestartVerdict),
 }
 
 /// The next action for a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Next {
+pub enum NextAction {
     /// Examine it, at increasing intervals.
-    Look,
+    Examine,
     /// Open it.
     Open,
     /// It is open and has what it acknowledged: use it.
@@ -108,37 +108,43 @@ pub struct Judgement {
     /// The diagnosis.
     pub verdict: Verdict,
     /// The next action.
-    pub next: Next,
+    pub next: NextAction,
     /// The evidence that decided, for an administrator.
-    pub because: String,
+    pub reason: String,
 }
 
 /// Judges a shelf by the incidents of its last openings, and by all events since it was last healthy, in order.
 #[must_use]
-pub fn judge(incidents: &[Incident], trials: &[Trial]) -> Judgement {
-    let case = Evidence { incidents, trials };
+pub fn judge(incidents: &[Incident], trials: &[RecoveryEvent]) -> Judgement {
+    let evidence = Evidence { incidents, trials };
     match trials.last() {
         // In use, and it misreads.
-        None if !incidents.is_empty() => case.misreading(),
-        None => judged(Verdict::Unknown, Next::Look, "nothing was tried yet"),
-        Some(Trial::Failed(error)) => judged(Verdict::of(error.class()), Next::Look, error.to_string()),
-        Some(Trial::Looked(found)) => case.looked(found),
-        Some(Trial::NotOpened(error)) => case.not_opened(error),
-        Some(Trial::Opened(found)) if found.is_sound() => {
-            let because = case
-                .last_trouble()
+        None if !incidents.is_empty() => evidence.judge_misreads(),
+        None => new_judgement(Verdict::Unknown, NextAction::Examine, "nothing was tried yet"),
+        Some(RecoveryEvent::Failed(error)) => new_judgement(
+            Verdict::from_class(error.class()),
+            NextAction::Examine,
+            error.to_string(),
+        ),
+        Some(RecoveryEvent::Examined(found)) => evidence.judge_examination(found),
+        Some(RecoveryEvent::OpenFailed(error)) => evidence.judge_failed_open(error),
+        Some(RecoveryEvent::Opened(found)) if found.is_trusted() => {
+            let because = evidence
+                .last_problem()
                 .unwrap_or_else(|| "it has what it acknowledged".to_owned());
-            judged(case.passing(), Next::Use, because)
+            new_judgement(evidence.transient_verdict(), NextAction::Use, because)
         }
-        Some(Trial::Opened(found)) => judged(case.damage(), Next::GiveUp, found.to_string()),
+        Some(RecoveryEvent::Opened(found)) => {
+            new_judgement(evidence.damage_verdict(), NextAction::GiveUp, found.to_string())
+        }
     }
 }
 
-fn judged(verdict: Verdict, next: Next, because: impl Into<String>) -> Judgement {
+fn new_judgement(verdict: Verdict, next: NextAction, because: impl Into<String>) -> Judgement {
     Judgement {
         verdict,
         next,
-        because: because.into(),
+        reason: because.into(),
     }
 }
 
@@ -155,34 +161,34 @@ fn is_recurring<'e>(last: &ShelfError, errors: impl Iterator<Item = &'e ShelfErr
 
 struct Evidence<'c> {
     incidents: &'c [Incident],
-    trials: &'c [Trial],
+    trials: &'c [RecoveryEvent],
 }
 
 impl Evidence<'_> {
     /// Judges a shelf that misreads but is still in use.
-    fn misreading(&self) -> Judgement {
+    fn judge_misreads(&self) -> Judgement {
         let lasting = |incident: &&Incident| incident.outcome == Reread::WrongEachTime;
         let worst = self.incidents.iter().rev().find(lasting);
-        let verdict = worst.map_or(Verdict::TransientLink, |_| self.damage());
+        let verdict = worst.map_or(Verdict::TransientLink, |_| self.damage_verdict());
         let because = worst
             .or(self.incidents.last())
             .map(|incident| incident.error.to_string());
-        judged(verdict, Next::Use, because.unwrap_or_default())
+        new_judgement(verdict, NextAction::Use, because.unwrap_or_default())
     }
 
     /// Returns the damage that has failed one opening after another. A failing link may give the same error text, so a failure
     /// counts only if the next examination found no problem.
-    fn settled_damage(&self) -> Option<String> {
+    fn recurring_damage(&self) -> Option<String> {
         let is_fine_next = |at: usize| {
             let mut later = self.trials.iter().skip(at + 1);
             let next = later.find_map(|trial| match trial {
-                Trial::Looked(found) => Some(found.is_fine()),
+                RecoveryEvent::Examined(found) => Some(found.all_passed()),
                 _ => None,
             });
             next == Some(true)
         };
         let failures = self.trials.iter().enumerate().filter_map(|(at, trial)| match trial {
-            Trial::Failed(error) => Some((error, is_fine_next(at))),
+            RecoveryEvent::Failed(error) => Some((error, is_fine_next(at))),
             _ => None,
         });
         let (last, _) = failures.clone().next_back()?;
@@ -200,19 +206,21 @@ impl Evidence<'_> {
     /// uncached read gave this mismatch. Or it failed two openings in use and nothing else was ever wrong, which covers
     /// compactions, since they read only once.
     fn is_confirmed(&self, error: &ShelfError) -> bool {
-        let Some(mismatch) = Mismatch::of(error) else {
+        let Some(mismatch) = Mismatch::from_error(error) else {
             return false;
         };
         let (mut same, mut is_all) = (0, !self.has_misread());
         for trial in self.trials {
             match trial {
-                Trial::Failed(other) | Trial::NotOpened(other) if Mismatch::of(other).as_ref() == Some(&mismatch) => {
+                RecoveryEvent::Failed(other) | RecoveryEvent::OpenFailed(other)
+                    if Mismatch::from_error(other).as_ref() == Some(&mismatch) =>
+                {
                     same += 1;
-                    is_all &= matches!(trial, Trial::Failed(_));
+                    is_all &= matches!(trial, RecoveryEvent::Failed(_));
                 }
-                Trial::Failed(_) | Trial::NotOpened(_) => is_all = false,
-                Trial::Looked(found) => is_all &= found.is_fine(),
-                Trial::Opened(_) => {}
+                RecoveryEvent::Failed(_) | RecoveryEvent::OpenFailed(_) => is_all = false,
+                RecoveryEvent::Examined(found) => is_all &= found.all_passed(),
+                RecoveryEvent::Opened(_) => {}
             }
         }
         same > 1 && (is_all || self.was_wrong_each_time(error))
@@ -220,27 +228,27 @@ impl Evidence<'_> {
 
     /// Whether `error` is a checksum mismatch that every uncached read gave.
     fn was_wrong_each_time(&self, error: &ShelfError) -> bool {
-        let mismatch = Mismatch::of(error);
+        let mismatch = Mismatch::from_error(error);
         let is_same = |incident: &Incident| {
-            incident.outcome == Reread::WrongEachTime && Mismatch::of(&incident.error) == mismatch
+            incident.outcome == Reread::WrongEachTime && Mismatch::from_error(&incident.error) == mismatch
         };
         mismatch.is_some() && self.incidents.iter().any(is_same)
     }
 
-    fn looked(&self, found: &Examination) -> Judgement {
+    fn judge_examination(&self, found: &Examination) -> Judgement {
         use ErrorClass as E;
-        if found.is_fine() {
+        if found.all_passed() {
             // An examination reads only some files, and the damage may be elsewhere.
-            if let Some(text) = self.settled_damage() {
-                return judged(self.damage(), Next::GiveUp, text);
+            if let Some(text) = self.recurring_damage() {
+                return new_judgement(self.damage_verdict(), NextAction::GiveUp, text);
             }
             let because = self
-                .last_trouble()
+                .last_problem()
                 .unwrap_or_else(|| "the examination found no problem".to_owned());
-            return judged(self.passing(), Next::Open, because);
+            return new_judgement(self.transient_verdict(), NextAction::Open, because);
         }
         // A class that can explain the others comes first.
-        let telling = [
+        let by_priority = [
             E::Newer,
             E::Stalled,
             E::Link,
@@ -249,48 +257,55 @@ impl Evidence<'_> {
             E::Medium,
             E::Refused,
         ];
-        let finding = telling.into_iter().find_map(|class| found.first_of(class));
+        let finding = by_priority.into_iter().find_map(|class| found.first_of(class));
         let because = finding.map_or_else(|| "the examination failed".to_owned(), Finding::to_string);
         match finding.and_then(Finding::class) {
             // A dead link may give the same error as a bad disk. But then every step fails, whereas a bad disk has readable
             // parts.
-            Some(E::Medium) if found.nothing_works() => judged(Verdict::LinkDown, Next::Look, because),
-            Some(E::Medium) if self.has_settled(found) => judged(self.damage(), Next::GiveUp, because),
-            class => judged(class.map_or(Verdict::Unknown, Verdict::of), Next::Look, because),
+            Some(E::Medium) if found.all_failed() => new_judgement(Verdict::LinkDown, NextAction::Examine, because),
+            Some(E::Medium) if self.is_stable_result(found) => {
+                new_judgement(self.damage_verdict(), NextAction::GiveUp, because)
+            }
+            class => new_judgement(
+                class.map_or(Verdict::Unknown, Verdict::from_class),
+                NextAction::Examine,
+                because,
+            ),
         }
     }
 
     /// Whether the last consecutive examinations found exactly this result, and outnumber those that found other problems. An
     /// intermittent link fails a different step each time.
-    fn has_settled(&self, found: &Examination) -> bool {
-        let is_alike = |trial: &&Trial| matches!(trial, Trial::Looked(look) if look.troubled().eq(found.troubled()));
+    fn is_stable_result(&self, found: &Examination) -> bool {
+        let is_alike = |trial: &&RecoveryEvent| matches!(trial, RecoveryEvent::Examined(look) if look.failed_steps().eq(found.failed_steps()));
         let alike = self.trials.iter().rev().take_while(is_alike).count();
-        let troubled = |trial: &&Trial| matches!(trial, Trial::Looked(look) if !look.is_fine());
-        let others = self.trials.iter().filter(troubled).count() - alike;
+        let has_failures =
+            |trial: &&RecoveryEvent| matches!(trial, RecoveryEvent::Examined(look) if !look.all_passed());
+        let others = self.trials.iter().filter(has_failures).count() - alike;
         alike >= SAME_DAMAGE_MAX && alike > others
     }
 
-    fn not_opened(&self, error: &ShelfError) -> Judgement {
+    fn judge_failed_open(&self, error: &ShelfError) -> Judgement {
         let text = error.to_string();
         if !matches!(error.class(), ErrorClass::Medium | ErrorClass::Bug) {
-            return judged(Verdict::of(error.class()), Next::Look, text);
+            return new_judgement(Verdict::from_class(error.class()), NextAction::Examine, text);
         }
         // The series may include clean examinations between opens that fail alike. Any other event ends it.
         let series = self.trials.iter().rev().take_while(|trial| match trial {
-            Trial::NotOpened(other) => other.class() == error.class(),
-            Trial::Looked(found) => found.is_fine(),
-            Trial::Failed(_) | Trial::Opened(_) => false,
+            RecoveryEvent::OpenFailed(other) => other.class() == error.class(),
+            RecoveryEvent::Examined(found) => found.all_passed(),
+            RecoveryEvent::Failed(_) | RecoveryEvent::Opened(_) => false,
         });
         let errors = series.filter_map(|trial| match trial {
-            Trial::NotOpened(error) => Some(error),
+            RecoveryEvent::OpenFailed(error) => Some(error),
             _ => None,
         });
         // The last few are enough if they are all the same.
-        let settles = |count| is_recurring(error, errors.clone().take(count), count);
-        if self.is_confirmed(error) || settles(SAME_DAMAGE_MAX) || settles(errors.clone().count()) {
-            return judged(self.damage(), Next::GiveUp, text);
+        let recurs = |count| is_recurring(error, errors.clone().take(count), count);
+        if self.is_confirmed(error) || recurs(SAME_DAMAGE_MAX) || recurs(errors.clone().count()) {
+            return new_judgement(self.damage_verdict(), NextAction::GiveUp, text);
         }
-        judged(Verdict::Unknown, Next::Look, text)
+        new_judgement(Verdict::Unknown, NextAction::Examine, text)
     }
 
     /// Whether a failed read was right when it was repeated.
@@ -300,7 +315,7 @@ impl Evidence<'_> {
     }
 
     /// Attributes permanent damage to the link or to the disk.
-    fn damage(&self) -> Verdict {
+    fn damage_verdict(&self) -> Verdict {
         if self.has_misread() || self.link_was_bad() {
             Verdict::DamagedInFlight
         } else {
@@ -309,10 +324,10 @@ impl Evidence<'_> {
     }
 
     /// The verdict for a problem that has passed.
-    fn passing(&self) -> Verdict {
+    fn transient_verdict(&self) -> Verdict {
         let last = self.trials.iter().rev().find_map(|trial| match trial {
-            Trial::Failed(error) | Trial::NotOpened(error) => Some(error),
-            Trial::Looked(_) | Trial::Opened(_) => None,
+            RecoveryEvent::Failed(error) | RecoveryEvent::OpenFailed(error) => Some(error),
+            RecoveryEvent::Examined(_) | RecoveryEvent::Opened(_) => None,
         });
         // An examination reads no table, so nothing has shown that block to be right.
         if last.is_some_and(|error| self.was_wrong_each_time(error)) {
@@ -324,30 +339,30 @@ impl Evidence<'_> {
         match last.map(ShelfError::class) {
             // The read failed once, and now succeeds.
             Some(ErrorClass::Medium) | None => Verdict::TransientLink,
-            Some(class) => Verdict::of(class),
+            Some(class) => Verdict::from_class(class),
         }
     }
 
     fn link_was_bad(&self) -> bool {
         self.trials.iter().any(|trial| match trial {
-            Trial::Failed(error) | Trial::NotOpened(error) => error.class() == ErrorClass::Link,
-            Trial::Looked(found) => {
-                let is_cut_off = found.nothing_works() && found.first_of(ErrorClass::Permission).is_none();
+            RecoveryEvent::Failed(error) | RecoveryEvent::OpenFailed(error) => error.class() == ErrorClass::Link,
+            RecoveryEvent::Examined(found) => {
+                let is_cut_off = found.all_failed() && found.first_of(ErrorClass::Permission).is_none();
                 is_cut_off || found.first_of(ErrorClass::Link).is_some()
             }
-            Trial::Opened(_) => false,
+            RecoveryEvent::Opened(_) => false,
         })
     }
 
-    fn last_trouble(&self) -> Option<String> {
+    fn last_problem(&self) -> Option<String> {
         self.trials.iter().rev().find_map(|trial| match trial {
-            Trial::Failed(error) | Trial::NotOpened(error) => Some(error.to_string()),
-            Trial::Looked(found) => found
+            RecoveryEvent::Failed(error) | RecoveryEvent::OpenFailed(error) => Some(error.to_string()),
+            RecoveryEvent::Examined(found) => found
                 .findings
                 .iter()
                 .find(|finding| finding.class().is_some())
                 .map(Finding::to_string),
-            Trial::Opened(_) => None,
+            RecoveryEvent::Opened(_) => None,
         })
     }
 }
@@ -365,46 +380,46 @@ mod tests {
     }
 
     /// An examination in which only the last step failed, with this error.
-    fn look(class: ErrorClass, text: &str) -> Trial {
+    fn failed_examination(class: ErrorClass, text: &str) -> RecoveryEvent {
         let finding = |trouble| Finding {
             step: "read a file".to_owned(),
-            trouble,
+            error: trouble,
         };
-        Trial::Looked(Examination {
+        RecoveryEvent::Examined(Examination {
             findings: vec![finding(None), finding(Some((class, text.to_owned())))],
         })
     }
 
-    fn fine() -> Trial {
+    fn clean_examination() -> RecoveryEvent {
         let finding = Finding {
             step: "read a file".to_owned(),
-            trouble: None,
+            error: None,
         };
-        Trial::Looked(Examination {
+        RecoveryEvent::Examined(Examination {
             findings: vec![finding],
         })
     }
 
-    fn outcome(trials: &[Trial]) -> (Verdict, Next) {
+    fn outcome(trials: &[RecoveryEvent]) -> (Verdict, NextAction) {
         let judgement = judge(&[], trials);
         (judgement.verdict, judgement.next)
     }
 
     #[test]
-    fn a_link_that_comes_back_is_transient_and_the_shelf_is_used_again() {
+    fn recovered_link_is_transient_and_the_shelf_is_reused() {
         let cut = || error(ErrorClass::Link, "transport endpoint is not connected");
-        let mut trials = vec![Trial::Failed(cut())];
-        assert_eq!(outcome(&trials), (Verdict::LinkDown, Next::Look));
-        trials.push(look(ErrorClass::Link, "two readings differ"));
-        assert_eq!(outcome(&trials), (Verdict::LinkDown, Next::Look));
-        trials.push(fine());
-        assert_eq!(outcome(&trials), (Verdict::TransientLink, Next::Open));
-        trials.push(Trial::Opened(RestartVerdict::Intact { mark: 3, recovered: 4 }));
-        assert_eq!(outcome(&trials), (Verdict::TransientLink, Next::Use));
+        let mut trials = vec![RecoveryEvent::Failed(cut())];
+        assert_eq!(outcome(&trials), (Verdict::LinkDown, NextAction::Examine));
+        trials.push(failed_examination(ErrorClass::Link, "two readings differ"));
+        assert_eq!(outcome(&trials), (Verdict::LinkDown, NextAction::Examine));
+        trials.push(clean_examination());
+        assert_eq!(outcome(&trials), (Verdict::TransientLink, NextAction::Open));
+        trials.push(RecoveryEvent::Opened(RestartVerdict::Intact { mark: 3, recovered: 4 }));
+        assert_eq!(outcome(&trials), (Verdict::TransientLink, NextAction::Use));
     }
 
     #[test]
-    fn misreads_of_a_shelf_in_use_are_the_links_unless_something_is_wrong_each_time() {
+    fn misreads_in_use_blame_the_link_unless_every_retry_fails() {
         let incident = |outcome| Incident {
             number: 1,
             at: std::time::SystemTime::now(),
@@ -415,7 +430,7 @@ mod tests {
         let (passing, lasting) = (incident(Reread::RightAt(2)), incident(Reread::WrongEachTime));
         let verdict = |incidents: &[Incident]| {
             let judged = judge(incidents, &[]);
-            assert_eq!(judged.next, Next::Use);
+            assert_eq!(judged.next, NextAction::Use);
             judged.verdict
         };
         assert_eq!(verdict(std::slice::from_ref(&passing)), Verdict::TransientLink);
@@ -424,65 +439,89 @@ mod tests {
     }
 
     #[test]
-    fn damage_that_is_the_same_each_time_is_the_mediums() {
-        let mismatch = || Trial::NotOpened(error(ErrorClass::Medium, "checksum mismatch in 000012.sst"));
-        let mut trials = vec![fine(), mismatch(), fine(), mismatch(), fine()];
-        assert_eq!(outcome(&trials).1, Next::Open);
+    fn identical_recurring_damage_is_media_damage() {
+        let mismatch = || RecoveryEvent::OpenFailed(error(ErrorClass::Medium, "checksum mismatch in 000012.sst"));
+        let mut trials = vec![
+            clean_examination(),
+            mismatch(),
+            clean_examination(),
+            mismatch(),
+            clean_examination(),
+        ];
+        assert_eq!(outcome(&trials).1, NextAction::Open);
         trials.push(mismatch());
-        assert_eq!(outcome(&trials), (Verdict::MediaDamage, Next::GiveUp));
+        assert_eq!(outcome(&trials), (Verdict::MediaDamage, NextAction::GiveUp));
         // After an earlier link error, the data may have been corrupted while it was written.
-        trials.insert(0, look(ErrorClass::Link, "other bytes came back than were written"));
-        assert_eq!(outcome(&trials), (Verdict::DamagedInFlight, Next::GiveUp));
+        trials.insert(
+            0,
+            failed_examination(ErrorClass::Link, "the bytes read back differ from those written"),
+        );
+        assert_eq!(outcome(&trials), (Verdict::DamagedInFlight, NextAction::GiveUp));
     }
 
     #[test]
-    fn several_damaged_places_that_take_turns_are_the_mediums() {
-        let opened = || Trial::Opened(RestartVerdict::CleanStop);
-        let at_opening = |error| vec![fine(), Trial::NotOpened(error)];
-        let in_use = |error| vec![opened(), Trial::Failed(error), fine()];
+    fn alternating_damaged_areas_are_media_damage() {
+        let opened = || RecoveryEvent::Opened(RestartVerdict::CleanStop);
+        let at_opening = |error| vec![clean_examination(), RecoveryEvent::OpenFailed(error)];
+        let in_use = |error| vec![opened(), RecoveryEvent::Failed(error), clean_examination()];
         for round in [&at_opening as &dyn Fn(_) -> _, &in_use] {
             let next_after = |rounds: usize| {
                 let errors = (0..rounds).map(|at| error(ErrorClass::Medium, &format!("mismatch in {}.sst", at % 3)));
                 outcome(&errors.flat_map(round).collect::<Vec<_>>()).1
             };
-            assert_eq!((1..30).find(|rounds| next_after(*rounds) == Next::GiveUp), Some(8));
+            assert_eq!(
+                (1..30).find(|rounds| next_after(*rounds) == NextAction::GiveUp),
+                Some(8)
+            );
         }
     }
 
     #[test]
-    fn damage_that_changes_is_not_believed() {
+    fn varying_errors_are_not_treated_as_damage() {
         let trials: Vec<_> = (0..20)
             .flat_map(|number| {
                 [
-                    fine(),
-                    Trial::NotOpened(error(ErrorClass::Medium, &format!("mismatch {number}"))),
+                    clean_examination(),
+                    RecoveryEvent::OpenFailed(error(ErrorClass::Medium, &format!("mismatch {number}"))),
                 ]
             })
             .collect();
-        assert_eq!(outcome(&trials).1, Next::Look);
+        assert_eq!(outcome(&trials).1, NextAction::Examine);
     }
 
     #[test]
-    fn an_error_on_everything_is_the_links_and_on_one_file_the_mediums() {
-        let one = || look(ErrorClass::Medium, "input/output error");
-        assert_eq!(outcome(&[one(), one()]), (Verdict::Unknown, Next::Look));
-        assert_eq!(outcome(&[one(), one(), one()]), (Verdict::MediaDamage, Next::GiveUp));
-        let Trial::Looked(mut all) = one() else { unreachable!() };
+    fn errors_on_all_steps_blame_the_link_and_on_one_file_the_medium() {
+        let one = || failed_examination(ErrorClass::Medium, "input/output error");
+        assert_eq!(outcome(&[one(), one()]), (Verdict::Unknown, NextAction::Examine));
+        assert_eq!(
+            outcome(&[one(), one(), one()]),
+            (Verdict::MediaDamage, NextAction::GiveUp)
+        );
+        let RecoveryEvent::Examined(mut all) = one() else {
+            unreachable!()
+        };
         all.findings.remove(0);
-        let all = vec![Trial::Looked(all); 9];
-        assert_eq!(outcome(&all), (Verdict::LinkDown, Next::Look));
+        let all = vec![RecoveryEvent::Examined(all); 9];
+        assert_eq!(outcome(&all), (Verdict::LinkDown, NextAction::Examine));
     }
 
     #[test]
-    fn a_row_that_ends_opening_after_opening_is_damage() {
-        let failed = || Trial::Failed(error(ErrorClass::Medium, "checksum mismatch in 000012.sst"));
-        let opened = || Trial::Opened(RestartVerdict::CleanStop);
-        let mut trials = vec![failed(), fine(), opened(), failed(), fine(), opened()];
-        assert_eq!(outcome(&trials).1, Next::Use);
+    fn row_that_fails_successive_openings_is_damage() {
+        let failed = || RecoveryEvent::Failed(error(ErrorClass::Medium, "checksum mismatch in 000012.sst"));
+        let opened = || RecoveryEvent::Opened(RestartVerdict::CleanStop);
+        let mut trials = vec![
+            failed(),
+            clean_examination(),
+            opened(),
+            failed(),
+            clean_examination(),
+            opened(),
+        ];
+        assert_eq!(outcome(&trials).1, NextAction::Use);
         trials.push(failed());
-        assert_eq!(outcome(&trials).1, Next::Look);
-        trials.push(fine());
-        assert_eq!(outcome(&trials), (Verdict::MediaDamage, Next::GiveUp));
+        assert_eq!(outcome(&trials).1, NextAction::Examine);
+        trials.push(clean_examination());
+        assert_eq!(outcome(&trials), (Verdict::MediaDamage, NextAction::GiveUp));
     }
 
     fn mismatch(operation: &'static str, computed: u32, offset: u32) -> ShelfError {
@@ -494,86 +533,119 @@ mod tests {
     }
 
     /// The outcome if every reading has given the error `steady`.
-    fn outcome_after(steady: &ShelfError, trials: &[Trial]) -> (Verdict, Next) {
+    fn outcome_after(steady: &ShelfError, trials: &[RecoveryEvent]) -> (Verdict, NextAction) {
         let incidents = crate::incident::Incidents::default();
-        incidents.note(Column::State, steady.clone(), Reread::WrongEachTime);
+        incidents.record(Column::State, steady.clone(), Reread::WrongEachTime);
         let judgement = judge(&incidents.after(0), trials);
         (judgement.verdict, judgement.next)
     }
 
     #[test]
-    fn the_same_checksum_at_the_same_place_after_a_reopening_is_damage() {
+    fn same_checksum_mismatch_after_reopening_is_damage() {
         let (first, again) = (mismatch("scan", 8, 0), mismatch("read", 8, 0));
-        let opened = Trial::Opened(RestartVerdict::CleanStop);
-        let back = [Trial::Failed(first.clone()), fine(), opened];
-        assert_eq!(outcome_after(&first, &back), (Verdict::Unknown, Next::Use));
-        let ends_with = |error: &ShelfError| [&back[..], &[Trial::Failed(error.clone()), fine()]].concat();
-        let damage = (Verdict::MediaDamage, Next::GiveUp);
+        let opened = RecoveryEvent::Opened(RestartVerdict::CleanStop);
+        let back = [RecoveryEvent::Failed(first.clone()), clean_examination(), opened];
+        assert_eq!(outcome_after(&first, &back), (Verdict::Unknown, NextAction::Use));
+        let ends_with =
+            |error: &ShelfError| [&back[..], &[RecoveryEvent::Failed(error.clone()), clean_examination()]].concat();
+        let damage = (Verdict::MediaDamage, NextAction::GiveUp);
         assert_eq!(outcome_after(&again, &ends_with(&again)), damage);
-        let not_opened = [&back[..2], &[Trial::NotOpened(again.clone())]].concat();
+        let not_opened = [&back[..2], &[RecoveryEvent::OpenFailed(again.clone())]].concat();
         assert_eq!(outcome_after(&first, &not_opened), damage);
 
         for other in [mismatch("scan", 9, 0), mismatch("scan", 8, 4096)] {
-            assert_eq!(outcome_after(&other, &ends_with(&other)).1, Next::Open, "{other}");
+            assert_eq!(outcome_after(&other, &ends_with(&other)).1, NextAction::Open, "{other}");
         }
         assert_eq!(outcome(&ends_with(&again)), damage, "as two compactions report it");
     }
 
     #[test]
     fn a_link_that_flips_the_same_bit_twice_by_chance_is_not_damage() {
-        let opened = || Trial::Opened(RestartVerdict::CleanStop);
-        let in_use = |computed| [opened(), Trial::Failed(mismatch("write batch", computed, 0)), fine()];
-        assert_eq!(outcome(&[8, 9, 8].map(in_use).concat()).1, Next::Open);
-        let at_opening = |computed| [fine(), Trial::NotOpened(mismatch("open database", computed, 0))];
-        assert_eq!(outcome(&[8, 8].map(at_opening).concat()).1, Next::Look);
+        let opened = || RecoveryEvent::Opened(RestartVerdict::CleanStop);
+        let in_use = |computed| {
+            [
+                opened(),
+                RecoveryEvent::Failed(mismatch("write batch", computed, 0)),
+                clean_examination(),
+            ]
+        };
+        assert_eq!(outcome(&[8, 9, 8].map(in_use).concat()).1, NextAction::Open);
+        let at_opening = |computed| {
+            [
+                clean_examination(),
+                RecoveryEvent::OpenFailed(mismatch("open database", computed, 0)),
+            ]
+        };
+        assert_eq!(outcome(&[8, 8].map(at_opening).concat()).1, NextAction::Examine);
     }
 
     #[test]
-    fn a_link_that_fails_in_the_words_of_a_damage_is_told_by_the_next_look() {
-        let failed = || Trial::Failed(error(ErrorClass::Medium, "input/output error in 000012.sst"));
-        let mut all = look(ErrorClass::Medium, "input/output error");
-        let Trial::Looked(found) = &mut all else { unreachable!() };
-        found.findings.remove(0);
-        let round = || [failed(), all.clone(), fine(), Trial::Opened(RestartVerdict::CleanStop)];
-        let mut trials: Vec<_> = (0..9).flat_map(|_| round()).collect();
-        assert_eq!(outcome(&trials), (Verdict::TransientLink, Next::Use));
-        trials.extend([failed(), fine()]);
-        assert_eq!(outcome(&trials), (Verdict::TransientLink, Next::Open));
-    }
-
-    #[test]
-    fn a_shelf_of_a_newer_program_waits_for_it_whatever_else_is_wrong() {
-        let text = "the shelf is at level 2, which needs holdfast 0.3.0 or later";
-        let damage = || Trial::NotOpened(error(ErrorClass::Medium, "checksum mismatch"));
-        let Trial::Looked(mut found) = look(ErrorClass::Medium, "mismatch") else {
+    fn next_examination_exposes_a_link_failure_that_resembles_damage() {
+        let failed = || RecoveryEvent::Failed(error(ErrorClass::Medium, "input/output error in 000012.sst"));
+        let mut all = failed_examination(ErrorClass::Medium, "input/output error");
+        let RecoveryEvent::Examined(found) = &mut all else {
             unreachable!()
         };
-        let Trial::Looked(newer) = look(ErrorClass::Newer, text) else {
+        found.findings.remove(0);
+        let round = || {
+            [
+                failed(),
+                all.clone(),
+                clean_examination(),
+                RecoveryEvent::Opened(RestartVerdict::CleanStop),
+            ]
+        };
+        let mut trials: Vec<_> = (0..9).flat_map(|_| round()).collect();
+        assert_eq!(outcome(&trials), (Verdict::TransientLink, NextAction::Use));
+        trials.extend([failed(), clean_examination()]);
+        assert_eq!(outcome(&trials), (Verdict::TransientLink, NextAction::Open));
+    }
+
+    #[test]
+    fn newer_program_verdict_overrides_other_symptoms() {
+        let text = "the shelf is at level 2, which needs holdfast 0.3.0 or later";
+        let damage = || RecoveryEvent::OpenFailed(error(ErrorClass::Medium, "checksum mismatch"));
+        let RecoveryEvent::Examined(mut found) = failed_examination(ErrorClass::Medium, "mismatch") else {
+            unreachable!()
+        };
+        let RecoveryEvent::Examined(newer) = failed_examination(ErrorClass::Newer, text) else {
             unreachable!()
         };
         found.findings.extend(newer.findings);
-        for last in [Trial::NotOpened(error(ErrorClass::Newer, text)), Trial::Looked(found)] {
+        for last in [
+            RecoveryEvent::OpenFailed(error(ErrorClass::Newer, text)),
+            RecoveryEvent::Examined(found),
+        ] {
             let trials: Vec<_> = (0..9).flat_map(|_| [damage(), last.clone()]).collect();
             let judgement = judge(&[], &trials);
-            assert_eq!((judgement.verdict, judgement.next), (Verdict::NewerProgram, Next::Look));
-            assert!(judgement.because.ends_with(text), "{}", judgement.because);
+            assert_eq!(
+                (judgement.verdict, judgement.next),
+                (Verdict::NewerProgram, NextAction::Examine)
+            );
+            assert!(judgement.reason.ends_with(text), "{}", judgement.reason);
         }
     }
 
     #[test]
-    fn what_the_system_says_is_said_on() {
+    fn operating_system_errors_are_reflected_in_the_verdict() {
         for (class, verdict) in [
             (ErrorClass::Full, Verdict::NoSpace),
             (ErrorClass::Permission, Verdict::NoPermission),
             (ErrorClass::Stalled, Verdict::Hanging),
         ] {
             assert_eq!(
-                outcome(&[Trial::Failed(error(class, "as it is"))]),
-                (verdict, Next::Look)
+                outcome(&[RecoveryEvent::Failed(error(class, "as it is"))]),
+                (verdict, NextAction::Examine)
             );
-            assert_eq!(outcome(&[look(class, "as it is")]), (verdict, Next::Look));
+            assert_eq!(
+                outcome(&[failed_examination(class, "as it is")]),
+                (verdict, NextAction::Examine)
+            );
         }
-        assert_eq!(outcome(&[Trial::Looked(Examination::hanging())]).0, Verdict::Hanging);
+        assert_eq!(
+            outcome(&[RecoveryEvent::Examined(Examination::timed_out())]).0,
+            Verdict::Hanging
+        );
     }
 
     fn class() -> impl Strategy<Value = ErrorClass> {
@@ -592,24 +664,24 @@ mod tests {
         proptest::sample::select(all.to_vec())
     }
 
-    fn trial() -> impl Strategy<Value = Trial> {
+    fn trial() -> impl Strategy<Value = RecoveryEvent> {
         let text = proptest::sample::select(vec!["one", "two"]);
         prop_oneof![
-            (class(), text.clone()).prop_map(|(class, text)| Trial::Failed(error(class, text))),
-            (class(), text.clone()).prop_map(|(class, text)| look(class, text)),
-            (class(), text).prop_map(|(class, text)| Trial::NotOpened(error(class, text))),
-            Just(fine()),
-            Just(Trial::Opened(RestartVerdict::CleanStop)),
-            Just(Trial::Opened(RestartVerdict::NoMark { recovered: 1 })),
+            (class(), text.clone()).prop_map(|(class, text)| RecoveryEvent::Failed(error(class, text))),
+            (class(), text.clone()).prop_map(|(class, text)| failed_examination(class, text)),
+            (class(), text).prop_map(|(class, text)| RecoveryEvent::OpenFailed(error(class, text))),
+            Just(clean_examination()),
+            Just(RecoveryEvent::Opened(RestartVerdict::CleanStop)),
+            Just(RecoveryEvent::Opened(RestartVerdict::NoMark { recovered: 1 })),
         ]
     }
 
     /// How many trials had the same result as the last one, including itself.
-    fn same_as_last(trials: &[Trial]) -> usize {
-        let said = |trial: &Trial| match trial {
-            Trial::Failed(error) | Trial::NotOpened(error) => Some(error.to_string()),
-            Trial::Looked(found) => found.findings.last().map(Finding::to_string),
-            Trial::Opened(_) => None,
+    fn same_as_last(trials: &[RecoveryEvent]) -> usize {
+        let said = |trial: &RecoveryEvent| match trial {
+            RecoveryEvent::Failed(error) | RecoveryEvent::OpenFailed(error) => Some(error.to_string()),
+            RecoveryEvent::Examined(found) => found.findings.last().map(Finding::to_string),
+            RecoveryEvent::Opened(_) => None,
         };
         let last = trials.last().and_then(said);
         trials.iter().filter(|trial| said(trial) == last).count()
@@ -617,43 +689,43 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_shelf_is_given_up_for_the_same_damage_again_and_again_or_for_lost_writes(
+        fn shelf_is_given_up_only_for_recurring_damage_or_lost_writes(
             trials in proptest::collection::vec(trial(), 0..16),
         ) {
             let judgement = judge(&[], &trials);
-            prop_assert!(!judgement.because.is_empty());
-            let lost = matches!(trials.last(), Some(Trial::Opened(found)) if !found.is_sound());
+            prop_assert!(!judgement.reason.is_empty());
+            let lost = matches!(trials.last(), Some(RecoveryEvent::Opened(found)) if !found.is_trusted());
             match judgement.next {
-                Next::GiveUp => prop_assert!(lost || same_as_last(&trials) >= SAME_DAMAGE_MAX),
-                Next::Open => prop_assert!(matches!(trials.last(), Some(Trial::Looked(found)) if found.is_fine())),
-                Next::Use => prop_assert!(matches!(trials.last(), Some(Trial::Opened(found)) if found.is_sound())),
-                Next::Look => prop_assert!(!lost),
+                NextAction::GiveUp => prop_assert!(lost || same_as_last(&trials) >= SAME_DAMAGE_MAX),
+                NextAction::Open => prop_assert!(matches!(trials.last(), Some(RecoveryEvent::Examined(found)) if found.all_passed())),
+                NextAction::Use => prop_assert!(matches!(trials.last(), Some(RecoveryEvent::Opened(found)) if found.is_trusted())),
+                NextAction::Examine => prop_assert!(!lost),
             }
         }
 
         #[test]
-        fn a_shelf_that_only_its_link_troubles_is_never_given_up(
+        fn link_errors_alone_never_give_up_a_shelf(
             texts in proptest::collection::vec((0_u8..3, "[a-c]"), 1..32),
         ) {
             let trials: Vec<_> = texts.iter().map(|(kind, text)| match kind {
-                0 => Trial::Failed(error(ErrorClass::Link, text)),
-                1 => look(ErrorClass::Link, text),
-                _ => Trial::NotOpened(error(ErrorClass::Link, text)),
+                0 => RecoveryEvent::Failed(error(ErrorClass::Link, text)),
+                1 => failed_examination(ErrorClass::Link, text),
+                _ => RecoveryEvent::OpenFailed(error(ErrorClass::Link, text)),
             }).collect();
             let judgement = judge(&[], &trials);
-            prop_assert_eq!((judgement.verdict, judgement.next), (Verdict::LinkDown, Next::Look));
+            prop_assert_eq!((judgement.verdict, judgement.next), (Verdict::LinkDown, NextAction::Examine));
         }
     }
 
     #[test]
     fn misreads_before_the_damage_point_at_the_link() {
         let incidents = crate::incident::Incidents::default();
-        incidents.note(Column::State, error(ErrorClass::Medium, "mismatch"), Reread::RightAt(2));
-        let lost = Trial::Opened(RestartVerdict::LostAcknowledged { mark: 9, recovered: 5 });
+        incidents.record(Column::State, error(ErrorClass::Medium, "mismatch"), Reread::RightAt(2));
+        let lost = RecoveryEvent::Opened(RestartVerdict::LostAcknowledged { mark: 9, recovered: 5 });
         let judgement = judge(&incidents.after(0), std::slice::from_ref(&lost));
         assert_eq!(
             (judgement.verdict, judgement.next),
-            (Verdict::DamagedInFlight, Next::GiveUp)
+            (Verdict::DamagedInFlight, NextAction::GiveUp)
         );
         assert_eq!(judge(&[], &[lost]).verdict, Verdict::MediaDamage);
     }

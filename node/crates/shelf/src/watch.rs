@@ -34,12 +34,12 @@ struct Slots {
 }
 
 /// The calls in flight of one shelf.
-pub(crate) struct Watch {
+pub(crate) struct CallTracker {
     base: Instant,
     slots: Mutex<Slots>,
 }
 
-impl Watch {
+impl CallTracker {
     pub(crate) fn new() -> Arc<Self> {
         Arc::new(Self {
             base: Instant::now(),
@@ -76,7 +76,7 @@ impl Watch {
 
 /// Removes the call from the list when dropped.
 struct Call<'w> {
-    watch: &'w Watch,
+    watch: &'w CallTracker,
     id: u64,
     start: Arc<AtomicU64>,
 }
@@ -106,7 +106,7 @@ impl Drop for Call<'_> {
 /// An engine whose calls are listed while they run.
 pub(crate) struct WatchedEngine {
     pub(crate) engine: Arc<dyn Engine>,
-    pub(crate) watch: Arc<Watch>,
+    pub(crate) watch: Arc<CallTracker>,
 }
 
 impl Engine for WatchedEngine {
@@ -156,8 +156,8 @@ impl Engine for WatchedEngine {
         }))
     }
 
-    fn level_found(&self) -> LevelMark {
-        self.engine.level_found()
+    fn level_at_open(&self) -> LevelMark {
+        self.engine.level_at_open()
     }
 
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
@@ -169,17 +169,17 @@ impl Engine for WatchedEngine {
         self.engine.write_buffer_bytes()
     }
 
-    fn scan_once(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
+    fn scan_uncached(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         let call = self.watch.enter("scan");
         let mut rows = 0;
-        self.engine.scan_once(column, range, &mut |key, value| {
+        self.engine.scan_uncached(column, range, &mut |key, value| {
             call.visited(visit, &mut rows, key, value)
         })
     }
 
     /// Not watched, like the following methods: its duration grows with the shelf, and no client waits for it.
-    fn drop_page_cache(&self, file: Option<&str>, within: Duration) {
-        self.engine.drop_page_cache(file, within);
+    fn drop_page_cache(&self, file: Option<&str>, timeout: Duration) {
+        self.engine.drop_page_cache(file, timeout);
     }
 
     fn reclaim(&self) -> Result<bool, ShelfError> {
@@ -198,7 +198,7 @@ impl Engine for WatchedEngine {
 
 struct WatchedSnapshot {
     snapshot: Arc<dyn EngineSnapshot>,
-    watch: Arc<Watch>,
+    watch: Arc<CallTracker>,
     /// Keeps the engine counted as in use. Dropped after the snapshot.
     _engine: Arc<dyn Engine>,
 }
@@ -237,7 +237,7 @@ mod tests {
 
     #[test]
     fn the_oldest_call_is_the_one_reported_until_it_returns() {
-        let watch = Watch::new();
+        let watch = CallTracker::new();
         assert_eq!(watch.oldest(), None);
         let sync = watch.enter("sync log");
         let read = watch.enter("read");

@@ -10,7 +10,7 @@ pub(crate) struct WriteAheadLog {
     /// The first log of an opening has none.
     pub(crate) predecessor: Option<Predecessor>,
     /// RocksDB's sequence number of its last change; 0 if it has none.
-    pub(crate) last_change: u64,
+    pub(crate) last_sequence: u64,
 }
 
 /// The log before another one, as it was when that one was begun.
@@ -34,7 +34,7 @@ impl WriteAheadLog {
             }
             Record::Data(_) => {
                 let count = u32::from_le_bytes(*rest.first_chunk()?);
-                self.last_change = number.checked_add(count.into())?.saturating_sub(1);
+                self.last_sequence = number.checked_add(count.into())?.saturating_sub(1);
             }
         }
         Some(())

@@ -72,10 +72,10 @@ impl<D: Dns> Evaluation<'_, D> {
 
     /// Sections 4.3 to 4.5.
     async fn record_of(&self, domain: &str) -> Evaluated<Option<String>, D> {
-        if !is_name(domain) || !domain.contains('.') {
+        if !is_valid_name(domain) || !domain.contains('.') {
             return Ok(None);
         }
-        let mut texts = self.dns.texts(domain).await.map_err(Error::Temporary)?;
+        let mut texts = self.dns.txt_records(domain).await.map_err(Error::Temporary)?;
         texts.retain(|text| is_record(text));
         match &texts[..] {
             [_, _, ..] => Err(Invalid::SeveralRecords(domain.to_owned(), texts.len()).into()),
@@ -114,12 +114,12 @@ impl<D: Dns> Evaluation<'_, D> {
             }
             Mechanism::Mx(target, prefixes) => {
                 let target = self.target(target.as_ref(), domain).await?;
-                self.is_exchange(target, *prefixes).await
+                self.matches_mx(target, *prefixes).await
             }
             Mechanism::Ptr(target) => {
                 let target = self.target(target.as_ref(), domain).await?;
                 // A DNS failure is not an error here (section 5.5).
-                let Ok(mut names) = self.dns.names(client).await else {
+                let Ok(mut names) = self.dns.ptr_names(client).await else {
                     return Ok(false);
                 };
                 self.count_void(&names, &target)?;
@@ -131,7 +131,7 @@ impl<D: Dns> Evaluation<'_, D> {
     }
 
     async fn addresses(&mut self, name: String, is_ipv6: bool) -> Evaluated<Vec<IpAddr>, D> {
-        if !is_name(&name) {
+        if !is_valid_name(&name) {
             return Ok(Vec::new());
         }
         let addresses = self.dns.addresses(&name, is_ipv6).await.map_err(Error::Temporary)?;
@@ -139,19 +139,19 @@ impl<D: Dns> Evaluation<'_, D> {
         Ok(addresses)
     }
 
-    async fn is_exchange(&mut self, name: String, prefixes: Prefixes) -> Evaluated<bool, D> {
-        if !is_name(&name) {
+    async fn matches_mx(&mut self, name: String, prefixes: Prefixes) -> Evaluated<bool, D> {
+        if !is_valid_name(&name) {
             return Ok(false);
         }
         let client = self.sender.client;
-        let hosts = self.dns.exchanges(&name).await.map_err(Error::Temporary)?;
+        let hosts = self.dns.mx_hosts(&name).await.map_err(Error::Temporary)?;
         self.count_void(&hosts, &name)?;
         if hosts.len() > SPF_HOSTS_MAX {
             return Err(Invalid::TooManyExchanges(name).into());
         }
         for host in hosts {
             // A null MX names no host.
-            if !is_name(&host) {
+            if !is_valid_name(&host) {
                 continue;
             }
             let addresses = self.dns.addresses(&host, client.is_ipv6()).await;
@@ -177,7 +177,7 @@ impl<D: Dns> Evaluation<'_, D> {
 
     /// The value of `%{p}`. It prefers `domain`, and then names below it (section 7.3).
     async fn validated_name(&self, domain: &str) -> Option<String> {
-        let mut names = self.dns.names(self.sender.client).await.ok()?;
+        let mut names = self.dns.ptr_names(self.sender.client).await.ok()?;
         names.truncate(SPF_HOSTS_MAX);
         names.sort_by_key(|name| (name != domain, !is_within(name, domain)));
         self.first_validated(names).await
@@ -217,7 +217,7 @@ impl<D: Dns> Evaluation<'_, D> {
 }
 
 /// Whether `name` is a valid DNS name. An invalid name matches nothing and is not looked up (section 4.8).
-fn is_name(name: &str) -> bool {
+fn is_valid_name(name: &str) -> bool {
     name.split('.').all(|label| (1..=63).contains(&label.len()))
 }
 

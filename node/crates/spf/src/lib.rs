@@ -26,16 +26,16 @@ pub trait Dns: Sync {
     type Error: Send;
 
     /// The TXT records, each with its strings joined.
-    fn texts(&self, name: &str) -> impl Future<Output = Result<Vec<String>, Self::Error>> + Send;
+    fn txt_records(&self, name: &str) -> impl Future<Output = Result<Vec<String>, Self::Error>> + Send;
 
     /// The A records, or the AAAA records.
     fn addresses(&self, name: &str, is_ipv6: bool) -> impl Future<Output = Result<Vec<IpAddr>, Self::Error>> + Send;
 
     /// The hosts in the MX records. A null MX has an empty name.
-    fn exchanges(&self, name: &str) -> impl Future<Output = Result<Vec<String>, Self::Error>> + Send;
+    fn mx_hosts(&self, name: &str) -> impl Future<Output = Result<Vec<String>, Self::Error>> + Send;
 
     /// The names in the PTR records of an address.
-    fn names(&self, address: IpAddr) -> impl Future<Output = Result<Vec<String>, Self::Error>> + Send;
+    fn ptr_names(&self, address: IpAddr) -> impl Future<Output = Result<Vec<String>, Self::Error>> + Send;
 }
 
 /// The identity to check.

@@ -88,8 +88,8 @@ impl<'t> MacroString<'t> {
     }
 
     pub(crate) fn uses(&self, variable: Variable) -> bool {
-        let is_it = |piece: &Piece<'_>| matches!(piece, Piece::Macro(it) if it.variable == variable);
-        self.0.iter().any(is_it)
+        let uses_variable = |piece: &Piece<'_>| matches!(piece, Piece::Macro(it) if it.variable == variable);
+        self.0.iter().any(uses_variable)
     }
 
     /// Returns the name to look up: in lower case, without a final dot, and truncated from the left to fit (section 7.3).
@@ -145,18 +145,18 @@ impl<'t> Macro<'t> {
     }
 
     fn expand(&self, values: &Values<'_>) -> String {
-        let value = values.of(self.variable);
+        let value = values.get(self.variable);
         let mut parts = Vec::from_iter(value.split(|c| self.delimiters.contains(c)));
         if self.is_reversed {
             parts.reverse();
         }
-        let kept = parts[parts.len().saturating_sub(self.parts)..].join(".");
-        if self.is_escaped { url_escaped(&kept) } else { kept }
+        let joined = parts[parts.len().saturating_sub(self.parts)..].join(".");
+        if self.is_escaped { url_escaped(&joined) } else { joined }
     }
 }
 
 impl Values<'_> {
-    fn of(&self, variable: Variable) -> String {
+    fn get(&self, variable: Variable) -> String {
         let sender = &self.sender;
         match (variable, sender.client) {
             (Variable::Sender, _) => format!("{}@{}", sender.local, sender.domain),

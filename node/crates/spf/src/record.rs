@@ -110,8 +110,8 @@ fn directive(text: &str) -> Option<Directive<'_>> {
         "include" => Mechanism::Include(optional_domain(argument)??),
         "exists" => Mechanism::Exists(optional_domain(argument)??),
         "ptr" => Mechanism::Ptr(optional_domain(argument)?),
-        "a" => host(argument).map(|(name, prefixes)| Mechanism::A(name, prefixes))?,
-        "mx" => host(argument).map(|(name, prefixes)| Mechanism::Mx(name, prefixes))?,
+        "a" => domain_and_prefixes(argument).map(|(name, prefixes)| Mechanism::A(name, prefixes))?,
+        "mx" => domain_and_prefixes(argument).map(|(name, prefixes)| Mechanism::Mx(name, prefixes))?,
         "ip4" => {
             let (address, v4) = split_prefix(argument.strip_prefix(':')?, "/", 32)?;
             Mechanism::Network(IpAddr::V4(address.parse().ok()?), Prefixes { v4, v6: 128 })
@@ -138,7 +138,7 @@ fn optional_domain(text: &str) -> Option<Option<MacroString<'_>>> {
 }
 
 /// `[ ":" domain-spec ] [ dual-cidr-length ]`.
-fn host(text: &str) -> Option<(Option<MacroString<'_>>, Prefixes)> {
+fn domain_and_prefixes(text: &str) -> Option<(Option<MacroString<'_>>, Prefixes)> {
     let (text, v6) = split_prefix(text, "//", 128)?;
     let (text, v4) = split_prefix(text, "/", 32)?;
     Some((optional_domain(text)?, Prefixes { v4, v6 }))

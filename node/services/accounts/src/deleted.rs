@@ -14,7 +14,7 @@ use cluster_directory::{Directory, Policy, Read, Subject, Unavailable};
 use inspect::amounts::bytes;
 use mail_model::GroupId;
 use mailstore::Mailstore;
-use mailstore::command::{DropDeleted, Dropped};
+use mailstore::command::{PurgeDeleted, PurgeOutcome};
 use mailstore::limits::SWEEP_EVERY;
 use membership::context::NodeContext;
 use membership::limits::SPACE_EVERY;
@@ -28,9 +28,9 @@ use tokio::time::{Instant, sleep};
 use crate::limits::{DROPPED_BYTES_MAX, DROPPED_EVERY, DROPPED_PERMILLE, UNDELETE_POLICY_EVERY};
 
 /// The values of the label `reason` of `holdfast_deleted_dropped_total`.
-pub const DROP_REASONS: [&str; 2] = [FOR_AGE, FOR_ROOM];
-const FOR_AGE: &str = "age";
-const FOR_ROOM: &str = "room";
+pub const DROP_REASONS: [&str; 2] = [REASON_AGE, REASON_SPACE];
+const REASON_AGE: &str = "age";
+const REASON_SPACE: &str = "room";
 
 /// The number of days for which a policy retains deleted mail.
 pub fn undelete_days(policy: &Policy) -> u32 {
@@ -38,58 +38,58 @@ pub fn undelete_days(policy: &Policy) -> u32 {
 }
 
 /// The worker that drops deleted mail, by age or to free space.
-pub struct DeletedKeeper {
+pub struct DeletedMailWorker {
     pub store: Mailstore,
     pub directory: Directory,
     pub local: Arc<NodeContext>,
 }
 
-impl Worker for DeletedKeeper {
+impl Worker for DeletedMailWorker {
     const NAME: &'static str = "deleted-mail";
 
     /// Runs for ever. Cancel safe: an entry that was proposed takes effect or not.
     async fn work(&self) {
-        tokio::join!(self.follow_policy(), self.end_by_age(), self.make_room());
+        tokio::join!(self.follow_policy(), self.expire_by_age(), self.free_space());
     }
 }
 
-impl DeletedKeeper {
+impl DeletedMailWorker {
     async fn follow_policy(&self) {
         loop {
             if let Ok(policy) = self.directory.policy(Read::Local).await {
-                self.store.keep_deleted(undelete_days(&policy) > 0);
+                self.store.set_retain_deleted(undelete_days(&policy) > 0);
             }
             sleep(UNDELETE_POLICY_EVERY).await;
         }
     }
 
-    async fn end_by_age(&self) {
+    async fn expire_by_age(&self) {
         loop {
             sleep(SWEEP_EVERY).await;
-            if let Err(error) = drop_old(&self.store, &self.directory, now_ms()).await {
+            if let Err(error) = drop_expired(&self.store, &self.directory, now_ms()).await {
                 tracing::debug!(%error, "failed to check for expired deleted mail, will retry");
             }
         }
     }
 
-    async fn make_room(&self) {
-        let (mut untold, mut told_at) = (UnreportedDrops::default(), None::<Instant>);
+    async fn free_space(&self) {
+        let (mut unreported, mut reported_at) = (UnreportedDrops::default(), None::<Instant>);
         loop {
-            let filling = self.local.replicator.led_groups_that_fill_up();
+            let filling = self.local.replicator.led_groups_low_on_space();
             let mut pause = SPACE_EVERY;
             if !filling.is_empty() {
                 let shelves = self.local.shelf_rows();
                 let shelves = shelves.iter().filter_map(|shelf| shelf.total_bytes);
-                let portion = portion(shelves, self.local.replica_rows().len());
-                if untold.drop_for_room(&self.store, &filling, portion).await {
+                let portion = bytes_per_round(shelves, self.local.replica_rows().len());
+                if unreported.drop_to_free_space(&self.store, &filling, portion).await {
                     pause = DROPPED_EVERY;
                 }
             }
-            if !untold.groups.is_empty() && told_at.is_none_or(|at| at.elapsed() >= DROPPED_TOLD_EVERY) {
-                let text = std::mem::take(&mut untold).to_text();
+            if !unreported.groups.is_empty() && reported_at.is_none_or(|at| at.elapsed() >= DROPPED_TOLD_EVERY) {
+                let text = std::mem::take(&mut unreported).to_text();
                 let subject = Subject::Node(self.local.id);
-                self.local.journal.note(EventKind::DeletedDropped, subject, text);
-                told_at = Some(Instant::now());
+                self.local.journal.record(EventKind::DeletedDropped, subject, text);
+                reported_at = Some(Instant::now());
             }
             sleep(pause).await;
         }
@@ -98,23 +98,23 @@ impl DeletedKeeper {
 
 /// Drops deleted mail that is older than the policy allows. The local clock only avoids needless entries: groups decide by log
 /// time.
-async fn drop_old(store: &Mailstore, directory: &Directory, now_ms: u64) -> Result<(), Unavailable> {
+async fn drop_expired(store: &Mailstore, directory: &Directory, now_ms: u64) -> Result<(), Unavailable> {
     let kept_ms = |policy: Policy| u64::from(undelete_days(&policy)) * 86_400_000;
     let due_by_ms = now_ms.saturating_sub(kept_ms(directory.policy(Read::Local).await?));
     for group in store.led_groups() {
         if matches!(store.oldest_deleted_ms(group).await, Ok(Some(oldest_ms)) if oldest_ms <= due_by_ms) {
-            let goal = DropDeleted {
-                kept_ms: kept_ms(directory.policy(Read::Fresh).await?),
-                enough_bytes: None,
+            let goal = PurgeDeleted {
+                retention_ms: kept_ms(directory.policy(Read::Fresh).await?),
+                target_bytes: None,
             };
-            drop_deleted(store, group, goal, FOR_AGE).await;
+            drop_deleted(store, group, goal, REASON_AGE).await;
         }
     }
     Ok(())
 }
 
-async fn drop_deleted(store: &Mailstore, group: GroupId, goal: DropDeleted, reason: &'static str) -> Dropped {
-    let (dropped, outcome) = store.drop_deleted(group, goal).await;
+async fn drop_deleted(store: &Mailstore, group: GroupId, goal: PurgeDeleted, reason: &'static str) -> PurgeOutcome {
+    let (dropped, outcome) = store.purge_deleted(group, goal).await;
     if let Err(error) = outcome {
         tracing::debug!(%group, %error, reason, "failed to drop deleted mail, will retry");
     }
@@ -123,7 +123,7 @@ async fn drop_deleted(store: &Mailstore, group: GroupId, goal: DropDeleted, reas
 }
 
 /// The bytes that one group frees in a round. A node knows only the sizes of its own shelves, and assumes that they are typical.
-fn portion(shelves_bytes: impl Iterator<Item = u64>, replicas: usize) -> u64 {
+fn bytes_per_round(shelves_bytes: impl Iterator<Item = u64>, replicas: usize) -> u64 {
     let of_shelves = shelves_bytes.map(|bytes| (bytes / 1_000 * DROPPED_PERMILLE).min(DROPPED_BYTES_MAX));
     (of_shelves.sum::<u64>() / replicas.max(1) as u64).max(1)
 }
@@ -138,15 +138,15 @@ struct UnreportedDrops {
 
 impl UnreportedDrops {
     /// Drops one portion in each of the groups. Returns whether any had something to drop.
-    async fn drop_for_room(&mut self, store: &Mailstore, groups: &[GroupId], portion_bytes: u64) -> bool {
+    async fn drop_to_free_space(&mut self, store: &Mailstore, groups: &[GroupId], portion_bytes: u64) -> bool {
         let before = self.messages;
         for &group in groups {
             if matches!(store.oldest_deleted_ms(group).await, Ok(Some(_))) {
-                let goal = DropDeleted {
-                    kept_ms: 0,
-                    enough_bytes: Some(portion_bytes),
+                let goal = PurgeDeleted {
+                    retention_ms: 0,
+                    target_bytes: Some(portion_bytes),
                 };
-                let dropped = drop_deleted(store, group, goal, FOR_ROOM).await;
+                let dropped = drop_deleted(store, group, goal, REASON_SPACE).await;
                 self.groups.extend((dropped.messages > 0).then_some(group.0));
                 self.messages += dropped.messages;
                 self.freed_bytes += dropped.freed_bytes;
@@ -186,21 +186,21 @@ mod tests {
         for day in ["1", "2", "3", "4", "5"] {
             cluster.fill(&ann, ann.create(name(day)).await.unwrap(), 1, 1_000);
             ann.delete(name(day)).await.unwrap();
-            cluster.pass(ONE, Duration::from_hours(24));
+            cluster.advance_time(ONE, Duration::from_hours(24));
         }
         (cluster, ann)
     }
 
-    async fn kept(ann: &Account) -> String {
+    async fn retained_mail(ann: &Account) -> String {
         let selection = ann.select_deleted(&DeletedFilter::default()).await.unwrap();
         selection.folders.iter().map(|folder| folder.name.as_str()).collect()
     }
 
     #[tokio::test]
-    async fn a_shorter_time_holds_for_what_is_kept_and_neither_a_wrong_clock_nor_an_old_policy_drops_more() {
+    async fn shorter_retention_applies_but_wrong_clock_or_stale_policy_drops_no_more() {
         let (cluster, ann) = with_five_days().await;
         let mut names = DirectoryReplica::with_domain("a.org");
-        names.memory.level = Level::KNOWN;
+        names.memory.level = Level::MAX_SUPPORTED;
         let client = names.into_group();
         let directory = Directory::new(client.clone());
         let set = async |days| {
@@ -208,8 +208,8 @@ mod tests {
             directory.change(SetPolicy { changes }).await.unwrap();
         };
         let kept_after_a_turn = async || {
-            drop_old(cluster.mailstore(), &directory, u64::MAX).await.unwrap();
-            kept(&ann).await
+            drop_expired(cluster.mailstore(), &directory, u64::MAX).await.unwrap();
+            retained_mail(&ann).await
         };
         assert_eq!(kept_after_a_turn().await, "12345");
         set(3).await;
@@ -224,22 +224,22 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_round_for_room_drops_one_portion_of_the_oldest_and_says_so() {
+    async fn low_space_round_drops_one_portion_of_the_oldest_mail_and_reports_it() {
         let (cluster, ann) = with_five_days().await;
         let mut untold = UnreportedDrops::default();
-        assert!(untold.drop_for_room(cluster.mailstore(), &[ONE], 1_500).await);
-        assert_eq!(kept(&ann).await, "345");
+        assert!(untold.drop_to_free_space(cluster.mailstore(), &[ONE], 1_500).await);
+        assert_eq!(retained_mail(&ann).await, "345");
         assert!(untold.to_text().ends_with("(messages: 2, freed: 1.9 KiB) in group 1"));
-        assert!(untold.drop_for_room(cluster.mailstore(), &[ONE], 9_000).await);
+        assert!(untold.drop_to_free_space(cluster.mailstore(), &[ONE], 9_000).await);
         let entries = cluster.groups.total().proposals;
-        assert!(!untold.drop_for_room(cluster.mailstore(), &[ONE], 9_000).await);
+        assert!(!untold.drop_to_free_space(cluster.mailstore(), &[ONE], 9_000).await);
         assert_eq!(cluster.groups.total().proposals, entries, "nothing is left to drop");
     }
 
     #[test]
     fn all_groups_together_free_a_small_share_of_a_shelf() {
-        assert_eq!(portion([1_000_000_000; 2].into_iter(), 10), 1_000_000);
-        assert_eq!(portion([4 << 40].into_iter(), 16), DROPPED_BYTES_MAX / 16);
-        assert_eq!(portion(std::iter::empty(), 0), 1);
+        assert_eq!(bytes_per_round([1_000_000_000; 2].into_iter(), 10), 1_000_000);
+        assert_eq!(bytes_per_round([4 << 40].into_iter(), 16), DROPPED_BYTES_MAX / 16);
+        assert_eq!(bytes_per_round(std::iter::empty(), 0), 1);
     }
 }

@@ -31,7 +31,7 @@ enum EraseError {
 pub struct Eraser {
     store: Mailstore,
     directory: Directory,
-    kept_ms: u64,
+    retention_ms: u64,
 }
 
 impl Worker for Eraser {
@@ -39,11 +39,11 @@ impl Worker for Eraser {
 
     /// Runs for ever. Cancel safe: every step may be repeated.
     async fn work(&self) {
-        let mut turns = tokio::time::interval(SWEEP_EVERY);
-        turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut ticker = tokio::time::interval(SWEEP_EVERY);
+        ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
-            turns.tick().await;
-            if let Err(error) = self.turn(now_ms()).await {
+            ticker.tick().await;
+            if let Err(error) = self.run_round(now_ms()).await {
                 tracing::debug!(%error, "failed to list removed accounts, will retry");
             }
         }
@@ -52,22 +52,22 @@ impl Worker for Eraser {
 
 impl Eraser {
     /// Works on whichever groups this node currently leads. The mail of a removed account is retained for `retention`.
-    pub fn new(store: Mailstore, directory: Directory, kept: Duration) -> Self {
-        let kept_ms = u64::try_from(kept.as_millis()).unwrap_or(u64::MAX);
+    pub fn new(store: Mailstore, directory: Directory, retention: Duration) -> Self {
+        let kept_ms = u64::try_from(retention.as_millis()).unwrap_or(u64::MAX);
         Self {
             store,
             directory,
-            kept_ms,
+            retention_ms: kept_ms,
         }
     }
 
     /// Runs one round over the removed accounts of all groups that this node leads.
-    async fn turn(&self, now_ms: u64) -> Result<(), Unavailable> {
+    async fn run_round(&self, now_ms: u64) -> Result<(), Unavailable> {
         let led = self.store.led_groups().into_iter();
         let mut steps: BTreeMap<GroupId, usize> = led.map(|group| (group, SWEEPS_PER_TURN)).collect();
         let mut after = None;
         while !steps.is_empty() {
-            let page = self.directory.removed(after, Read::Local).await?;
+            let page = self.directory.removed_accounts(after, Read::Local).await?;
             for removed in &page.rows {
                 let group = removed.record.group;
                 let Some(left) = steps.get_mut(&group).filter(|_| self.is_due(removed, now_ms)) else {
@@ -96,17 +96,22 @@ impl Eraser {
     /// Uses the local clock, only to avoid needless requests: the directory decides by log time.
     fn is_due(&self, removed: &RemovedSummary, now_ms: u64) -> bool {
         let record = &removed.record;
-        record.is_erased || record.removed_ms.saturating_add(self.kept_ms) <= now_ms
+        record.is_erased || record.removed_ms.saturating_add(self.retention_ms) <= now_ms
     }
 
     /// Continues to erase one account, for as many steps as its group has left in this round.
     async fn erase(&self, removed: &RemovedSummary, left: &mut usize) -> Result<(), EraseError> {
         let (account, group) = (removed.account, removed.record.group);
-        let kept_ms = self.kept_ms;
-        self.directory.change(BeginErasure { account, kept_ms }).await?;
+        let kept_ms = self.retention_ms;
+        self.directory
+            .change(BeginErasure {
+                account,
+                retention_ms: kept_ms,
+            })
+            .await?;
         while *left > 0 {
             *left -= 1;
-            if self.store.erase_some(account, group).await? {
+            if self.store.erase_batch(account, group).await? {
                 self.store.erase_undeliverable(account).await?;
                 self.directory.change(EndErasure { account }).await?;
                 tracing::info!(%account, %group, "the mail of a removed account is erased");
@@ -129,7 +134,7 @@ mod tests {
     use super::*;
 
     /// Retention of a removed account's mail in these tests. Each directory entry advances log time by one second.
-    const KEPT: Duration = Duration::from_secs(3);
+    const RETENTION: Duration = Duration::from_secs(3);
 
     /// A group with an account that the directory knows, and the worker.
     async fn with_eraser() -> (Cluster, Account, SystemGroup, Directory, Eraser) {
@@ -141,16 +146,16 @@ mod tests {
         ann.ensure(None).await.unwrap();
         let client = names.into_group();
         let directory = Directory::new(client.clone());
-        let eraser = Eraser::new(cluster.mailstore().clone(), directory.clone(), KEPT);
+        let eraser = Eraser::new(cluster.mailstore().clone(), directory.clone(), RETENTION);
         (cluster, ann, client, directory, eraser)
     }
 
-    async fn is_there(account: &Account) -> bool {
+    async fn exists(account: &Account) -> bool {
         account.quota(Freshness::Latest).await.is_ok()
     }
 
     #[tokio::test]
-    async fn mail_is_erased_once_its_time_is_over_however_steps_fail() {
+    async fn mail_is_erased_after_retention_despite_failing_steps() {
         let (cluster, ann, _, directory, eraser) = with_eraser().await;
         let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
         let new = NewMessage {
@@ -164,29 +169,35 @@ mod tests {
             let all: Vec<Uid> = (1..=1 << doubled).map(uid).collect();
             ann.copy(inbox, &all, inbox).await.unwrap();
         }
-        eraser.turn(u64::MAX).await.unwrap();
-        assert!(is_there(&ann).await, "it is not removed");
+        eraser.run_round(u64::MAX).await.unwrap();
+        assert!(exists(&ann).await, "it is not removed");
         let account = ann.id();
         directory.change(RemoveAccount { account }).await.unwrap();
-        eraser.turn(0).await.unwrap();
+        eraser.run_round(0).await.unwrap();
         // A clock that is far ahead does not count.
-        eraser.turn(u64::MAX).await.unwrap();
-        eraser.turn(u64::MAX).await.unwrap();
-        assert!(is_there(&ann).await, "its time is not over");
+        eraser.run_round(u64::MAX).await.unwrap();
+        eraser.run_round(u64::MAX).await.unwrap();
+        assert!(exists(&ann).await, "its time is not over");
         let faults = [Fault::NotDone, Fault::LostAnswer, Fault::Twice];
         cluster.groups.plan(ann.group(), faults.map(Some));
         let mut turns = 0;
-        while !directory.removed(None, Read::Local).await.unwrap().rows.is_empty() {
-            eraser.turn(u64::MAX).await.unwrap();
+        while !directory
+            .removed_accounts(None, Read::Local)
+            .await
+            .unwrap()
+            .rows
+            .is_empty()
+        {
+            eraser.run_round(u64::MAX).await.unwrap();
             turns += 1;
             assert!(turns < 9, "it comes to an end");
         }
-        assert!(turns > 2 && !is_there(&ann).await);
+        assert!(turns > 2 && !exists(&ann).await);
         cluster.assert_erased(ann.group(), &[account]);
     }
 
     #[tokio::test]
-    async fn an_old_copy_of_the_directory_erases_nothing_of_an_account_that_was_restored() {
+    async fn stale_directory_copy_does_not_erase_a_restored_account() {
         let (_cluster, ann, client, directory, eraser) = with_eraser().await;
         let account = ann.id();
         directory.change(RemoveAccount { account }).await.unwrap();
@@ -195,23 +206,29 @@ mod tests {
         let restore = RestoreAccount { account, credentials };
         directory.change(restore).await.unwrap();
         for _ in 0..5 {
-            eraser.turn(u64::MAX).await.unwrap();
+            eraser.run_round(u64::MAX).await.unwrap();
         }
-        assert!(is_there(&ann).await);
+        assert!(exists(&ann).await);
     }
 
     #[tokio::test]
-    async fn a_copy_of_the_directory_that_was_left_behind_erases_nothing() {
+    async fn abandoned_directory_copy_erases_nothing() {
         let (_cluster, ann, client, directory, eraser) = with_eraser().await;
         let account = ann.id();
         directory.change(RemoveAccount { account }).await.unwrap();
-        directory.change(BeginErasure { account, kept_ms: 0 }).await.unwrap();
+        directory
+            .change(BeginErasure {
+                account,
+                retention_ms: 0,
+            })
+            .await
+            .unwrap();
         client.inner().freeze_local_replica(GroupId::SYSTEM);
         let mut without_that = DirectoryReplica::with_domain("a.org");
         assert_eq!(without_that.active("ann@a.org"), account);
         let groups = client.inner();
         let _left_behind = groups.replica(GroupId::SYSTEM, |old| std::mem::replace(old, without_that.memory));
-        eraser.turn(u64::MAX).await.unwrap();
-        assert!(is_there(&ann).await);
+        eraser.run_round(u64::MAX).await.unwrap();
+        assert!(exists(&ann).await);
     }
 }

@@ -8,12 +8,12 @@ mod deleted;
 mod erase;
 pub mod limits;
 
-use auth::{Authenticator, MakeError};
+use auth::{Authenticator, CredentialError};
 use cluster_directory::{ActivateAccount, AddAccount, ChangeError, Directory, NewAccount, Read, Unavailable};
 use mail_model::{AccountId, Address, GroupId, Secret};
 use mailstore::{Mailstore, StoreError};
 
-pub use self::deleted::{DROP_REASONS, DeletedKeeper, undelete_days};
+pub use self::deleted::{DROP_REASONS, DeletedMailWorker, undelete_days};
 pub use self::erase::Eraser;
 
 /// Why an account was not created.
@@ -21,7 +21,7 @@ pub use self::erase::Eraser;
 pub enum CreateError {
     /// The account's password cannot be used.
     #[error(transparent)]
-    Password(#[from] MakeError),
+    Password(#[from] CredentialError),
     /// The directory refuses, or cannot be reached.
     #[error(transparent)]
     Directory(#[from] ChangeError),
@@ -68,8 +68,8 @@ pub async fn create(
             false => handle.set_quota(quota_bytes).await,
         }
     };
-    let made = mailboxes.await;
-    made.map_err(|source| CreateError::Mailboxes { account, source })?;
+    let created = mailboxes.await;
+    created.map_err(|source| CreateError::Mailboxes { account, source })?;
     directory.change(ActivateAccount { account }).await?;
     Ok((account, group))
 }
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_address_is_given_once() {
+    async fn duplicate_address_is_rejected() {
         let node = node_with_accounts(1).await;
         let services = &node.services;
         let address = Address::new("user1@demo.test").expect("an address");

@@ -1,7 +1,7 @@
 //! Creates, changes and removes accounts. Any address of an account identifies it.
 
 use cluster_config::admin::{
-    AccountMade, AccountRow, AddAccount, AddAddress, Done, ListAccounts, Page, RemoveAccount, RemoveAddress,
+    AccountCreated, AccountRow, AddAccount, AddAddress, Done, ListAccounts, Page, RemoveAccount, RemoveAddress,
     SetAccountEnabled, SetPassword, SetQuota,
 };
 use cluster_directory::{
@@ -11,10 +11,10 @@ use cluster_directory::{
 };
 use mail_model::{AccountId, Secret};
 
-use super::Node;
-use super::failure::{Fail, address, new_address};
+use super::CallContext;
+use super::failure::{ApiError, address, new_address};
 
-pub(super) async fn list(node: Node, call: ListAccounts) -> Result<Page<AccountRow>, Fail> {
+pub(super) async fn list(node: CallContext, call: ListAccounts) -> Result<Page<AccountRow>, ApiError> {
     let page = node.directory.accounts(call.after.map(AccountId), Read::Fresh).await?;
     Ok(Page {
         rows: page.rows.iter().map(row).collect(),
@@ -33,7 +33,7 @@ pub(super) fn row(summary: &AccountSummary) -> AccountRow {
     }
 }
 
-pub(super) async fn add(node: Node, call: AddAccount) -> Result<AccountMade, Fail> {
+pub(super) async fn add(node: CallContext, call: AddAccount) -> Result<AccountCreated, ApiError> {
     let address = new_address(&call.address)?;
     let password = Secret::new(call.password.0);
     let (directory, store, auth) = (&node.directory, &node.store, &node.auth);
@@ -43,13 +43,13 @@ pub(super) async fn add(node: Node, call: AddAccount) -> Result<AccountMade, Fai
         tracing::warn!(%account, %error, "failed to apply the current quota policy to a new account");
     }
     tracing::info!(%account, %group, "account made");
-    Ok(AccountMade {
+    Ok(AccountCreated {
         account: account.0,
         group: group.0,
     })
 }
 
-pub(super) async fn set_enabled(node: Node, call: SetAccountEnabled) -> Result<Done, Fail> {
+pub(super) async fn set_enabled(node: CallContext, call: SetAccountEnabled) -> Result<Done, ApiError> {
     let (account, _) = find(&node, &call.address).await?;
     let directory = &node.directory;
     match call.enabled {
@@ -60,14 +60,14 @@ pub(super) async fn set_enabled(node: Node, call: SetAccountEnabled) -> Result<D
     Ok(Done {})
 }
 
-pub(super) async fn remove(node: Node, call: RemoveAccount) -> Result<Done, Fail> {
+pub(super) async fn remove(node: CallContext, call: RemoveAccount) -> Result<Done, ApiError> {
     let (account, _) = find(&node, &call.address).await?;
     node.directory.change(RemoveFromDirectory { account }).await?;
     tracing::info!(%account, "account removed");
     Ok(Done {})
 }
 
-pub(super) async fn set_password(node: Node, call: SetPassword) -> Result<Done, Fail> {
+pub(super) async fn set_password(node: CallContext, call: SetPassword) -> Result<Done, ApiError> {
     let (account, _) = find(&node, &call.address).await?;
     let credentials = node.auth.make_credentials(&Secret::new(call.password.0)).await?;
     let command = SetCredentials { account, credentials };
@@ -76,7 +76,7 @@ pub(super) async fn set_password(node: Node, call: SetPassword) -> Result<Done, 
     Ok(Done {})
 }
 
-pub(super) async fn set_quota(node: Node, call: SetQuota) -> Result<Done, Fail> {
+pub(super) async fn set_quota(node: CallContext, call: SetQuota) -> Result<Done, ApiError> {
     let (account, _) = find(&node, &call.address).await?;
     let quota_bytes = call.quota_bytes;
     let command = SetQuotaInDirectory { account, quota_bytes };
@@ -86,7 +86,7 @@ pub(super) async fn set_quota(node: Node, call: SetQuota) -> Result<Done, Fail> 
     Ok(Done {})
 }
 
-pub(super) async fn add_address(node: Node, call: AddAddress) -> Result<Done, Fail> {
+pub(super) async fn add_address(node: CallContext, call: AddAddress) -> Result<Done, ApiError> {
     let (account, _) = find(&node, &call.account).await?;
     let address = new_address(&call.address)?;
     node.directory.change(AddToAccount { account, address }).await?;
@@ -94,7 +94,7 @@ pub(super) async fn add_address(node: Node, call: AddAddress) -> Result<Done, Fa
     Ok(Done {})
 }
 
-pub(super) async fn remove_address(node: Node, call: RemoveAddress) -> Result<Done, Fail> {
+pub(super) async fn remove_address(node: CallContext, call: RemoveAddress) -> Result<Done, ApiError> {
     let (account, _) = find(&node, &call.address).await?;
     let address = address(&call.address)?;
     let command = RemoveFromAccount { account, address };
@@ -104,21 +104,21 @@ pub(super) async fn remove_address(node: Node, call: RemoveAddress) -> Result<Do
 }
 
 /// Copies the account's effective quota from the directory to its group.
-pub(super) async fn set_store_quota(node: &Node, account: AccountId) -> Result<(), Fail> {
+pub(super) async fn set_store_quota(node: &CallContext, account: AccountId) -> Result<(), ApiError> {
     let directory = &node.directory;
     let policy = directory.policy(Read::Fresh).await?;
-    let known = directory.account(account, Read::Fresh).await?;
-    let known = known.ok_or_else(|| Fail::refused("the account was removed meanwhile"))?;
-    let quota = known.effective_quota(policy.default_quota_bytes);
-    let handle = node.store.account(account, known.group);
+    let record = directory.account(account, Read::Fresh).await?;
+    let record = record.ok_or_else(|| ApiError::refused("the account was removed meanwhile"))?;
+    let quota = record.effective_quota(policy.default_quota_bytes);
+    let handle = node.store.account(account, record.group);
     Ok(handle.set_quota(quota).await?)
 }
 
 /// Finds the account that has this address.
-pub(super) async fn find(node: &Node, text: &str) -> Result<(AccountId, Account), Fail> {
+pub(super) async fn find(node: &CallContext, text: &str) -> Result<(AccountId, Account), ApiError> {
     let directory = &node.directory;
     let address = address(text)?;
-    let none = || Fail::refused(format_args!("no account has the address {address}"));
+    let none = || ApiError::refused(format_args!("no account has the address {address}"));
     let id = directory.account_of(&address, Read::Fresh).await?.ok_or_else(none)?;
     let account = directory.account(id, Read::Fresh).await?.ok_or_else(none)?;
     Ok((id, account))

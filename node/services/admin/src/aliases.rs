@@ -1,25 +1,25 @@
 //! Aliases and catch-all addresses.
 
-use super::level::ensure_level;
 use cluster_config::admin::{AddAlias, AliasRow, Done, ListAliases, Page, RemoveAlias, SetCatchAll};
 use cluster_directory::{
-    AddAlias as AddToDirectory, Read, RemoveAlias as RemoveFromDirectory, SetCatchAll as SetInDirectory, Target,
-    Unresolved,
+    AddAlias as AddToDirectory, Read, RemoveAlias as RemoveFromDirectory, ResolveError, SetCatchAll as SetInDirectory,
+    Target,
 };
 use delivery::is_site;
 use mail_model::{Level, Mailbox};
 
-use super::Node;
-use super::failure::{Fail, address, domain, new_address};
+use super::CallContext;
+use super::failure::{ApiError, address, domain, new_address};
+use super::level::ensure_level;
 
-pub(super) async fn list(node: Node, call: ListAliases) -> Result<Page<AliasRow>, Fail> {
+pub(super) async fn list(node: CallContext, call: ListAliases) -> Result<Page<AliasRow>, ApiError> {
     let after = call.after.as_deref().map(address).transpose()?;
     let page = node.directory.aliases(after, Read::Fresh).await?;
     let mut rows = Vec::with_capacity(page.rows.len());
     for summary in page.rows {
         let mut targets = Vec::with_capacity(summary.targets.len());
         for target in &summary.targets {
-            targets.push(shown(&node, target).await?);
+            targets.push(format_target(&node, target).await?);
         }
         rows.push(AliasRow {
             address: summary.address.to_string(),
@@ -30,7 +30,7 @@ pub(super) async fn list(node: Node, call: ListAliases) -> Result<Page<AliasRow>
 }
 
 /// Formats a target as an administrator would write it.
-pub(super) async fn shown(node: &Node, target: &Target) -> Result<String, Fail> {
+pub(super) async fn format_target(node: &CallContext, target: &Target) -> Result<String, ApiError> {
     let Target::Account(id) = target else {
         return Ok(target.to_string());
     };
@@ -41,88 +41,88 @@ pub(super) async fn shown(node: &Node, target: &Target) -> Result<String, Fail> 
 
 /// Parses a target. The primary address of an account refers to the account itself, even if it is renamed later. Any other
 /// address refers to its owner at the time of delivery.
-pub(super) async fn read(node: &Node, text: &str) -> Result<Target, Fail> {
+pub(super) async fn parse_target(node: &CallContext, text: &str) -> Result<Target, ApiError> {
     let address = address(text)?;
     let directory = &node.directory;
     let Some(id) = directory.account_of(&address, Read::Fresh).await? else {
         return Ok(Target::Address(address));
     };
     let account = directory.account(id, Read::Fresh).await?;
-    let is_called_so = account.is_some_and(|account| account.primary() == Some(&address));
-    Ok(if is_called_so {
+    let is_primary = account.is_some_and(|account| account.primary() == Some(&address));
+    Ok(if is_primary {
         Target::Account(id)
     } else {
         Target::Address(address)
     })
 }
 
-async fn read_all(node: &Node, texts: &[String]) -> Result<Vec<Target>, Fail> {
+async fn parse_targets(node: &CallContext, texts: &[String]) -> Result<Vec<Target>, ApiError> {
     let mut targets = Vec::with_capacity(texts.len());
     for text in texts {
-        targets.push(read(node, text).await?);
+        targets.push(parse_target(node, text).await?);
     }
     Ok(targets)
 }
 
 /// Parses the targets of an alias or a forwarding. Targets in other domains are remote.
-pub(super) async fn read_members(node: &Node, texts: &[String]) -> Result<Vec<Target>, Fail> {
+pub(super) async fn parse_members(node: &CallContext, texts: &[String]) -> Result<Vec<Target>, ApiError> {
     let mut targets = Vec::with_capacity(texts.len());
     for text in texts {
         let named = address(text)?;
         targets.push(match node.directory.resolve(&named).await {
-            Err(Unresolved::NoSuchDomain) => elsewhere(node, text).await?,
-            Err(Unresolved::Unavailable(error)) => return Err(error.into()),
-            _ => read(node, text).await?,
+            Err(ResolveError::NoSuchDomain) => remote_target(node, text).await?,
+            Err(ResolveError::Unavailable(error)) => return Err(error.into()),
+            _ => parse_target(node, text).await?,
         });
     }
     Ok(targets)
 }
 
-async fn elsewhere(node: &Node, text: &str) -> Result<Target, Fail> {
+async fn remote_target(node: &CallContext, text: &str) -> Result<Target, ApiError> {
     if node.local.config.outbound.is_none() {
-        return Err(Fail::refused(format_args!(
+        return Err(ApiError::refused(format_args!(
             "{text} does not exist in this cluster, and mail leaves for other sites only if the cluster file has [outbound]"
         )));
     }
     ensure_level(node, Level::MAIL_OUT).await?;
     let address = new_address(text)?;
     if !is_site(address.domain()) {
-        return Err(Fail::refused(format_args!(
+        return Err(ApiError::refused(format_args!(
             "{text} needs a full domain name after its @"
         )));
     }
     let keeps_case = node.directory.level(Read::Fresh).await? >= Level::FORWARDING;
     Ok(match Mailbox::parse(text) {
         Some(written) if keeps_case && written.local() != address.local() => {
-            Target::ElsewhereCased(address, written.local().into())
+            Target::RemoteCased(address, written.local().into())
         }
-        _ => Target::Elsewhere(address),
+        _ => Target::Remote(address),
     })
 }
 
-pub(super) async fn add(node: Node, call: AddAlias) -> Result<Done, Fail> {
+pub(super) async fn add(node: CallContext, call: AddAlias) -> Result<Done, ApiError> {
     let command = AddToDirectory {
         address: new_address(&call.address)?,
-        targets: read_members(&node, &call.targets).await?,
+        targets: parse_members(&node, &call.targets).await?,
     };
     node.directory.change(command).await?;
     tracing::info!(targets = call.targets.len(), "alias added");
     Ok(Done {})
 }
 
-pub(super) async fn remove(node: Node, call: RemoveAlias) -> Result<Done, Fail> {
+pub(super) async fn remove(node: CallContext, call: RemoveAlias) -> Result<Done, ApiError> {
     let command = RemoveFromDirectory {
         address: address(&call.address)?,
-        targets: read_all(&node, &call.targets).await?,
+        targets: parse_targets(&node, &call.targets).await?,
     };
     node.directory.change(command).await?;
     tracing::info!(targets = call.targets.len(), "alias removed");
     Ok(Done {})
 }
 
-pub(super) async fn set_catch_all(node: Node, call: SetCatchAll) -> Result<Done, Fail> {
+pub(super) async fn set_catch_all(node: CallContext, call: SetCatchAll) -> Result<Done, ApiError> {
     let target = match &call.target {
-        Some(text) => Some(read(&node, text).await?),
+        Some(text) => Some(parse_target(&node, text).await?),
         None => None,
     };
     let domain = domain(&call.domain)?;

@@ -1,23 +1,23 @@
 //! Adds, lists and withdraws the announcements on the service page.
 
-use super::level::ensure_level;
 use cluster_config::admin::{AddAnnouncement, AnnouncementRow, Done, ListAnnouncements, WithdrawAnnouncement};
 use cluster_directory::{Announcement, Read};
 use mail_model::Level;
 
-use super::Node;
-use super::failure::Fail;
+use super::CallContext;
+use super::failure::ApiError;
+use super::level::ensure_level;
 
-pub(super) async fn add(node: Node, call: AddAnnouncement) -> Result<u64, Fail> {
+pub(super) async fn add(node: CallContext, call: AddAnnouncement) -> Result<u64, ApiError> {
     let text = call.text.trim().replace("\r\n", "\n");
     if text.is_empty() {
-        return Err(Fail::refused("the announcement is empty"));
+        return Err(ApiError::refused("the announcement is empty"));
     }
     if let Some(letter) = text
         .chars()
         .find(|letter| letter.is_control() && !matches!(letter, '\n' | '\t'))
     {
-        return Err(Fail::refused(format_args!(
+        return Err(ApiError::refused(format_args!(
             "the announcement has the control character {}: write plain text",
             letter.escape_unicode()
         )));
@@ -26,14 +26,17 @@ pub(super) async fn add(node: Node, call: AddAnnouncement) -> Result<u64, Fail> 
     Ok(node.directory.add_announcement(text).await?)
 }
 
-pub(super) async fn withdraw(node: Node, WithdrawAnnouncement { number }: WithdrawAnnouncement) -> Result<Done, Fail> {
+pub(super) async fn withdraw(
+    node: CallContext,
+    WithdrawAnnouncement { number }: WithdrawAnnouncement,
+) -> Result<Done, ApiError> {
     ensure_level(&node, Level::ONE_NAME).await?;
     let command = cluster_directory::WithdrawAnnouncement { number };
     node.directory.change(command).await?;
     Ok(Done {})
 }
 
-pub(super) async fn list(node: Node, _: ListAnnouncements) -> Result<Vec<AnnouncementRow>, Fail> {
+pub(super) async fn list(node: CallContext, _: ListAnnouncements) -> Result<Vec<AnnouncementRow>, ApiError> {
     ensure_level(&node, Level::ONE_NAME).await?;
     let all = node.directory.announcements(Read::Fresh).await?;
     let row = |Announcement { number, time_ms, text }| AnnouncementRow { number, time_ms, text };

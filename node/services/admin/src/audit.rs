@@ -21,7 +21,7 @@ impl Audit {
         C::IS_CHANGE.then(|| Self {
             journal: journal.clone(),
             administrator: administrator.to_owned(),
-            call: described(call),
+            call: describe_call(call),
             failure: Some(FailureKind::Uncertain),
         })
     }
@@ -39,12 +39,12 @@ impl Drop for Audit {
             Some(FailureKind::Refused | FailureKind::Unavailable) => return,
         };
         let text = format!("administrator {} made changes", self.administrator);
-        self.journal.note_in_series(EventKind::AdminChange, text, line);
+        self.journal.record_in_series(EventKind::AdminChange, text, line);
     }
 }
 
 /// Formats the name and fields of a call. Values are JSON-encoded, so that they cannot forge another line.
-fn described<C: Call>(call: &C) -> String {
+fn describe_call<C: Call>(call: &C) -> String {
     let mut words = vec![C::PATH.trim_start_matches("/v1/").replace('/', " ")];
     if let Ok(Value::Object(fields)) = serde_json::to_value(call) {
         let shown = fields
@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn changes_are_noted_by_name_without_passwords_even_if_the_caller_hangs_up() {
+    async fn changes_are_audited_without_passwords_even_after_disconnect() {
         let dir = tempfile::tempdir().unwrap();
         let journal = Journal::open(dir.path(), NodeId([1; 16]));
         let call = SetPassword {
@@ -84,7 +84,7 @@ mod tests {
             event("ann", vec![line.clone()]),
             event("eve", vec![format!("outcome unknown: {line}")]),
         ];
-        let noted = journal.untold().into_iter().map(|event| (event.text, event.evidence));
+        let noted = journal.pending().into_iter().map(|event| (event.text, event.evidence));
         assert_eq!(noted.collect::<Vec<_>>(), expected);
     }
 }

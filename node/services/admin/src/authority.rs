@@ -3,17 +3,17 @@
 use cluster_config::admin::{Authority, GetAuthority, NodeIdRow};
 use cluster_directory::Read;
 
-use super::Node;
-use super::failure::Fail;
+use super::CallContext;
+use super::failure::ApiError;
 
 /// Reads the local replica: the key never changes, and certificates may need renewal while there is no leader.
-pub(super) async fn get(node: Node, _: GetAuthority) -> Result<Authority, Fail> {
+pub(super) async fn get(node: CallContext, _: GetAuthority) -> Result<Authority, ApiError> {
     let directory = &node.directory;
     let topology = directory.topology(Read::Local).await?;
-    let topology = topology.ok_or_else(|| Fail::unavailable("this node does not know the cluster topology yet"))?;
+    let topology = topology.ok_or_else(|| ApiError::unavailable("this node does not know the cluster topology yet"))?;
     let sealed = directory.sealed_authority_key(Read::Local).await?;
     let sealed_key = sealed.ok_or_else(|| {
-        Fail::refused(
+        ApiError::refused(
             "the cluster was founded without the key of its CA; name the state directory of a node with --from",
         )
     })?;
@@ -26,7 +26,7 @@ pub(super) async fn get(node: Node, _: GetAuthority) -> Result<Authority, Fail> 
         cluster: topology.cluster.id.to_string(),
         sealed_key,
         nodes: nodes.collect(),
-        inventory: Some((*node.local.machines.now()).clone()),
-        founding_plan: node.local.plan.to_toml().map_err(Fail::refused)?,
+        inventory: Some((*node.local.machines.current()).clone()),
+        founding_plan: node.local.plan.to_toml().map_err(ApiError::refused)?,
     })
 }

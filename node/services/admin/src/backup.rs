@@ -1,18 +1,17 @@
 //! The cluster's backup: its destination, schedule and progress.
 
-use super::level::ensure_level;
 use std::io::ErrorKind;
 use std::sync::Arc;
 
 use backup::limits::{BACKUP_REACHED_WITHIN, BACKUP_READBACK_TIMEOUT};
-use backup::{Seen, Target, next_run_ms, without_absent_nodes, wrappers};
+use backup::{BackupSnapshot, Target, next_run_ms, without_absent_nodes, wrappers};
 use backup_archive::place::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Label, Place, SealingKey};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::admin::{
-    ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, GetBackup, MakeArchive, Password, ReachArchive,
-    RunBackup, ScheduleBackup, SetBackupPlace, StopBackup,
+    ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, CreateArchive, GetBackup, Password, ProbeArchive,
+    RunBackup, ScheduleBackup, SetBackupDestination, StopBackup,
 };
 use cluster_directory::{BeginBackupRun, Read};
 use mail_model::Level;
@@ -20,28 +19,29 @@ use node_base::clock::now_ms;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-use super::Node;
-use super::failure::Fail;
+use super::CallContext;
+use super::failure::ApiError;
+use super::level::ensure_level;
 
 /// Reads the current backup state from the directory.
-pub(super) async fn seen(node: &Node) -> Result<Seen, Fail> {
+pub(super) async fn current_state(node: &CallContext) -> Result<BackupSnapshot, ApiError> {
     let (local, directory, now_ms) = (&node.local, &node.directory, now_ms());
     let state = match directory.level(Read::Fresh).await? < Level::BACKUP {
         true => cluster_directory::BackupState::default(),
         false => without_absent_nodes(local, directory.backup(Read::Fresh).await?, now_ms),
     };
     let before = node.backup.borrow();
-    Ok(before.then(state, before.behind_s.clone(), now_ms))
+    Ok(before.next_snapshot(state, before.behind_s.clone(), now_ms))
 }
 
-pub(super) async fn get(node: Node, _: GetBackup) -> Result<BackupReport, Fail> {
-    let (local, state) = (&node.local, seen(&node).await?.state);
+pub(super) async fn get(node: CallContext, _: GetBackup) -> Result<BackupReport, ApiError> {
+    let (local, state) = (&node.local, current_state(&node).await?.state);
     // A base that is not read back in time is shown as unverified.
     let mut latest = node.backup.subscribe();
     let read_back = async { latest.wait_for(|seen| seen.has_read_back(&state)).await.is_ok() };
     let _ = timeout(BACKUP_READBACK_TIMEOUT, read_back).await;
     let before = node.backup.borrow().clone();
-    let seen = before.then(state, before.behind_s.clone(), now_ms());
+    let seen = before.next_snapshot(state, before.behind_s.clone(), now_ms());
     let backup = &seen.state.backup;
     let latest = node.delivery.zone.at(backup.run_ms);
     Ok(BackupReport {
@@ -55,11 +55,11 @@ pub(super) async fn get(node: Node, _: GetBackup) -> Result<BackupReport, Fail> 
         run_ms: backup.place.as_ref().map(|_| backup.run_ms),
         next_run_ms: next_run_ms(&seen.state, &latest),
         groups: seen.rows(&local.names),
-        troubles: seen.troubles(&local.names, now_ms()),
+        troubles: seen.problems(&local.names, now_ms()),
     })
 }
 
-pub(super) async fn reach(node: Node, call: ReachArchive) -> Result<Option<ArchiveRow>, Fail> {
+pub(super) async fn probe(node: CallContext, call: ProbeArchive) -> Result<Option<ArchiveRow>, ApiError> {
     ensure_level(&node, Level::BACKUP).await?;
     let place = place(&call.place, &call.secret)?;
     let reach = async {
@@ -83,7 +83,7 @@ pub(super) async fn reach(node: Node, call: ReachArchive) -> Result<Option<Archi
     with_place_timeout(&node, &call.place, reach).await
 }
 
-pub(super) async fn make(node: Node, call: MakeArchive) -> Result<(), Fail> {
+pub(super) async fn create_archive(node: CallContext, call: CreateArchive) -> Result<(), ApiError> {
     ensure_level(&node, Level::BACKUP).await?;
     let sealed = node.directory.sealed_authority_key(Read::Fresh).await?;
     let label = Label {
@@ -97,46 +97,50 @@ pub(super) async fn make(node: Node, call: MakeArchive) -> Result<(), Fail> {
         // Create only the last path component, so that an unmounted disk remains an error.
         let made = spawn_blocking(move || std::fs::create_dir(dir))
             .await
-            .map_err(Fail::unavailable)?;
+            .map_err(ApiError::unavailable)?;
         if let Some(error) = made.err().filter(|error| error.kind() != ErrorKind::AlreadyExists) {
-            return Err(refusal(&node, &call.place, format_args!("create the directory: {error}")));
+            return Err(refusal(
+                &node,
+                &call.place,
+                format_args!("create the directory: {error}"),
+            ));
         }
     }
     let create = Archive::create(place(&call.place, &call.secret)?, label);
     with_place_timeout(&node, &call.place, create).await.map(drop)
 }
 
-pub(super) async fn set_place(node: Node, call: SetBackupPlace) -> Result<u64, Fail> {
+pub(super) async fn set_place(node: CallContext, call: SetBackupDestination) -> Result<u64, ApiError> {
     ensure_level(&node, Level::BACKUP).await?;
     let directory = &node.directory;
     let key = SealingKey::from_bytes(&bytes(&call.secret_key)?).ok_or_else(unreadable)?;
-    let target = Target::new(address(&call.place)?, credential(&call.secret)?, key).map_err(Fail::refused)?;
+    let target = Target::new(address(&call.place)?, credential(&call.secret)?, key).map_err(ApiError::refused)?;
     let (archive, _) = with_place_timeout(&node, &call.place, target.writer()).await?;
     if archive.label().cluster != node.local.plan.cluster {
         return Err(refusal(&node, &call.place, "it has the archive of another cluster"));
     }
     let replaces = directory.backup(Read::Fresh).await?.backup.place;
     if replaces.as_ref().map(|old| &old.address) != call.replaces.as_ref() {
-        return Err(Fail::refused(cluster_directory::Rejection::BackupChanged));
+        return Err(ApiError::refused(cluster_directory::Rejection::BackupChanged));
     }
     let wrappers = wrappers(&node.local, directory, Read::Fresh).await;
     let place = wrappers.and_then(|wrappers| target.wrap(&wrappers));
-    let command = cluster_directory::SetBackupPlace {
+    let command = cluster_directory::SetBackupDestination {
         replaces,
-        place: place.map_err(Fail::unavailable)?,
+        place: place.map_err(ApiError::unavailable)?,
         begins_run: true,
     };
     directory.change(command).await?;
     latest_run(&node).await
 }
 
-pub(super) async fn run(node: Node, _: RunBackup) -> Result<u64, Fail> {
+pub(super) async fn run(node: CallContext, _: RunBackup) -> Result<u64, ApiError> {
     ensure_level(&node, Level::BACKUP).await?;
     node.directory.change(BeginBackupRun { after_ms: None }).await?;
     latest_run(&node).await
 }
 
-pub(super) async fn schedule(node: Node, call: ScheduleBackup) -> Result<(), Fail> {
+pub(super) async fn schedule(node: CallContext, call: ScheduleBackup) -> Result<(), ApiError> {
     ensure_level(&node, Level::BACKUP).await?;
     let command = cluster_directory::ScheduleBackup {
         at_minute: call.at_minute,
@@ -147,48 +151,48 @@ pub(super) async fn schedule(node: Node, call: ScheduleBackup) -> Result<(), Fai
     Ok(())
 }
 
-pub(super) async fn stop(node: Node, _: StopBackup) -> Result<(), Fail> {
+pub(super) async fn stop(node: CallContext, _: StopBackup) -> Result<(), ApiError> {
     ensure_level(&node, Level::BACKUP).await?;
     node.directory.change(cluster_directory::StopBackup {}).await?;
     Ok(())
 }
 
-async fn latest_run(node: &Node) -> Result<u64, Fail> {
+async fn latest_run(node: &CallContext) -> Result<u64, ApiError> {
     let state = node.directory.backup(Read::Fresh).await;
-    Ok(state.map_err(Fail::uncertain)?.backup.run_ms)
+    Ok(state.map_err(ApiError::uncertain)?.backup.run_ms)
 }
 
 async fn with_place_timeout<T>(
-    node: &Node,
+    node: &CallContext,
     place: &str,
     work: impl Future<Output = Result<T, ArchiveError>>,
-) -> Result<T, Fail> {
+) -> Result<T, ApiError> {
     match timeout(BACKUP_REACHED_WITHIN, work).await {
         Ok(outcome) => outcome.map_err(|error| refusal(node, place, error)),
         Err(_) => Err(refusal(node, place, "it does not answer")),
     }
 }
 
-fn refusal(node: &Node, place: &str, why: impl std::fmt::Display) -> Fail {
-    Fail::refused(format_args!("node {} cannot use {place}: {why}", node.local.name))
+fn refusal(node: &CallContext, place: &str, why: impl std::fmt::Display) -> ApiError {
+    ApiError::refused(format_args!("node {} cannot use {place}: {why}", node.local.name))
 }
 
-fn place(text: &str, access: &BackupAccess) -> Result<Arc<dyn Place>, Fail> {
-    connect(&address(text)?, &credential(access)?).map_err(Fail::refused)
+fn place(text: &str, access: &BackupAccess) -> Result<Arc<dyn Place>, ApiError> {
+    connect(&address(text)?, &credential(access)?).map_err(ApiError::refused)
 }
 
-fn address(text: &str) -> Result<Address, Fail> {
-    text.parse().map_err(Fail::refused)
+fn address(text: &str) -> Result<Address, ApiError> {
+    text.parse().map_err(ApiError::refused)
 }
 
-fn credential(access: &BackupAccess) -> Result<Credential, Fail> {
+fn credential(access: &BackupAccess) -> Result<Credential, ApiError> {
     Credential::from_bytes(&bytes(&access.0)?).ok_or_else(unreadable)
 }
 
-fn bytes(secret: &Password) -> Result<Vec<u8>, Fail> {
+fn bytes(secret: &Password) -> Result<Vec<u8>, ApiError> {
     STANDARD.decode(&secret.0).map_err(|_| unreadable())
 }
 
-fn unreadable() -> Fail {
-    Fail::refused("the key or the credential in the call cannot be read")
+fn unreadable() -> ApiError {
+    ApiError::refused("the key or the credential in the call cannot be read")
 }

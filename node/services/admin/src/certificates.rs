@@ -1,24 +1,24 @@
 //! The certificates that the cluster orders by ACME.
 
-use super::level::ensure_level;
 use cluster_config::admin::{CertificateRow, ListCertificates, RenewCertificates};
 use cluster_directory::Read;
 use cluster_directory::limits::ORDER_NAMES_MAX;
 use ingress::acme;
 use mail_model::{Domain, Level};
 
-use super::Node;
-use super::failure::{Fail, domain};
+use super::CallContext;
+use super::failure::{ApiError, domain};
+use super::level::ensure_level;
 
-pub(super) async fn list(node: Node, _: ListCertificates) -> Result<Vec<CertificateRow>, Fail> {
+pub(super) async fn list(node: CallContext, _: ListCertificates) -> Result<Vec<CertificateRow>, ApiError> {
     ensure_acme(&node).await?;
     let directory = &node.directory;
     let orders = directory.orders(Read::Fresh).await?;
-    let names = directory.certified_names(Read::Fresh).await?;
+    let names = directory.certificate_records(Read::Fresh).await?;
     Ok(acme::rows(&node.local, &orders, &names.records))
 }
 
-pub(super) async fn renew(node: Node, call: RenewCertificates) -> Result<Vec<String>, Fail> {
+pub(super) async fn renew(node: CallContext, call: RenewCertificates) -> Result<Vec<String>, ApiError> {
     ensure_acme(&node).await?;
     let (config, directory) = (&node.local.config, &node.directory);
     let mut names = call
@@ -28,7 +28,7 @@ pub(super) async fn renew(node: Node, call: RenewCertificates) -> Result<Vec<Str
         .collect::<Result<Vec<_>, _>>()?;
     for name in &names {
         if !acme::is_wanted(name, config, directory).await? {
-            return Err(Fail::refused(format_args!(
+            return Err(ApiError::refused(format_args!(
                 "{name} is not a name of the service, and not autoconfig, autodiscover or mta-sts of one of its domains"
             )));
         }
@@ -42,9 +42,9 @@ pub(super) async fn renew(node: Node, call: RenewCertificates) -> Result<Vec<Str
     Ok(names.iter().map(Domain::to_string).collect())
 }
 
-async fn ensure_acme(node: &Node) -> Result<(), Fail> {
+async fn ensure_acme(node: &CallContext) -> Result<(), ApiError> {
     if node.local.config.acme.is_none() {
-        return Err(Fail::refused(format_args!(
+        return Err(ApiError::refused(format_args!(
             "node {} orders no certificates, since it was started without [acme] in its cluster file: see {}",
             node.local.name,
             cluster_config::page("docs/admin/certificates.md")

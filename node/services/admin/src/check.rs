@@ -1,19 +1,19 @@
 //! The consistency checks of one account, of the bodies of a group, and of its replicas.
 
-use backup::one_line;
 use std::time::Instant;
 
+use backup::one_line;
 use cluster_config::admin::{
     CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, MailCheckRow,
 };
 use mail_model::{GroupId, MailboxId};
 
-use super::Node;
+use super::CallContext;
 use super::accounts::find;
-use super::failure::Fail;
+use super::failure::ApiError;
 use crate::limits::COMPARED_WITHIN;
 
-pub(super) async fn check(node: Node, call: CheckAccount) -> Result<CheckRow, Fail> {
+pub(super) async fn check(node: CallContext, call: CheckAccount) -> Result<CheckRow, ApiError> {
     let (id, account) = find(&node, &call.address).await?;
     let report = node.store.account(id, account.group).check().await?;
     if !report.findings.is_empty() {
@@ -27,7 +27,7 @@ pub(super) async fn check(node: Node, call: CheckAccount) -> Result<CheckRow, Fa
     })
 }
 
-pub(super) async fn check_mail(node: Node, call: CheckMail) -> Result<MailCheckRow, Fail> {
+pub(super) async fn check_mail(node: CallContext, call: CheckMail) -> Result<MailCheckRow, ApiError> {
     let (id, account) = find(&node, &call.address).await?;
     let account = node.store.account(id, account.group);
     let found = Box::pin(account.find_unreadable((MailboxId(call.from.0), call.from.1))).await?;
@@ -41,10 +41,10 @@ pub(super) async fn check_mail(node: Node, call: CheckMail) -> Result<MailCheckR
     Ok(MailCheckRow { findings, next })
 }
 
-pub(super) async fn check_group(node: Node, call: CheckGroup) -> Result<GroupCheckRow, Fail> {
+pub(super) async fn check_group(node: CallContext, call: CheckGroup) -> Result<GroupCheckRow, ApiError> {
     let group = GroupId(call.group);
     if group == GroupId::SYSTEM {
-        return Err(Fail::refused("the system group holds no mail"));
+        return Err(ApiError::refused("the system group holds no mail"));
     }
     let report = node.store.check_bodies(group).await?;
     if !report.findings.is_empty() {
@@ -58,28 +58,31 @@ pub(super) async fn check_group(node: Node, call: CheckGroup) -> Result<GroupChe
     })
 }
 
-pub(super) async fn compare_group(node: Node, call: CompareGroup) -> Result<CopiesRow, Fail> {
+pub(super) async fn compare_group(node: CallContext, call: CompareGroup) -> Result<CopiesRow, ApiError> {
     let group = GroupId(call.group);
     let began = Instant::now();
     let comparison = loop {
-        let compared = node.local.replicator.compare(group).await.map_err(Fail::unavailable)?;
-        let comparison = compared.ok_or_else(|| Fail::unavailable("another node leads the group"))?;
+        let compared = node
+            .local
+            .replicator
+            .compare(group)
+            .await
+            .map_err(ApiError::unavailable)?;
+        let comparison = compared.ok_or_else(|| ApiError::unavailable("another node leads the group"))?;
         if comparison.is_finished() {
             break comparison;
         }
         if began.elapsed() > COMPARED_WITHIN {
-            return Err(Fail::unavailable(
-                "its replicas are still being read; retry later",
-            ));
+            return Err(ApiError::unavailable("its replicas are still being read; retry later"));
         }
     };
-    let findings = match comparison.odd_ones() {
+    let findings = match comparison.divergent_replicas() {
         _ if comparison.is_equal() => Vec::new(),
         None => vec!["its replicas differ, and no majority agrees".to_owned()],
         Some(odd_ones) => {
             let places = odd_ones
                 .into_iter()
-                .map(|(_, place)| node.local.names.place(place.shelf));
+                .map(|(_, place)| node.local.names.qualified_shelf(place.shelf));
             places
                 .map(|place| format!("its replica on {place} differs from the others"))
                 .collect()

@@ -1,14 +1,13 @@
 //! Deleted mail that is retained for undelete (DESIGN M15). Administrators see senders and subjects, but no message text.
 
-use super::level::ensure_level;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use ::accounts::undelete_days;
 use backup::one_line;
 use cluster_config::admin::{
-    DeletedChanged, DeletedFilter, DeletedFolderRow, DeletedReport, DeletedRow, ForgetDeleted, LeftOut, ListDeleted,
-    StillThereRow, Undelete,
+    DeletedFilter, DeletedFolderRow, DeletedMailOutcome, DeletedReport, DeletedRow, ExcludedMail, ForgetDeleted,
+    ListDeleted, RemainingCopiesRow, Undelete,
 };
 use cluster_config::limits::DELETED_ROWS_MAX;
 use cluster_directory::Read;
@@ -18,33 +17,34 @@ use mailstore::Account;
 use mailstore::front::{DeletedFilter as Filter, DeletedSelection, ErrorClass, Freshness, Headline, StepProgress};
 use tokio::time::Instant;
 
-use super::failure::Fail;
-use super::{Node, accounts};
+use super::failure::ApiError;
+use super::level::ensure_level;
+use super::{CallContext, accounts};
 use crate::limits::UNDELETE_STEPS_WITHIN;
 
-pub(super) async fn list(node: Node, call: ListDeleted) -> Result<DeletedReport, Fail> {
+pub(super) async fn list(node: CallContext, call: ListDeleted) -> Result<DeletedReport, ApiError> {
     let account = find(&node, &call.address).await?;
-    let selection = account.select_deleted(&read(call.filter)?).await?;
+    let selection = account.select_deleted(&parse_filter(call.filter)?).await?;
     let amount = selection.amount();
     Ok(DeletedReport {
         undelete_days: undelete_days(&node.directory.policy(Read::Fresh).await?),
         messages: amount.messages,
         bytes: amount.bytes,
         folders: folder_rows(&selection),
-        latest: latest(&account, &selection, call.limit.min(DELETED_ROWS_MAX)).await?,
+        latest: latest_rows(&account, &selection, call.limit.min(DELETED_ROWS_MAX)).await?,
         left_out: left_out(&selection),
     })
 }
 
-pub(super) async fn undelete(node: Node, call: Undelete) -> Result<DeletedChanged, Fail> {
+pub(super) async fn undelete(node: CallContext, call: Undelete) -> Result<DeletedMailOutcome, ApiError> {
     let until = Instant::now() + UNDELETE_STEPS_WITHIN;
     let account = find(&node, &call.address).await?;
-    let selection = account.select_deleted(&read(call.filter)?).await?;
+    let selection = account.select_deleted(&parse_filter(call.filter)?).await?;
     let (quota, amount) = (account.quota(Freshness::Seen).await?, selection.amount());
-    if let Some((limit, needed)) = quota.quota_bytes.zip(quota.lacks_room_for(amount))
+    if let Some((limit, needed)) = quota.quota_bytes.zip(quota.bytes_over_quota(amount))
         && !call.over_quota
     {
-        return Err(Fail::refused(format_args!(
+        return Err(ApiError::refused(format_args!(
             "this mail takes {}, and the account uses {} of its {}. Select less, or raise the quota with holdfast account \
              quota. With --over-quota it is restored anyway, and the account accepts no new mail until it is below its quota",
             bytes(needed),
@@ -52,30 +52,31 @@ pub(super) async fn undelete(node: Node, call: Undelete) -> Result<DeletedChange
             bytes(limit)
         )));
     }
-    changed(&selection, account.undelete(&selection, until).await)
+    change_reply(&selection, account.undelete(&selection, until).await)
 }
 
-pub(super) async fn forget(node: Node, call: ForgetDeleted) -> Result<DeletedChanged, Fail> {
+pub(super) async fn forget(node: CallContext, call: ForgetDeleted) -> Result<DeletedMailOutcome, ApiError> {
     let until = Instant::now() + UNDELETE_STEPS_WITHIN;
     let account = find(&node, &call.address).await?;
-    let selection = account.select_to_forget(&read(call.filter)?).await?;
-    changed(&selection, account.forget_deleted(&selection, until).await)
+    let selection = account.select_to_forget(&parse_filter(call.filter)?).await?;
+    change_reply(&selection, account.forget_deleted(&selection, until).await)
 }
 
-async fn find(node: &Node, address: &str) -> Result<Account, Fail> {
+async fn find(node: &CallContext, address: &str) -> Result<Account, ApiError> {
     ensure_level(node, Level::UNDELETE).await?;
     let (id, account) = accounts::find(node, address).await?;
     if !node.store.has_undelete(account.group) {
         let (group, level) = (account.group, Level::UNDELETE);
-        return Err(Fail::unavailable(format_args!(
+        return Err(ApiError::unavailable(format_args!(
             "group {group} has not taken up level {level} yet"
         )));
     }
     Ok(node.store.account(id, account.group))
 }
 
-fn read(filter: DeletedFilter) -> Result<Filter, Fail> {
-    let name = |text: String| MailboxName::new(&text).map_err(|error| Fail::refused(format_args!("{text:?}: {error}")));
+fn parse_filter(filter: DeletedFilter) -> Result<Filter, ApiError> {
+    let name =
+        |text: String| MailboxName::new(&text).map_err(|error| ApiError::refused(format_args!("{text:?}: {error}")));
     Ok(Filter {
         folder: filter.folder.map(name).transpose()?,
         since_ms: filter.since_ms,
@@ -88,14 +89,14 @@ fn read(filter: DeletedFilter) -> Result<Filter, Fail> {
     })
 }
 
-fn changed(selection: &DeletedSelection, stepped: StepProgress) -> Result<DeletedChanged, Fail> {
+fn change_reply(selection: &DeletedSelection, stepped: StepProgress) -> Result<DeletedMailOutcome, ApiError> {
     let (more, trouble) = match stepped.has_more {
         Ok(more) => (more, None),
         Err(error) if stepped.steps == 0 || error.class() == ErrorClass::Uncertain => return Err(error.into()),
         Err(error) => (false, Some(error.to_string())),
     };
     let folders = selection.folders.iter().take(DELETED_ROWS_MAX);
-    Ok(DeletedChanged {
+    Ok(DeletedMailOutcome {
         messages: stepped.done.messages,
         bytes: stepped.done.bytes,
         folders: folders.map(|folder| folder.name.to_string()).collect(),
@@ -105,14 +106,14 @@ fn changed(selection: &DeletedSelection, stepped: StepProgress) -> Result<Delete
     })
 }
 
-fn left_out(selection: &DeletedSelection) -> LeftOut {
-    let row = |(folder, messages): (&String, &u64)| StillThereRow {
+fn left_out(selection: &DeletedSelection) -> ExcludedMail {
+    let row = |(folder, messages): (&String, &u64)| RemainingCopiesRow {
         folder: folder.clone(),
         messages: *messages,
     };
-    LeftOut {
+    ExcludedMail {
         drafts: selection.drafts,
-        still_there: selection.still_there.iter().map(row).collect(),
+        still_there: selection.remaining_copies.iter().map(row).collect(),
     }
 }
 
@@ -123,7 +124,7 @@ fn folder_rows(selection: &DeletedSelection) -> Vec<DeletedFolderRow> {
         let removals = folder.removals.iter().filter(|_| !folder.exists);
         let removals = removals.map(|(_, deleted_ms)| (true, *deleted_ms, None));
         let mail = folder.mail.iter();
-        let mail = mail.map(|mail| (mail.is_of_mailbox, mail.deleted_ms, Some(mail.message.size)));
+        let mail = mail.map(|mail| (mail.is_mailbox_deletion, mail.deleted_ms, Some(mail.message.size)));
         for (is_whole, deleted_ms, size) in removals.chain(mail) {
             let row = rows
                 .entry((&folder.name, is_whole))
@@ -145,13 +146,17 @@ fn folder_rows(selection: &DeletedSelection) -> Vec<DeletedFolderRow> {
     rows
 }
 
-async fn latest(account: &Account, selection: &DeletedSelection, most: usize) -> Result<Vec<DeletedRow>, Fail> {
+async fn latest_rows(
+    account: &Account,
+    selection: &DeletedSelection,
+    limit: usize,
+) -> Result<Vec<DeletedRow>, ApiError> {
     let mut all = Vec::new();
     for folder in &selection.folders {
         all.extend(folder.mail.iter().map(|mail| (&folder.name, mail)));
     }
     all.sort_by_key(|(_, mail)| mail.deleted_ms);
-    let latest = &all[all.len().saturating_sub(most)..];
+    let latest = &all[all.len().saturating_sub(limit)..];
     let bodies: Vec<_> = latest.iter().map(|(_, mail)| mail.message.body).collect();
     let short = |headline: Headline| (one_line(&headline.from), one_line(&headline.subject));
     let rows = latest.iter().zip(account.headlines(&bodies, short).await?);

@@ -1,14 +1,14 @@
 //! The keys that sign outgoing mail.
 
-use super::level::ensure_level;
 use cluster_config::admin::{DkimReport, GetDkim, RotateDkim};
 use cluster_directory::Read;
 use mail_model::Level;
 
-use super::Node;
-use super::failure::Fail;
+use super::CallContext;
+use super::failure::ApiError;
+use super::level::ensure_level;
 
-pub(super) async fn get(node: Node, _: GetDkim) -> Result<DkimReport, Fail> {
+pub(super) async fn get(node: CallContext, _: GetDkim) -> Result<DkimReport, ApiError> {
     let directory = &node.directory;
     if directory.level(Read::Fresh).await? < Level::MAIL_OUT {
         return Ok(DkimReport::default());
@@ -23,7 +23,7 @@ pub(super) async fn get(node: Node, _: GetDkim) -> Result<DkimReport, Fail> {
     ))
 }
 
-pub(super) async fn rotate(node: Node, call: RotateDkim) -> Result<(), Fail> {
+pub(super) async fn rotate(node: CallContext, call: RotateDkim) -> Result<(), ApiError> {
     ensure_level(&node, Level::MAIL_OUT).await?;
     let command = cluster_directory::RotateDkim { revokes: call.revoke };
     node.directory.change(command).await?;

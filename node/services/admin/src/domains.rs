@@ -6,11 +6,11 @@ use cluster_directory::{
     RemoveDomainAlias,
 };
 
-use super::Node;
-use super::aliases::shown;
-use super::failure::{Fail, domain};
+use super::CallContext;
+use super::aliases::format_target;
+use super::failure::{ApiError, domain};
 
-pub(super) async fn list(node: Node, call: ListDomains) -> Result<Page<DomainRow>, Fail> {
+pub(super) async fn list(node: CallContext, call: ListDomains) -> Result<Page<DomainRow>, ApiError> {
     let after = call.after.as_deref().map(domain).transpose()?;
     let page = node.directory.domains(after, Read::Fresh).await?;
     let mut rows = Vec::with_capacity(page.rows.len());
@@ -23,7 +23,7 @@ pub(super) async fn list(node: Node, call: ListDomains) -> Result<Page<DomainRow
                 detail: on,
             } => {
                 if let Some(target) = target {
-                    catch_all = Some(shown(&node, &target).await?);
+                    catch_all = Some(format_target(&node, &target).await?);
                 }
                 detail = Some(on);
             }
@@ -38,7 +38,7 @@ pub(super) async fn list(node: Node, call: ListDomains) -> Result<Page<DomainRow
     Ok(Page { rows, more: page.more })
 }
 
-pub(super) async fn add(node: Node, call: AddDomain) -> Result<Done, Fail> {
+pub(super) async fn add(node: CallContext, call: AddDomain) -> Result<Done, ApiError> {
     let name = domain(&call.domain)?;
     let directory = &node.directory;
     match &call.alias_of {
@@ -56,7 +56,7 @@ pub(super) async fn add(node: Node, call: AddDomain) -> Result<Done, Fail> {
     Ok(Done {})
 }
 
-pub(super) async fn remove(node: Node, call: RemoveDomain) -> Result<Done, Fail> {
+pub(super) async fn remove(node: CallContext, call: RemoveDomain) -> Result<Done, ApiError> {
     let name = domain(&call.domain)?;
     let directory = &node.directory;
     if is_alias(&node, &call.domain).await? {
@@ -68,7 +68,7 @@ pub(super) async fn remove(node: Node, call: RemoveDomain) -> Result<Done, Fail>
     Ok(Done {})
 }
 
-async fn is_alias(node: &Node, text: &str) -> Result<bool, Fail> {
+async fn is_alias(node: &CallContext, text: &str) -> Result<bool, ApiError> {
     let wanted = domain(text)?;
     let mut after = None;
     loop {

@@ -5,33 +5,33 @@
 
 use std::collections::BTreeSet;
 
-use cluster_config::admin::{DrainNode, DrainShelf, Drained, group_list};
+use cluster_config::admin::{DrainNode, DrainReply, DrainShelf, group_list};
 use cluster_directory::{DrainShelf as DrainInDirectory, Topology};
 use mail_model::{GroupId, Level, ShelfId};
 use membership::context::NodeContext;
-use placement::{Condition, Drain, DrainForecast, Room, Situation, by_group, voter_count};
+use placement::{Drain, DrainForecast, FreeSpaceClass, PlannerInput, ShelfCondition, by_group, voter_count};
 
-use super::failure::Fail;
-use super::{Node, inventory};
+use super::failure::ApiError;
+use super::{CallContext, inventory};
 
-pub(super) async fn drain(node: Node, call: DrainShelf) -> Result<Drained, Fail> {
+pub(super) async fn drain(node: CallContext, call: DrainShelf) -> Result<DrainReply, ApiError> {
     let name = format!("{}/{}", call.node, call.shelf);
     let directory = &node.directory;
-    let topology = inventory::fresh(&node).await?;
+    let topology = inventory::fresh_topology(&node).await?;
     let mut shelves = topology.shelves.iter().map(|info| info.id);
-    let shelf = shelves.find(|id| node.local.names.place(*id) == name);
-    let shelf = shelf.ok_or_else(|| Fail::refused(format_args!("there is no shelf {name}")))?;
+    let shelf = shelves.find(|id| node.local.names.qualified_shelf(*id) == name);
+    let shelf = shelf.ok_or_else(|| ApiError::refused(format_args!("there is no shelf {name}")))?;
     let DrainShelf {
         drained, accept_risk, ..
     } = call;
     if accept_risk && topology.cluster.level < Level::RISKY_DRAINS {
-        return Err(Fail::refused(format_args!(
+        return Err(ApiError::refused(format_args!(
             "--accept-risk needs level {}: holdfast upgrade status says how to get there",
             Level::RISKY_DRAINS
         )));
     }
     if drained {
-        check(&node.local, &topology, &name, &[shelf], accept_risk)?;
+        ensure_drainable(&node.local, &topology, &name, &[shelf], accept_risk)?;
     }
     directory
         .change(DrainInDirectory {
@@ -42,16 +42,16 @@ pub(super) async fn drain(node: Node, call: DrainShelf) -> Result<Drained, Fail>
         .await?;
     let rows = topology.replicas.iter().map(|info| &info.record);
     let copies = rows.filter(|row| row.shelf == shelf && !row.retired).count();
-    Ok(Drained { copies })
+    Ok(DrainReply { copies })
 }
 
-pub(super) async fn drain_node(node: Node, call: DrainNode) -> Result<Drained, Fail> {
-    let topology = inventory::changeable(&node).await?;
+pub(super) async fn drain_node(node: CallContext, call: DrainNode) -> Result<DrainReply, ApiError> {
+    let topology = inventory::changeable_topology(&node).await?;
     let entry = inventory::entry(&node, &call.node)?;
     let shelves: Vec<ShelfId> = entry.shelves.iter().map(|shelf| shelf.id).collect();
     let (drained, accept_risk) = (call.drained, call.accept_risk);
     if drained {
-        check(&node.local, &topology, &call.node, &shelves, accept_risk)?;
+        ensure_drainable(&node.local, &topology, &call.node, &shelves, accept_risk)?;
     }
     node.directory
         .change(cluster_directory::DrainNode {
@@ -64,20 +64,20 @@ pub(super) async fn drain_node(node: Node, call: DrainNode) -> Result<Drained, F
     let copies = rows
         .filter(|row| shelves.contains(&row.shelf) && !row.retired && row.may_vote())
         .count();
-    Ok(Drained { copies })
+    Ok(DrainReply { copies })
 }
 
 /// Refuses a drain that the planner would not carry out.
-fn check(
+fn ensure_drainable(
     local: &NodeContext,
     topology: &Topology,
     name: &str,
     shelves: &[ShelfId],
     accept_risk: bool,
-) -> Result<(), Fail> {
-    let spots = local.machines.now().spots();
-    let mut situation = Situation {
-        spots: &spots,
+) -> Result<(), ApiError> {
+    let spots = local.machines.current().shelf_sites();
+    let mut situation = PlannerInput {
+        sites: &spots,
         groups: &by_group(&topology.assignments()),
         shelves: local.replicator.health().conditions(&spots, |shelf| {
             shelves
@@ -86,9 +86,9 @@ fn check(
                 .or(topology.drain(shelf))
         }),
     };
-    let fewer = situation.without_surplus_learners();
+    let pruned_groups = situation.without_surplus_learners();
     if topology.cluster.level >= Level::GROWTH {
-        situation.groups = &fewer;
+        situation.groups = &pruned_groups;
     }
     let DrainForecast {
         mut stuck,
@@ -103,21 +103,21 @@ fn check(
         .map(|spot| spot.shelf)
         .filter(|other| !shelves.contains(other));
     let closed = others.filter_map(|other| {
-        let why = why_closed(situation.shelves.get(&other)?)?;
-        Some(format!(" {} {why}.", local.names.place(other)))
+        let why = unavailable_reason(situation.shelves.get(&other)?)?;
+        Some(format!(" {} {why}.", local.names.qualified_shelf(other)))
     });
     let closed: String = closed.collect();
     let list = |groups: &[GroupId]| group_list(BTreeSet::from_iter(groups.iter().map(|group| group.0)));
     if !stuck.is_empty() {
         let voters = |group: &GroupId| situation.groups.get(group).map(|rows| voter_count(rows, *group));
-        return Err(Fail::refused(format_args!(
+        return Err(ApiError::refused(format_args!(
             "{name} cannot be drained: no other shelf can take a replica of {}.{closed} Add a node or shelf first{}",
             list(&stuck),
             drain_alternative(&Vec::from_iter(stuck.iter().filter_map(voters)))
         )));
     }
     if !weakened.is_empty() && !accept_risk {
-        return Err(Fail::refused(format_args!(
+        return Err(ApiError::refused(format_args!(
             "draining {name} would lower what the cluster survives: two replicas of {} would share a node or a label, and one \
              failure would take both.{closed} Nothing was changed. To drain it anyway, add --accept-risk",
             list(&weakened)
@@ -138,11 +138,11 @@ fn drain_alternative(voters: &[usize]) -> &'static str {
 }
 
 /// Returns why a shelf accepts no replicas.
-pub(super) fn why_closed(shelf: &Condition) -> Option<&'static str> {
-    match shelf.room {
+pub(super) fn unavailable_reason(shelf: &ShelfCondition) -> Option<&'static str> {
+    match shelf.free_space {
         _ if shelf.drain.is_some() => Some("is drained"),
         _ if shelf.is_away => Some("is down"),
-        Room::Enough => None,
+        FreeSpaceClass::Enough => None,
         _ => Some("is too full"),
     }
 }
@@ -152,7 +152,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobody_is_advised_to_give_up_an_only_replica() {
+    fn drain_advice_never_suggests_abandoning_the_only_replica() {
         assert!(drain_alternative(&[3, 3]).contains("as if it were lost"));
         assert!(!drain_alternative(&[3, 1]).contains("as if it were lost"));
         assert!(drain_alternative(&[5]).contains("--directory 3"));

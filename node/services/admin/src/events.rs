@@ -4,10 +4,10 @@ use cluster_config::admin::{EventRow, ListEvents, ListPendingEvents, Page};
 use cluster_directory::{Event, Read, Subject};
 use node_base::names::Names;
 
-use super::Node;
-use super::failure::Fail;
+use super::CallContext;
+use super::failure::ApiError;
 
-pub(super) async fn list(node: Node, call: ListEvents) -> Result<Page<EventRow>, Fail> {
+pub(super) async fn list(node: CallContext, call: ListEvents) -> Result<Page<EventRow>, ApiError> {
     let page = node.directory.events(call.after, call.limit, Read::Local).await?;
     let names = &node.local.names;
     let rows = page.rows.into_iter();
@@ -18,16 +18,16 @@ pub(super) async fn list(node: Node, call: ListEvents) -> Result<Page<EventRow>,
     })
 }
 
-pub(super) async fn untold(node: Node, _: ListPendingEvents) -> Result<Vec<EventRow>, Fail> {
+pub(super) async fn list_pending(node: CallContext, _: ListPendingEvents) -> Result<Vec<EventRow>, ApiError> {
     node.local.journal.end_series();
-    let events = node.local.journal.untold().into_iter();
+    let events = node.local.journal.pending().into_iter();
     Ok(events.map(|event| row(&node.local.names, None, event)).collect())
 }
 
 fn row(names: &Names, number: Option<u64>, event: Event) -> EventRow {
     let (about, subject) = match event.subject {
         Subject::Node(node) => ("node", names.node(node)),
-        Subject::Shelf(shelf) => ("shelf", names.place(shelf)),
+        Subject::Shelf(shelf) => ("shelf", names.qualified_shelf(shelf)),
         Subject::Group(group) => ("group", group.to_string()),
         Subject::Replica(replica) => ("replica", replica.to_string()),
     };

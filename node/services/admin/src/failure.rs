@@ -3,7 +3,7 @@
 use std::fmt;
 
 use accounts::CreateError;
-use auth::MakeError;
+use auth::CredentialError;
 use axum::Json;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
@@ -18,9 +18,9 @@ use serde::de::DeserializeOwned;
 
 /// A call that failed.
 #[derive(Debug)]
-pub(super) struct Fail(Failure);
+pub(super) struct ApiError(Failure);
 
-impl Fail {
+impl ApiError {
     pub(super) fn kind(&self) -> FailureKind {
         self.0.kind
     }
@@ -46,13 +46,13 @@ impl Fail {
     }
 }
 
-impl fmt::Display for Fail {
+impl fmt::Display for ApiError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0.error)
     }
 }
 
-impl IntoResponse for Fail {
+impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
         let status = match self.0.kind {
             FailureKind::Refused => StatusCode::CONFLICT,
@@ -63,13 +63,13 @@ impl IntoResponse for Fail {
     }
 }
 
-impl From<Unavailable> for Fail {
+impl From<Unavailable> for ApiError {
     fn from(error: Unavailable) -> Self {
         Self::unavailable(error)
     }
 }
 
-impl From<ChangeError> for Fail {
+impl From<ChangeError> for ApiError {
     fn from(error: ChangeError) -> Self {
         let kind = match &error {
             ChangeError::Rejected(_) | ChangeError::Proposal(ProposeError::TooLarge { .. }) => FailureKind::Refused,
@@ -84,7 +84,7 @@ impl From<ChangeError> for Fail {
     }
 }
 
-impl From<RetireError> for Fail {
+impl From<RetireError> for ApiError {
     fn from(error: RetireError) -> Self {
         match error {
             RetireError::Read(error) => error.into(),
@@ -93,7 +93,7 @@ impl From<RetireError> for Fail {
     }
 }
 
-impl From<StoreError> for Fail {
+impl From<StoreError> for ApiError {
     fn from(error: StoreError) -> Self {
         let kind = match error.class() {
             ErrorClass::User => FailureKind::Refused,
@@ -104,16 +104,16 @@ impl From<StoreError> for Fail {
     }
 }
 
-impl From<MakeError> for Fail {
-    fn from(error: MakeError) -> Self {
+impl From<CredentialError> for ApiError {
+    fn from(error: CredentialError) -> Self {
         match error {
-            MakeError::Unfit(_) => Self::refused(error),
+            CredentialError::Invalid(_) => Self::refused(error),
             _ => Self::unavailable(error),
         }
     }
 }
 
-impl From<CreateError> for Fail {
+impl From<CreateError> for ApiError {
     fn from(error: CreateError) -> Self {
         match error {
             CreateError::Password(error) => error.into(),
@@ -125,21 +125,21 @@ impl From<CreateError> for Fail {
 }
 
 /// Parses a call.
-pub(super) fn from_json<C: DeserializeOwned>(body: &[u8]) -> Result<C, Fail> {
-    serde_json::from_slice(body).map_err(|error| Fail::refused(format_args!("failed to parse the call: {error}")))
+pub(super) fn from_json<C: DeserializeOwned>(body: &[u8]) -> Result<C, ApiError> {
+    serde_json::from_slice(body).map_err(|error| ApiError::refused(format_args!("failed to parse the call: {error}")))
 }
 
 /// Parses an address from an administrator.
-pub(super) fn address(text: &str) -> Result<Address, Fail> {
-    Address::new(text).map_err(|error| Fail::refused(format_args!("{text:?}: {error}")))
+pub(super) fn address(text: &str) -> Result<Address, ApiError> {
+    Address::new(text).map_err(|error| ApiError::refused(format_args!("{text:?}: {error}")))
 }
 
 /// Parses a new address for an account or alias.
-pub(super) fn new_address(text: &str) -> Result<Address, Fail> {
-    cluster_config::new_address(text).map_err(Fail::refused)
+pub(super) fn new_address(text: &str) -> Result<Address, ApiError> {
+    cluster_config::new_address(text).map_err(ApiError::refused)
 }
 
 /// Parses a domain from an administrator.
-pub(super) fn domain(text: &str) -> Result<Domain, Fail> {
-    Domain::new(text).map_err(|error| Fail::refused(format_args!("{text:?}: {error}")))
+pub(super) fn domain(text: &str) -> Result<Domain, ApiError> {
+    Domain::new(text).map_err(|error| ApiError::refused(format_args!("{text:?}: {error}")))
 }

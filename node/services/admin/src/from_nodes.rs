@@ -8,17 +8,17 @@ use axum::body::Bytes;
 use axum::extract::State;
 use axum::routing::post;
 use axum::{Json, Router};
-use cluster_config::admin::{Call, FloatingConnection, GetNode, ListFloating, NodeReport};
+use cluster_config::admin::{Call, FloatingConnection, GetNode, ListFloatingConnections, NodeReport};
 use ingress::floating;
 use tokio::task::spawn_blocking;
 
-use super::failure::Fail;
+use super::failure::ApiError;
 use crate::AdminContext;
 
 pub(super) fn routes(context: Arc<AdminContext>) -> Router {
     Router::new()
         .route(GetNode::PATH, post(report))
-        .route(ListFloating::PATH, post(connections))
+        .route(ListFloatingConnections::PATH, post(connections))
         .with_state(context)
 }
 
@@ -29,7 +29,10 @@ async fn report(State(context): State<Arc<AdminContext>>, _: Bytes) -> Json<Node
 async fn connections(
     State(context): State<Arc<AdminContext>>,
     _: Bytes,
-) -> Result<Json<Vec<FloatingConnection>>, Fail> {
+) -> Result<Json<Vec<FloatingConnection>>, ApiError> {
     let listed = spawn_blocking(move || floating::connections(&context.local.config.service.floating_addresses)).await;
-    listed.map_err(Fail::unavailable)?.map(Json).map_err(Fail::unavailable)
+    listed
+        .map_err(ApiError::unavailable)?
+        .map(Json)
+        .map_err(ApiError::unavailable)
 }

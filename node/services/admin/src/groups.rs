@@ -1,6 +1,6 @@
 //! Recovers groups that have permanently lost a majority of their replicas.
 
-use cluster_config::admin::{GroupLeft, RecoverGroup};
+use cluster_config::admin::{GroupRecoveryReport, RecoverGroup};
 use cluster_directory::Subject;
 use mail_model::{GroupId, ShelfId};
 use membership::context::NodeContext;
@@ -8,21 +8,21 @@ use membership::upkeep::retire_all_but;
 use node_base::events::EventKind;
 use replication::RecoveryError;
 
-use super::Node;
-use super::failure::Fail;
+use super::CallContext;
+use super::failure::ApiError;
 
-pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft, Fail> {
+pub(super) async fn recover(node: CallContext, call: RecoverGroup) -> Result<GroupRecoveryReport, ApiError> {
     let (group, local) = (GroupId(call.group), &node.local);
-    let survivor = local.replicator.survivor(group).await?;
-    let left = GroupLeft {
+    let survivor = local.replicator.find_survivor(group).await?;
+    let left = GroupRecoveryReport {
         group: group.0,
-        from: local.names.place(survivor.place.shelf),
+        from: local.names.qualified_shelf(survivor.place.shelf),
         written_ms: survivor.written_ms,
         lacks: survivor.is_doubtful.then(|| describe_loss(local, survivor.place.shelf)),
         given_up: survivor
             .others
             .iter()
-            .map(|place| local.names.place(place.shelf))
+            .map(|place| local.names.qualified_shelf(place.shelf))
             .collect(),
     };
     if !call.accept_data_loss {
@@ -31,7 +31,7 @@ pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft,
     // Retire the other replicas before the group continues without them. The directory retires its own once it resumes.
     if group != GroupId::SYSTEM {
         let given_up = retire_all_but(&node.directory, group, survivor.replica).await;
-        given_up.map_err(Fail::unavailable)?;
+        given_up.map_err(ApiError::unavailable)?;
     }
     local.replicator.recover_alone(&survivor).await?;
     let (from, given_up) = (&left.from, left.given_up.join(" and "));
@@ -40,19 +40,19 @@ pub(super) async fn recover(node: Node, call: RecoverGroup) -> Result<GroupLeft,
     );
     local
         .journal
-        .note(EventKind::GroupRecovered, Subject::Group(group), text);
+        .record(EventKind::GroupRecovered, Subject::Group(group), text);
     Ok(left)
 }
 
 /// Describes what a shelf of this node has lost.
 fn describe_loss(local: &NodeContext, shelf: ShelfId) -> String {
-    let kept = local.shelves.iter().find(|kept| kept.id == shelf);
-    let known = kept.and_then(|kept| kept.picture().doubt);
+    let handle = local.shelves.iter().find(|handle| handle.id == shelf);
+    let reason = handle.and_then(|handle| handle.snapshot().doubt);
     // After a restart the shelf is still doubtful, but the reason is no longer known.
-    known.unwrap_or_else(|| "it may lack writes that it had acknowledged".to_owned())
+    reason.unwrap_or_else(|| "it may lack writes that it had acknowledged".to_owned())
 }
 
-impl From<RecoveryError> for Fail {
+impl From<RecoveryError> for ApiError {
     fn from(error: RecoveryError) -> Self {
         match error {
             RecoveryError::HasMajority(_) => Self::refused(error),

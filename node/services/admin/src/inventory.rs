@@ -6,35 +6,35 @@ use cluster_directory::{DirectoryCommand, Read, Topology};
 use mail_model::Level;
 use membership::machines::can_change;
 
-use super::Node;
-use super::failure::Fail;
+use super::CallContext;
+use super::failure::ApiError;
 
-pub(super) async fn get(node: Node, call: GetInventory) -> Result<Inventory, Fail> {
+pub(super) async fn get(node: CallContext, call: GetInventory) -> Result<Inventory, ApiError> {
     if call.is_fresh {
-        fresh(&node).await?;
-        node.local.machines.save().await.map_err(Fail::unavailable)?;
+        fresh_topology(&node).await?;
+        node.local.machines.save().await.map_err(ApiError::unavailable)?;
     }
-    Ok((*node.local.machines.now()).clone())
+    Ok((*node.local.machines.current()).clone())
 }
 
 /// Reads the topology from a quorum, and applies it on this node at once.
-pub(super) async fn fresh(node: &Node) -> Result<Topology, Fail> {
+pub(super) async fn fresh_topology(node: &CallContext) -> Result<Topology, ApiError> {
     let topology = node.directory.topology(Read::Fresh).await?;
-    let topology = topology.ok_or_else(|| Fail::unavailable("the directory is not founded yet"))?;
-    node.local.machines.learn(&topology);
+    let topology = topology.ok_or_else(|| ApiError::unavailable("the directory is not founded yet"))?;
+    node.local.machines.merge_topology(&topology);
     Ok(topology)
 }
 
 /// Like [`fresh_topology`], but fails unless nodes and shelves can be changed.
-pub(super) async fn changeable(node: &Node) -> Result<Topology, Fail> {
-    let (topology, needed) = (fresh(node).await?, Level::GROWTH);
+pub(super) async fn changeable_topology(node: &CallContext) -> Result<Topology, ApiError> {
+    let (topology, needed) = (fresh_topology(node).await?, Level::GROWTH);
     if topology.cluster.level < needed {
-        return Err(Fail::refused(format_args!(
+        return Err(ApiError::refused(format_args!(
             "this needs level {needed}: holdfast upgrade status says how to get there"
         )));
     }
     if !can_change(&topology) {
-        return Err(Fail::unavailable(format_args!(
+        return Err(ApiError::unavailable(format_args!(
             "the system group is still taking up level {needed}"
         )));
     }
@@ -42,21 +42,21 @@ pub(super) async fn changeable(node: &Node) -> Result<Topology, Fail> {
 }
 
 /// Makes a change, and returns the inventory after it.
-pub(super) async fn change(node: &Node, command: impl Into<DirectoryCommand>) -> Result<Inventory, Fail> {
+pub(super) async fn change(node: &CallContext, command: impl Into<DirectoryCommand>) -> Result<Inventory, ApiError> {
     node.directory.change(command).await?;
     // A removal may have removed the leader of the system group.
-    if fresh(node).await.is_err() {
-        fresh(node).await.map_err(Fail::uncertain)?;
+    if fresh_topology(node).await.is_err() {
+        fresh_topology(node).await.map_err(ApiError::uncertain)?;
     }
-    Ok((*node.local.machines.now()).clone())
+    Ok((*node.local.machines.current()).clone())
 }
 
 /// Looks up a node by name.
-pub(super) fn entry(node: &Node, name: &str) -> Result<NodeEntry, Fail> {
-    let inventory = node.local.machines.now();
+pub(super) fn entry(node: &CallContext, name: &str) -> Result<NodeEntry, ApiError> {
+    let inventory = node.local.machines.current();
     inventory.node(name).cloned().ok_or_else(|| {
         let names: Vec<&str> = inventory.nodes.iter().map(|node| node.name.as_str()).collect();
-        Fail::refused(format_args!(
+        ApiError::refused(format_args!(
             "the cluster has no node {name}: it has {}",
             names.join(", ")
         ))

@@ -3,13 +3,13 @@
 use cluster_directory::Read;
 use mail_model::Level;
 
-use super::Node;
-use super::failure::Fail;
+use super::CallContext;
+use super::failure::ApiError;
 
 /// Refuses a call that the cluster's level does not allow yet.
-pub(super) async fn ensure_level(node: &Node, level: Level) -> Result<(), Fail> {
+pub(super) async fn ensure_level(node: &CallContext, level: Level) -> Result<(), ApiError> {
     if !level.is_first() && node.directory.level(Read::Fresh).await? < level {
-        return Err(Fail::refused(format_args!(
+        return Err(ApiError::refused(format_args!(
             "this needs level {level}: holdfast upgrade finish brings it, and holdfast upgrade status says how to get there"
         )));
     }

@@ -23,6 +23,7 @@ mod domains;
 mod drain;
 mod events;
 mod failure;
+mod filter_test;
 mod from_nodes;
 mod groups;
 mod grow;
@@ -30,7 +31,7 @@ mod inventory;
 mod level;
 pub mod limits;
 mod lists;
-mod outward;
+mod outbound;
 mod passwords;
 mod plan;
 mod policy;
@@ -44,7 +45,6 @@ mod shelves;
 mod shrink;
 mod special_use;
 mod trace;
-mod trial;
 mod upgrade;
 mod usage;
 
@@ -70,19 +70,19 @@ use tokio_rustls::TlsAcceptor;
 
 use self::audit::Audit;
 pub use self::context::AdminContext;
-use self::failure::{Fail, from_json};
+use self::failure::{ApiError, from_json};
 pub use self::lists::rule_rows;
-pub use self::queue::{Held, HeldWatch, depth as queue_depth};
+pub use self::queue::{HeldMail, HeldMailMonitor, depth as queue_depth};
 
 /// The context of one call.
 #[derive(Clone)]
-struct Node {
+struct CallContext {
     context: Arc<AdminContext>,
     /// The name of the administrator.
     caller: String,
 }
 
-impl Deref for Node {
+impl Deref for CallContext {
     type Target = AdminContext;
 
     fn deref(&self) -> &AdminContext {
@@ -90,11 +90,11 @@ impl Deref for Node {
     }
 }
 
-impl Node {
+impl CallContext {
     /// Certificates cannot be revoked. Instead, the cluster file lists the administrators to refuse.
-    fn admit(&self, who: &Administrator) -> Result<(), Fail> {
+    fn authorize(&self, who: &Administrator) -> Result<(), ApiError> {
         match self.local.config.refuses_admin(&who.0) {
-            true => Err(Fail::refused(format_args!(
+            true => Err(ApiError::refused(format_args!(
                 "the certificate of administrator {} is no longer accepted, as the cluster file says (refused_admins)",
                 who.0
             ))),
@@ -137,9 +137,9 @@ impl AdminApi {
             .call(send_as::set)
             .call(send_as::list)
             .call(send_as::missing)
-            .call(outward::forward)
-            .call(outward::allow)
-            .call(outward::list)
+            .call(outbound::forward)
+            .call(outbound::set_allowance)
+            .call(outbound::list)
             .call(removed::list)
             .call(removed::restore)
             .call(removed::erase)
@@ -157,7 +157,7 @@ impl AdminApi {
             .call(events::list)
             .call(check::check_mail)
             .call(shelves::get)
-            .call(shelves::look)
+            .call(shelves::examine)
             .call(shelves::scrub)
             .call(shelves::replace)
             .call(shelves::probe)
@@ -165,7 +165,7 @@ impl AdminApi {
             .call(shelves::trust)
             .call(groups::recover)
             .call(drain::drain)
-            .call(events::untold)
+            .call(events::list_pending)
             .call(upgrade::get)
             .call(upgrade::raise)
             .call(upgrade::restart)
@@ -175,7 +175,7 @@ impl AdminApi {
             .call(special_use::choose)
             .call(resize::resize)
             .call(plan::get)
-            .call(plan::steer)
+            .call(plan::control_rebalance)
             .call(grow::add_node)
             .call(grow::check_node)
             .call(grow::add_shelf)
@@ -191,8 +191,8 @@ impl AdminApi {
             .call(dkim::get)
             .call(dkim::rotate)
             .call(backup::get)
-            .call(backup::reach)
-            .call(backup::make)
+            .call(backup::probe)
+            .call(backup::create_archive)
             .call(backup::set_place)
             .call(backup::run)
             .call(backup::schedule)
@@ -213,10 +213,10 @@ impl AdminApi {
             .call(announcements::list)
             .call(announcements::withdraw);
         let trials = Router::new()
-            .call(trial::try_message)
+            .call(filter_test::try_message)
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX + TRIED_BYTES_MAX / 3 * 4));
         let router = router.layer(DefaultBodyLimit::max(CALL_BYTES_MAX)).merge(trials);
-        let router = router.with_state(Node {
+        let router = router.with_state(CallContext {
             context: context.clone(),
             caller: String::new(),
         });
@@ -247,7 +247,7 @@ impl AdminApi {
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         match tls::peer_admin(chain) {
             Ok(name) => {
-                ticket.vouch();
+                ticket.mark_authenticated();
                 let router = self.router.clone().layer(Extension(Administrator(name)));
                 http::serve(stream, router).await;
             }
@@ -260,51 +260,52 @@ impl AdminApi {
 }
 
 /// Adds admin calls to a router.
-trait Calls {
+trait RouterExt {
     /// Registers the handler for one kind of call.
     fn call<C, F, A>(self, answer: F) -> Self
     where
         C: Call,
-        F: Fn(Node, C) -> A + Clone + Send + Sync + 'static,
-        A: Future<Output = Result<C::Reply, Fail>> + Send + 'static;
+        F: Fn(CallContext, C) -> A + Clone + Send + Sync + 'static,
+        A: Future<Output = Result<C::Reply, ApiError>> + Send + 'static;
 }
 
-impl Calls for Router<Node> {
+impl RouterExt for Router<CallContext> {
     fn call<C, F, A>(self, answer: F) -> Self
     where
         C: Call,
-        F: Fn(Node, C) -> A + Clone + Send + Sync + 'static,
-        A: Future<Output = Result<C::Reply, Fail>> + Send + 'static,
+        F: Fn(CallContext, C) -> A + Clone + Send + Sync + 'static,
+        A: Future<Output = Result<C::Reply, ApiError>> + Send + 'static,
     {
-        let handle =
-            move |State(node): State<Node>, Extension(who): Extension<Administrator>, body: axum::body::Bytes| {
-                let answer = answer.clone();
-                async move {
-                    let outcome = async {
-                        node.admit(&who)?;
-                        let call: C = from_json(&body)?;
-                        let audit = Audit::begin(&node.local.journal, &who.0, &call);
-                        let outcome = answer(
-                            Node {
-                                caller: who.0.clone(),
-                                ..node
-                            },
-                            call,
-                        )
-                        .await;
-                        if let Some(audit) = audit {
-                            audit.end(outcome.as_ref().err().map(Fail::kind));
-                        }
-                        outcome
-                    };
-                    answered::<C>(&who, outcome.await)
-                }
-            };
+        let handle = move |State(node): State<CallContext>,
+                           Extension(who): Extension<Administrator>,
+                           body: axum::body::Bytes| {
+            let answer = answer.clone();
+            async move {
+                let outcome = async {
+                    node.authorize(&who)?;
+                    let call: C = from_json(&body)?;
+                    let audit = Audit::begin(&node.local.journal, &who.0, &call);
+                    let outcome = answer(
+                        CallContext {
+                            caller: who.0.clone(),
+                            ..node
+                        },
+                        call,
+                    )
+                    .await;
+                    if let Some(audit) = audit {
+                        audit.end(outcome.as_ref().err().map(ApiError::kind));
+                    }
+                    outcome
+                };
+                into_logged_response::<C>(&who, outcome.await)
+            }
+        };
         self.route(C::PATH, post(handle))
     }
 }
 
-fn answered<C: Call>(who: &Administrator, outcome: Result<C::Reply, Fail>) -> Response {
+fn into_logged_response<C: Call>(who: &Administrator, outcome: Result<C::Reply, ApiError>) -> Response {
     let (administrator, call) = (&who.0, C::PATH);
     match outcome {
         Ok(reply) => {
@@ -318,10 +319,10 @@ fn answered<C: Call>(who: &Administrator, outcome: Result<C::Reply, Fail>) -> Re
     }
 }
 
-async fn node(node: Node, _: GetNode) -> Result<NodeReport, Fail> {
+async fn node(node: CallContext, _: GetNode) -> Result<NodeReport, ApiError> {
     Ok((node.report)())
 }
 
-async fn config(node: Node, _: GetConfig) -> Result<NodeSettings, Fail> {
+async fn config(node: CallContext, _: GetConfig) -> Result<NodeSettings, ApiError> {
     Ok(node.node_settings.clone())
 }

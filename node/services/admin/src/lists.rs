@@ -1,21 +1,21 @@
 //! The allow and deny lists.
 
-use super::level::ensure_level;
 use cluster_config::admin::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
-use cluster_directory::{Directory, Read, RemoveListRule, RuleEffect, RuleName, RuleTerms, Unavailable, WhichLists};
+use cluster_directory::{Directory, ListSelector, Read, RemoveListRule, RuleEffect, RuleName, RuleTerms, Unavailable};
 use mail_model::{AccountId, Level};
 use node_base::clock::now_ms;
-use screening::lists::{NotSet, Pattern, set_rule, shown_effect};
+use screening::lists::{Pattern, SetRuleError, set_rule, shown_effect};
 
-use super::Node;
+use super::CallContext;
 use super::accounts::find;
-use super::failure::Fail;
+use super::failure::ApiError;
+use super::level::ensure_level;
 
-pub(super) async fn set(node: Node, call: SetRule) -> Result<String, Fail> {
+pub(super) async fn set(node: CallContext, call: SetRule) -> Result<String, ApiError> {
     let owner = owner(&node, call.account.as_deref()).await?;
-    let pattern: Pattern = call.pattern.parse().map_err(Fail::refused)?;
+    let pattern: Pattern = call.pattern.parse().map_err(ApiError::refused)?;
     if call.comment.contains(char::is_control) {
-        return Err(Fail::refused(
+        return Err(ApiError::refused(
             "the comment has a control character: write one line of plain text",
         ));
     }
@@ -33,13 +33,13 @@ pub(super) async fn set(node: Node, call: SetRule) -> Result<String, Fail> {
     };
     match set_rule(&node.directory, owner, &pattern, terms).await {
         Ok(()) => Ok(pattern.to_string()),
-        Err(NotSet::Unavailable(error)) => Err(error.into()),
-        Err(NotSet::Change(error)) => Err(error.into()),
-        Err(error @ (NotSet::TooBroad(_) | NotSet::Full(..))) => Err(Fail::refused(error)),
+        Err(SetRuleError::Unavailable(error)) => Err(error.into()),
+        Err(SetRuleError::Change(error)) => Err(error.into()),
+        Err(error @ (SetRuleError::TooBroad(_) | SetRuleError::Full(..))) => Err(ApiError::refused(error)),
     }
 }
 
-pub(super) async fn remove(node: Node, call: RemoveRule) -> Result<String, Fail> {
+pub(super) async fn remove(node: CallContext, call: RemoveRule) -> Result<String, ApiError> {
     let owner = owner(&node, call.account.as_deref()).await?;
     // A rule that this version cannot parse can be removed, too.
     let pattern = call
@@ -54,21 +54,23 @@ pub(super) async fn remove(node: Node, call: RemoveRule) -> Result<String, Fail>
     Ok(pattern)
 }
 
-pub(super) async fn rules(node: Node, call: ListRules) -> Result<Vec<RuleRow>, Fail> {
+pub(super) async fn rules(node: CallContext, call: ListRules) -> Result<Vec<RuleRow>, ApiError> {
     let which = match call {
-        ListRules::OfSite => WhichLists::Of(owner(&node, None).await?),
-        ListRules::OfAccount(address) => WhichLists::Of(owner(&node, Some(&address)).await?),
-        ListRules::All => ensure_level(&node, Level::SCREENING).await.map(|()| WhichLists::All)?,
+        ListRules::OfSite => ListSelector::Of(owner(&node, None).await?),
+        ListRules::OfAccount(address) => ListSelector::Of(owner(&node, Some(&address)).await?),
+        ListRules::All => ensure_level(&node, Level::SCREENING)
+            .await
+            .map(|()| ListSelector::All)?,
     };
     Ok(rule_rows(&node.directory, which, Read::Fresh).await?)
 }
 
-pub(super) async fn subscriptions(node: Node, _: ListSubscriptions) -> Result<Vec<SubscriptionRow>, Fail> {
+pub(super) async fn subscriptions(node: CallContext, _: ListSubscriptions) -> Result<Vec<SubscriptionRow>, ApiError> {
     Ok(node.delivery.screening.lists().subscriptions(&node.local.name))
 }
 
 /// Resolves the owner of a list. Fails if the cluster's level does not support lists.
-async fn owner(node: &Node, account: Option<&str>) -> Result<Option<AccountId>, Fail> {
+async fn owner(node: &CallContext, account: Option<&str>) -> Result<Option<AccountId>, ApiError> {
     ensure_level(node, Level::SCREENING).await?;
     match account {
         Some(address) => Ok(Some(find(node, address).await?.0)),
@@ -77,7 +79,7 @@ async fn owner(node: &Node, account: Option<&str>) -> Result<Option<AccountId>, 
 }
 
 /// The rules of these lists, without those of removed accounts. Needs [`Level::SCREENING`].
-pub async fn rule_rows(directory: &Directory, which: WhichLists, read: Read) -> Result<Vec<RuleRow>, Unavailable> {
+pub async fn rule_rows(directory: &Directory, which: ListSelector, read: Read) -> Result<Vec<RuleRow>, Unavailable> {
     let (all, now_ms) = (directory.list_rules(which, read).await?.rules, now_ms());
     let mut rows = Vec::new();
     for list in all.chunk_by(|(one, _), (other, _)| one.owner == other.owner) {
@@ -94,7 +96,7 @@ pub async fn rule_rows(directory: &Directory, which: WhichLists, read: Read) -> 
             effect: shown_effect(rule.terms.effect),
             comment: rule.terms.comment,
             author: rule.terms.author,
-            made_ms: rule.made_ms,
+            made_ms: rule.created_ms,
             expires_ms: rule.terms.expires_ms,
             is_expired: rule.terms.expires_ms.is_some_and(|end_ms| end_ms <= now_ms),
             hits: rule.hits,

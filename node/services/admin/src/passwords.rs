@@ -1,33 +1,33 @@
 //! App passwords, and the accounts that lack keys for SCRAM.
 
-use super::level::ensure_level;
 use cluster_config::admin::{
-    AppPasswordRow, Done, ListAppPasswords, ListWithoutScram, RevokeAppPasswords, WithoutScram,
+    AppPasswordRow, Done, ListAppPasswords, ListWithoutScram, RevokeAppPasswords, WithoutScramPage,
 };
 use cluster_directory::{AppPassword, Read, RemoveAppPasswords};
 use mail_model::{AccountId, Level};
 
-use super::Node;
+use super::CallContext;
 use super::accounts::{find, row};
-use super::failure::Fail;
+use super::failure::ApiError;
+use super::level::ensure_level;
 
-pub(super) async fn list(node: Node, call: ListAppPasswords) -> Result<Vec<AppPasswordRow>, Fail> {
+pub(super) async fn list(node: CallContext, call: ListAppPasswords) -> Result<Vec<AppPasswordRow>, ApiError> {
     let (_, account) = find(&node, &call.address).await?;
     let row = |app: AppPassword| AppPasswordRow {
         name: app.name,
-        made_ms: app.made_ms,
+        made_ms: app.created_ms,
         used_ms: app.used_ms,
     };
     Ok(account.app_passwords.into_iter().map(row).collect())
 }
 
-pub(super) async fn revoke(node: Node, call: RevokeAppPasswords) -> Result<Done, Fail> {
+pub(super) async fn revoke(node: CallContext, call: RevokeAppPasswords) -> Result<Done, ApiError> {
     ensure_level(&node, Level::APP_PASSWORDS).await?;
     let (account, record) = find(&node, &call.address).await?;
     let id_of = |name: &String| {
         let found = record.app_passwords.iter().find(|app| app.name == *name);
         found.map(|app| app.id).ok_or_else(|| {
-            Fail::refused(format_args!(
+            ApiError::refused(format_args!(
                 "{} has no app password {name:?}: holdfast account app-password list shows all",
                 call.address
             ))
@@ -39,10 +39,10 @@ pub(super) async fn revoke(node: Node, call: RevokeAppPasswords) -> Result<Done,
     Ok(Done {})
 }
 
-pub(super) async fn without_scram(node: Node, call: ListWithoutScram) -> Result<WithoutScram, Fail> {
+pub(super) async fn without_scram(node: CallContext, call: ListWithoutScram) -> Result<WithoutScramPage, ApiError> {
     ensure_level(&node, Level::APP_PASSWORDS).await?;
     let (found, next) = auth::without_scram(&node.directory, call.after.map(AccountId), Read::Fresh).await?;
-    Ok(WithoutScram {
+    Ok(WithoutScramPage {
         rows: found.iter().map(row).collect(),
         next: next.map(|account| account.0),
     })

@@ -1,8 +1,7 @@
 //! Cluster-wide and per-domain policy.
 
-use super::level::ensure_level;
 use accounts::undelete_days;
-use cluster_config::admin::{Done, ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetDetail, SetPolicy};
+use cluster_config::admin::{Done, ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetPolicy, SetSubaddressing};
 use cluster_config::limits::{UNDELETE_DAYS_MAX, UNDELIVERABLE_DAYS_MAX};
 use cluster_config::{Network, Networks};
 use cluster_directory::{DirectoryCommand, PolicyChange as Change, Read, SetPolicy as SetInDirectory};
@@ -10,14 +9,15 @@ use delivery::undeliverable::Retention;
 use mail_model::Level;
 use node_base::time_zone::look_up;
 
-use super::Node;
-use super::aliases::{read, shown};
-use super::failure::{Fail, domain};
+use super::CallContext;
+use super::aliases::{format_target, parse_target};
+use super::failure::{ApiError, domain};
+use super::level::ensure_level;
 
-pub(super) async fn get(node: Node, _: GetPolicy) -> Result<PolicyRow, Fail> {
+pub(super) async fn get(node: CallContext, _: GetPolicy) -> Result<PolicyRow, ApiError> {
     let policy = node.directory.policy(Read::Fresh).await?;
     let postmaster = match &policy.postmaster {
-        Some(target) => Some(shown(&node, target).await?),
+        Some(target) => Some(format_target(&node, target).await?),
         None => None,
     };
     let level = node.directory.level(Read::Fresh).await?;
@@ -38,27 +38,27 @@ pub(super) async fn get(node: Node, _: GetPolicy) -> Result<PolicyRow, Fail> {
     })
 }
 
-pub(super) async fn set(node: Node, call: SetPolicy) -> Result<Done, Fail> {
+pub(super) async fn set(node: CallContext, call: SetPolicy) -> Result<Done, ApiError> {
     let mut changes = Vec::with_capacity(call.changes.len());
     for change in &call.changes {
         changes.push(match change {
             PolicyChange::DefaultQuotaBytes(quota) => Change::DefaultQuotaBytes(quota.filter(|bytes| *bytes > 0)),
             PolicyChange::DefaultDomain(name) => Change::DefaultDomain(Some(domain(name)?)),
             PolicyChange::Postmaster(None) => Change::Postmaster(None),
-            PolicyChange::Postmaster(Some(text)) => Change::Postmaster(Some(read(&node, text).await?)),
+            PolicyChange::Postmaster(Some(text)) => Change::Postmaster(Some(parse_target(&node, text).await?)),
             PolicyChange::TimeZone(name) => Change::TimeZone(time_zone(&node, name).await?),
             PolicyChange::ForeignFrom(rule) => Change::RefusesForeignFrom(*rule == ForeignFromRule::Refuse),
             PolicyChange::SendAsHosts(hosts) => Change::SendAsHosts(networks(hosts)?),
             PolicyChange::UndeliverableBytes(bytes) => Change::UndeliverableBytes(bytes.unwrap_or(0)),
             PolicyChange::UndeliverableDays(days @ ..=UNDELIVERABLE_DAYS_MAX) => Change::UndeliverableDays(*days),
             PolicyChange::UndeliverableDays(_) => {
-                return Err(Fail::refused(format_args!(
+                return Err(ApiError::refused(format_args!(
                     "undeliverable mail is kept for at most {UNDELIVERABLE_DAYS_MAX} days"
                 )));
             }
             PolicyChange::UndeleteDays(days @ ..=UNDELETE_DAYS_MAX) => Change::UndeleteDays(*days),
             PolicyChange::UndeleteDays(_) => {
-                return Err(Fail::refused(format_args!(
+                return Err(ApiError::refused(format_args!(
                     "deleted mail is kept for at most {UNDELETE_DAYS_MAX} days"
                 )));
             }
@@ -72,36 +72,32 @@ pub(super) async fn set(node: Node, call: SetPolicy) -> Result<Done, Fail> {
 }
 
 /// Returns the name as tzdata spells it, or `None` for UTC, which needs no tzdata.
-async fn time_zone(node: &Node, name: &str) -> Result<Option<String>, Fail> {
+async fn time_zone(node: &CallContext, name: &str) -> Result<Option<String>, ApiError> {
     if name.eq_ignore_ascii_case("UTC") {
         return Ok(None);
     }
     match look_up(name).await {
         Some(zone) => Ok(Some(zone.iana_name().unwrap_or(name).to_owned())),
-        None => Err(Fail::refused(format_args!(
+        None => Err(ApiError::refused(format_args!(
             "node {} knows no time zone {name:?}: write it as in Europe/Berlin, or install tzdata there",
             node.delivery.settings.node
         ))),
     }
 }
 
-fn networks(hosts: &[String]) -> Result<Vec<String>, Fail> {
+fn networks(hosts: &[String]) -> Result<Vec<String>, ApiError> {
     let parsed: Result<Vec<Network>, _> = hosts.iter().map(|host| host.trim().parse()).collect();
-    let networks = parsed.and_then(Networks::new).map_err(Fail::refused)?;
+    let networks = parsed.and_then(Networks::new).map_err(ApiError::refused)?;
     Ok(networks.iter().map(Network::to_string).collect())
 }
 
-pub(super) async fn set_detail(node: Node, call: SetDetail) -> Result<Done, Fail> {
+pub(super) async fn set_detail(node: CallContext, call: SetSubaddressing) -> Result<Done, ApiError> {
     let change = Change::Detail {
         domain: domain(&call.domain)?,
         on: call.enabled,
     };
     let changes = vec![change];
     node.directory.change(SetInDirectory { changes }).await?;
-    tracing::info!(
-        domain = call.domain,
-        enabled = call.enabled,
-        "plus addressing changed"
-    );
+    tracing::info!(domain = call.domain, enabled = call.enabled, "plus addressing changed");
     Ok(Done {})
 }

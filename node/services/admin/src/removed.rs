@@ -1,20 +1,20 @@
 //! Removed accounts: lists those that still have mail, restores them, or erases them early.
 
-use cluster_config::admin::{AccountMade, Done, EraseAccount, ListRemoved, Page, RemovedRow, RestoreAccount};
+use cluster_config::admin::{AccountCreated, Done, EraseAccount, ListRemoved, Page, RemovedRow, RestoreAccount};
 use cluster_directory::{BeginErasure, Read, RemovedSummary, RestoreAccount as RestoreInDirectory};
 use mail_model::{AccountId, Secret};
 use mailstore::Rejection;
 use mailstore::front::Freshness;
 
-use super::Node;
+use super::CallContext;
 use super::accounts::set_store_quota;
-use super::failure::Fail;
+use super::failure::ApiError;
 
-pub(super) async fn list(node: Node, call: ListRemoved) -> Result<Page<RemovedRow>, Fail> {
+pub(super) async fn list(node: CallContext, call: ListRemoved) -> Result<Page<RemovedRow>, ApiError> {
     let after = call.after.map(AccountId);
-    let page = node.directory.removed(after, Read::Fresh).await?;
-    let kept = node.local.config.limits.removed_mail_kept();
-    let kept_ms = u64::try_from(kept.as_millis()).unwrap_or(u64::MAX);
+    let page = node.directory.removed_accounts(after, Read::Fresh).await?;
+    let retention = node.local.config.limits.removed_mail_retention();
+    let kept_ms = u64::try_from(retention.as_millis()).unwrap_or(u64::MAX);
     let row = |removed: &RemovedSummary| {
         let record = &removed.record;
         let kept_until_ms = record.removed_ms.saturating_add(kept_ms);
@@ -31,14 +31,14 @@ pub(super) async fn list(node: Node, call: ListRemoved) -> Result<Page<RemovedRo
     })
 }
 
-pub(super) async fn restore(node: Node, call: RestoreAccount) -> Result<AccountMade, Fail> {
+pub(super) async fn restore(node: CallContext, call: RestoreAccount) -> Result<AccountCreated, ApiError> {
     let account = AccountId(call.account);
     let group = find(&node, account).await?.record.group;
     // An account whose creation never finished has no mailboxes to restore.
-    let there = node.store.account(account, group).quota(Freshness::Latest).await;
-    if let Err(error) = there {
+    let lookup = node.store.account(account, group).quota(Freshness::Latest).await;
+    if let Err(error) = lookup {
         return Err(match error.rejection() {
-            Some(Rejection::NoSuchAccount) => Fail::refused(format_args!("account {account} has no mail any more")),
+            Some(Rejection::NoSuchAccount) => ApiError::refused(format_args!("account {account} has no mail any more")),
             _ => error.into(),
         });
     }
@@ -48,23 +48,26 @@ pub(super) async fn restore(node: Node, call: RestoreAccount) -> Result<AccountM
     // The policy may have changed since it was removed.
     set_store_quota(&node, account).await?;
     tracing::info!(%account, "account restored");
-    Ok(AccountMade {
+    Ok(AccountCreated {
         account: account.0,
         group: group.0,
     })
 }
 
-pub(super) async fn erase(node: Node, call: EraseAccount) -> Result<Done, Fail> {
+pub(super) async fn erase(node: CallContext, call: EraseAccount) -> Result<Done, ApiError> {
     let account = AccountId(call.account);
-    let command = BeginErasure { account, kept_ms: 0 };
+    let command = BeginErasure {
+        account,
+        retention_ms: 0,
+    };
     node.directory.change(command).await?;
     tracing::info!(%account, "scheduled the erasure of a removed account");
     Ok(Done {})
 }
 
-async fn find(node: &Node, account: AccountId) -> Result<RemovedSummary, Fail> {
+async fn find(node: &CallContext, account: AccountId) -> Result<RemovedSummary, ApiError> {
     let before = account.0.checked_sub(1).map(AccountId);
-    let page = node.directory.removed(before, Read::Fresh).await?;
+    let page = node.directory.removed_accounts(before, Read::Fresh).await?;
     let found = page.rows.into_iter().find(|removed| removed.account == account);
-    found.ok_or_else(|| Fail::refused(format_args!("account {account} is not removed, or is erased")))
+    found.ok_or_else(|| ApiError::refused(format_args!("account {account} is not removed, or is erased")))
 }

@@ -7,35 +7,37 @@ use membership::limits::PLACEMENT_EVERY;
 use placement::{SeatGoal, voter_count};
 use tokio::time::timeout;
 
-use super::failure::Fail;
-use super::{Node, inventory};
+use super::failure::ApiError;
+use super::{CallContext, inventory};
 
-pub(super) async fn resize(node: Node, call: ResizeGroups) -> Result<SeatGoalRow, Fail> {
+pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<SeatGoalRow, ApiError> {
     let directory = &node.directory;
-    let topology = inventory::changeable(&node).await?;
-    let (asked, before) = (call.goal, topology.seats.goal);
+    let topology = inventory::changeable_topology(&node).await?;
+    let (requested, before) = (call.goal, topology.seats.goal);
     let voters = before
         .directory
         .unwrap_or_else(|| voter_count(&topology.assignments(), GroupId::SYSTEM));
     let goal = SeatGoal {
-        replicas: asked.replicas,
+        replicas: requested.replicas,
         // A cluster survives only what its directory survives.
-        directory: asked.directory.or(asked.replicas.filter(|replicas| *replicas > voters)),
-        groups: asked.groups,
+        directory: requested
+            .directory
+            .or(requested.replicas.filter(|replicas| *replicas > voters)),
+        groups: requested.groups,
     };
     let accept_risk = call.accept_risk;
     match directory.change(SetSeats { goal, accept_risk }).await {
         Ok(_) => {
             // The next `holdfast status` should show the new goal.
-            let (goal, mut known) = (goal.or(before), node.local.known.subscribe());
+            let (goal, mut topology_rx) = (goal.or(before), node.local.directory_view.subscribe());
             let _ = timeout(
                 2 * PLACEMENT_EVERY,
-                known.wait_for(|known| known.seats.goal == goal.or(known.seats.goal)),
+                topology_rx.wait_for(|topology_rx| topology_rx.seats.goal == goal.or(topology_rx.seats.goal)),
             )
             .await;
             Ok(goal.into())
         }
-        Err(error @ ChangeError::Rejected(Rejection::FewerVoters)) => Err(Fail::refused(format_args!(
+        Err(error @ ChangeError::Rejected(Rejection::FewerVoters)) => Err(ApiError::refused(format_args!(
             "{error}. Nothing was changed. To do it anyway, add --accept-risk"
         ))),
         Err(error) => Err(error.into()),

@@ -1,6 +1,5 @@
 //! Restores mail from an archive (DESIGN D31). Requests are validated as far as possible before a job starts.
 
-use super::level::ensure_level;
 use std::collections::BTreeMap;
 
 use backup::{Job, LiveArchive};
@@ -11,10 +10,11 @@ use cluster_config::limits::RESTORED_DAYS_MAX;
 use mail_model::{Level, MailboxName};
 use mailstore::front::RestoreFilter;
 
-use super::failure::{Fail, address};
-use super::{Node, accounts};
+use super::failure::{ApiError, address};
+use super::level::ensure_level;
+use super::{CallContext, accounts};
 
-pub(super) async fn label(node: Node, call: GetLabel) -> Result<LabelRow, Fail> {
+pub(super) async fn label(node: CallContext, call: GetLabel) -> Result<LabelRow, ApiError> {
     let label = open(&node, &call).await?.label().clone();
     Ok(LabelRow {
         cluster: label.cluster.0,
@@ -24,26 +24,31 @@ pub(super) async fn label(node: Node, call: GetLabel) -> Result<LabelRow, Fail> 
     })
 }
 
-pub(super) async fn start(node: Node, call: StartRestore) -> Result<u64, Fail> {
+pub(super) async fn start(node: CallContext, call: StartRestore) -> Result<u64, ApiError> {
     let order = call.order;
     if !(1..=RESTORED_DAYS_MAX).contains(&order.keep_days) {
         let text = format_args!("restored folders stay for 1 to {RESTORED_DAYS_MAX} days");
-        return Err(Fail::refused(text));
+        return Err(ApiError::refused(text));
     }
     if let Some(to) = &order.to {
         if order.accounts.as_ref().is_none_or(|accounts| accounts.len() != 1) {
-            return Err(Fail::refused("--to takes the mail of one account"));
+            return Err(ApiError::refused("--to takes the mail of one account"));
         }
         accounts::find(&node, to).await?;
     }
-    let name = |text: &String| MailboxName::new(text).map_err(|error| Fail::refused(format_args!("{text:?}: {error}")));
+    let name =
+        |text: &String| MailboxName::new(text).map_err(|error| ApiError::refused(format_args!("{text:?}: {error}")));
     let addresses = |texts: &Vec<String>| texts.iter().map(|text| address(text)).collect::<Result<_, _>>();
-    let key = call.key_password.0.parse().map_err(Fail::refused)?;
-    let (seen, place) = (super::backup::seen(&node).await?, Some(&call.archive.place));
-    let is_written = seen.state.backup.place.as_ref().map(|own| &own.address) == place;
+    let key = call.key_password.0.parse().map_err(ApiError::refused)?;
+    let (seen, place) = (super::backup::current_state(&node).await?, Some(&call.archive.place));
+    let is_own_archive = seen.state.backup.place.as_ref().map(|own| &own.address) == place;
     let job = Job {
-        stalled: if is_written { seen.stalled() } else { BTreeMap::new() },
-        live: is_written.then(|| LiveArchive {
+        stalled: if is_own_archive {
+            seen.stalled_groups()
+        } else {
+            BTreeMap::new()
+        },
+        live: is_own_archive.then(|| LiveArchive {
             state: seen.state.clone(),
             replicator: node.local.replicator.clone(),
         }),
@@ -53,46 +58,50 @@ pub(super) async fn start(node: Node, call: StartRestore) -> Result<u64, Fail> {
             folders: order.folders.iter().map(name).collect::<Result<_, _>>()?,
             from: order.from.clone(),
             subject: order.subject.clone(),
-            is_for_another: false,
+            is_for_other_account: false,
         },
-        reader: Reader::new(open(&node, &call.archive).await?, key).map_err(Fail::refused)?,
+        reader: Reader::new(open(&node, &call.archive).await?, key).map_err(ApiError::refused)?,
         directory: node.directory.clone(),
         store: node.store.clone(),
         order,
     };
     let started = node.restores.start(job);
-    started.ok_or_else(|| Fail::unavailable("too many restores are queued on this node"))
+    started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))
 }
 
-pub(super) async fn report(node: Node, call: GetRestore) -> Result<RestoreReport, Fail> {
+pub(super) async fn report(node: CallContext, call: GetRestore) -> Result<RestoreReport, ApiError> {
     let report = node.restores.report(call);
-    report.ok_or_else(|| Fail::refused("the node has ended the restore, or was restarted"))
+    report.ok_or_else(|| ApiError::refused("the node has ended the restore, or was restarted"))
 }
 
 /// Opens the archive. Another node may be able to reach a location that this one cannot.
-async fn open(node: &Node, call: &GetLabel) -> Result<Archive, Fail> {
+async fn open(node: &CallContext, call: &GetLabel) -> Result<Archive, ApiError> {
     ensure_level(node, Level::BACKUP).await?;
-    let place: Address = call.place.parse().map_err(Fail::refused)?;
+    let place: Address = call.place.parse().map_err(ApiError::refused)?;
     let credential = match (&call.place_password, &place) {
-        (Some(text), _) => serde_json::from_str(&text.0).map_err(|_| Fail::refused("the credential cannot be read"))?,
+        (Some(text), _) => {
+            serde_json::from_str(&text.0).map_err(|_| ApiError::refused("the credential cannot be read"))?
+        }
         (None, Address::Dir(_)) => Credential::default(),
         (None, _) => {
             let configured = backup::configured(&node.local, &node.directory).await;
-            let configured = configured.map_err(Fail::unavailable)?.filter(|(own, _)| *own == place);
+            let configured = configured
+                .map_err(ApiError::unavailable)?
+                .filter(|(own, _)| *own == place);
             let none = || {
-                Fail::refused(format_args!(
+                ApiError::refused(format_args!(
                     "the cluster does not write to {place}: give the options of the place"
                 ))
             };
             configured.ok_or_else(none)?.1
         }
     };
-    let opened = Archive::open(connect(&place, &credential).map_err(Fail::refused)?).await;
+    let opened = Archive::open(connect(&place, &credential).map_err(ApiError::refused)?).await;
     opened.map_err(|error| {
         let text = format!("node {} failed to open {place}: {error}", node.local.name);
         match error {
-            ArchiveError::Place(_) | ArchiveError::NoArchive => Fail::unavailable(text),
-            _ => Fail::refused(text),
+            ArchiveError::Place(_) | ArchiveError::NoArchive => ApiError::unavailable(text),
+            _ => ApiError::refused(text),
         }
     })
 }

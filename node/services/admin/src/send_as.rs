@@ -1,16 +1,16 @@
 //! Send-as rights, and the accounts that send without one.
 
-use super::level::ensure_level;
 use cluster_config::admin::{Done, ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
-use cluster_directory::{Read, SendAs, Sending, SetSendAs as SetInDirectory};
+use cluster_directory::{Read, SendAs, SendAsState, SetSendAs as SetInDirectory};
 use delivery::is_send_as_host;
 use mail_model::{AccountId, Address, Level};
 
-use super::Node;
+use super::CallContext;
 use super::accounts::find;
-use super::failure::{Fail, address, domain};
+use super::failure::{ApiError, address, domain};
+use super::level::ensure_level;
 
-pub(super) async fn set(node: Node, call: SetSendAs) -> Result<Done, Fail> {
+pub(super) async fn set(node: CallContext, call: SetSendAs) -> Result<Done, ApiError> {
     ensure_level(&node, Level::ACCOUNT_RULES).await?;
     let (directory, allowed) = (&node.directory, call.allowed);
     let (account, _) = find(&node, &call.account).await?;
@@ -19,8 +19,14 @@ pub(super) async fn set(node: Node, call: SetSendAs) -> Result<Done, Fail> {
         None => SendAs::Address(address(&call.from)?),
     };
     // A typo must not look like a successful revocation.
-    if !allowed && !directory.sending(account, Read::Fresh).await?.rights.contains(&right) {
-        return Err(Fail::refused(format_args!(
+    if !allowed
+        && !directory
+            .send_as_state(account, Read::Fresh)
+            .await?
+            .rights
+            .contains(&right)
+    {
+        return Err(ApiError::refused(format_args!(
             "{} has no send-as right {right}: holdfast account send-as list shows all",
             call.account
         )));
@@ -36,7 +42,7 @@ pub(super) async fn set(node: Node, call: SetSendAs) -> Result<Done, Fail> {
     Ok(Done {})
 }
 
-pub(super) async fn list(node: Node, _: ListSendAs) -> Result<Vec<SendAsRow>, Fail> {
+pub(super) async fn list(node: CallContext, _: ListSendAs) -> Result<Vec<SendAsRow>, ApiError> {
     let mut rows = Vec::new();
     for (_, address, sending) in senders(&node).await? {
         rows.extend(sending.rights.iter().map(|right| SendAsRow {
@@ -47,7 +53,7 @@ pub(super) async fn list(node: Node, _: ListSendAs) -> Result<Vec<SendAsRow>, Fa
     Ok(rows)
 }
 
-pub(super) async fn missing(node: Node, _: ListForeignFrom) -> Result<Vec<ForeignFromRow>, Fail> {
+pub(super) async fn missing(node: CallContext, _: ListForeignFrom) -> Result<Vec<ForeignFromRow>, ApiError> {
     let directory = &node.directory;
     let policy = directory.policy(Read::Fresh).await?;
     let mut rows = Vec::new();
@@ -62,7 +68,7 @@ pub(super) async fn missing(node: Node, _: ListForeignFrom) -> Result<Vec<Foreig
                     address: address.clone(),
                     from: note.from,
                     peer: note.peer,
-                    seen_ms: note.noted_ms,
+                    seen_ms: note.recorded_ms,
                 });
             }
         }
@@ -71,12 +77,12 @@ pub(super) async fn missing(node: Node, _: ListForeignFrom) -> Result<Vec<Foreig
 }
 
 /// The accounts that have rights or notes, each with its first address.
-async fn senders(node: &Node) -> Result<Vec<(AccountId, String, Sending)>, Fail> {
+async fn senders(node: &CallContext) -> Result<Vec<(AccountId, String, SendAsState)>, ApiError> {
     ensure_level(node, Level::ACCOUNT_RULES).await?;
     let directory = &node.directory;
     let (mut all, mut after) = (Vec::new(), None);
     loop {
-        let page = directory.senders(after, Read::Fresh).await?;
+        let page = directory.send_as_states(after, Read::Fresh).await?;
         for (id, sending) in page.rows {
             after = Some(id);
             if let Some(account) = directory.account(id, Read::Fresh).await? {

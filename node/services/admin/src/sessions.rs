@@ -4,10 +4,10 @@ use auth::limits::SESSIONS_LISTED_MAX;
 use cluster_config::admin::{EndSessions, ListSessions, Page, SessionRow, SessionsEnded};
 use mail_model::AccountId;
 
-use super::Node;
-use super::failure::Fail;
+use super::CallContext;
+use super::failure::ApiError;
 
-pub(super) async fn list(node: Node, call: ListSessions) -> Result<Page<SessionRow>, Fail> {
+pub(super) async fn list(node: CallContext, call: ListSessions) -> Result<Page<SessionRow>, ApiError> {
     let after = call.after.map(|(account, number)| (AccountId(account), number));
     let holders = node.access.holders(call.account.map(AccountId), after);
     let more = holders.len() == SESSIONS_LISTED_MAX;
@@ -23,7 +23,7 @@ pub(super) async fn list(node: Node, call: ListSessions) -> Result<Page<SessionR
     Ok(Page { rows, more })
 }
 
-pub(super) async fn end(node: Node, call: EndSessions) -> Result<SessionsEnded, Fail> {
+pub(super) async fn end(node: CallContext, call: EndSessions) -> Result<SessionsEnded, ApiError> {
     let account = AccountId(call.account);
     let ended = node.access.end(account, call.number);
     tracing::info!(%account, ended, "sessions ended");

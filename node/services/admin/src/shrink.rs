@@ -8,18 +8,18 @@ use cluster_config::admin::{Removal, RemoveNode, RemoveShelf, group_list};
 use cluster_directory::{DirectoryCommand, Rejection, Topology};
 use placement::{ReplicaPlace, may_retire};
 
-use super::failure::Fail;
-use super::{Node, inventory};
+use super::failure::ApiError;
+use super::{CallContext, inventory};
 
-pub(super) async fn remove_node(node: Node, call: RemoveNode) -> Result<Removal, Fail> {
-    let topology = inventory::changeable(&node).await?;
+pub(super) async fn remove_node(node: CallContext, call: RemoveNode) -> Result<Removal, ApiError> {
+    let topology = inventory::changeable_topology(&node).await?;
     // The directory may have forgotten a removal that this node remembers.
     let id = match topology.nodes.iter().find(|info| info.record.name == call.node) {
         Some(info) => info.id,
-        None if node.local.machines.now().former(&call.node).is_some() => return Ok(repeated(&node)),
+        None if node.local.machines.current().removed_node(&call.node).is_some() => return Ok(already_removed(&node)),
         None => inventory::entry(&node, &call.node)?.id,
     };
-    let loss = Loss::of(&node, &topology, &call.node, |place| place.node == id);
+    let loss = RemovalImpact::of(&node, &topology, &call.node, |place| place.node == id);
     // A stolen key may be worse than an outage.
     if !(call.refuse && call.accept_risk) {
         loss.ensure_majorities()?;
@@ -27,13 +27,13 @@ pub(super) async fn remove_node(node: Node, call: RemoveNode) -> Result<Removal,
     // The groups already run without an unresponsive node.
     let give_up = call.accept_risk || call.refuse && node.local.replicator.health().dead.contains(&id);
     if !give_up {
-        loss.ensure_none(&match call.refuse {
+        loss.ensure_no_replicas(&match call.refuse {
             // During a drain, the compromised node would stay in the cluster.
             true => "To lock it out at once, add".to_owned(),
-            false => drain_first("node", &call.node),
+            false => drain_first_advice("node", &call.node),
         })?;
     }
-    loss.accept(
+    loss.apply(
         &node,
         cluster_directory::RemoveNode {
             node: id,
@@ -44,8 +44,8 @@ pub(super) async fn remove_node(node: Node, call: RemoveNode) -> Result<Removal,
     .await
 }
 
-pub(super) async fn remove_shelf(node: Node, call: RemoveShelf) -> Result<Removal, Fail> {
-    let topology = inventory::changeable(&node).await?;
+pub(super) async fn remove_shelf(node: CallContext, call: RemoveShelf) -> Result<Removal, ApiError> {
+    let topology = inventory::changeable_topology(&node).await?;
     let (entry, name) = (
         inventory::entry(&node, &call.node)?,
         format!("{}/{}", call.node, call.shelf),
@@ -53,42 +53,42 @@ pub(super) async fn remove_shelf(node: Node, call: RemoveShelf) -> Result<Remova
     let Some(shelf) = entry.shelf(&call.shelf).map(|shelf| shelf.id) else {
         let mut removed = topology.removed_shelves.iter();
         return match removed.any(|shelf| shelf.node == entry.id && shelf.name == call.shelf) {
-            true => Ok(repeated(&node)),
-            false => Err(Fail::refused(format_args!(
+            true => Ok(already_removed(&node)),
+            false => Err(ApiError::refused(format_args!(
                 "there is no shelf {name}: holdfast shelf list shows all"
             ))),
         };
     };
     // Neither a drain nor --accept-risk would help.
     if entry.shelves.len() == 1 {
-        return Err(Fail::refused(Rejection::NoShelfLeft { name: entry.name }));
+        return Err(ApiError::refused(Rejection::NoShelfLeft { name: entry.name }));
     }
     let (loss, give_up) = (
-        Loss::of(&node, &topology, &name, |place| place.shelf == shelf),
+        RemovalImpact::of(&node, &topology, &name, |place| place.shelf == shelf),
         call.accept_risk,
     );
     loss.ensure_majorities()?;
     if !give_up {
-        loss.ensure_none(&drain_first("shelf", &name))?;
+        loss.ensure_no_replicas(&drain_first_advice("shelf", &name))?;
     }
-    loss.accept(&node, cluster_directory::RemoveShelf { shelf, give_up })
+    loss.apply(&node, cluster_directory::RemoveShelf { shelf, give_up })
         .await
 }
 
 /// Returns the advice to drain first. `kind` is the command that drains: `node` or `shelf`.
-fn drain_first(kind: &str, name: &str) -> String {
+fn drain_first_advice(kind: &str, name: &str) -> String {
     format!("Run holdfast {kind} drain {name}, and wait until it is empty. Or add")
 }
 
-fn repeated(node: &Node) -> Removal {
+fn already_removed(node: &CallContext) -> Removal {
     Removal {
         weakened: Vec::new(),
-        inventory: (*node.local.machines.now()).clone(),
+        inventory: (*node.local.machines.current()).clone(),
     }
 }
 
 /// The effect on the groups of removing a node or shelf.
-pub(super) struct Loss<'a> {
+pub(super) struct RemovalImpact<'a> {
     name: &'a str,
     /// Groups with a voter there.
     weakened: BTreeSet<u32>,
@@ -96,17 +96,24 @@ pub(super) struct Loss<'a> {
     stopped: BTreeSet<u32>,
 }
 
-impl<'a> Loss<'a> {
-    pub(super) fn of(node: &Node, topology: &Topology, name: &'a str, goes: impl Fn(ReplicaPlace) -> bool) -> Self {
+impl<'a> RemovalImpact<'a> {
+    pub(super) fn of(
+        node: &CallContext,
+        topology: &Topology,
+        name: &'a str,
+        is_removed: impl Fn(ReplicaPlace) -> bool,
+    ) -> Self {
         let health = node.local.replicator.health();
         let (mut weakened, mut stopped) = (BTreeSet::new(), BTreeSet::new());
         for (group, rows) in placement::by_group(&topology.assignments()) {
             if rows
                 .iter()
-                .any(|row| (row.votes || row.will_vote()) && !row.retired && goes(row.place))
+                .any(|row| (row.votes || row.will_vote()) && !row.retired && is_removed(row.place))
             {
                 weakened.insert(group.0);
-                let missing = rows.iter().filter(|row| goes(row.place) || health.is_bad(row.place));
+                let missing = rows
+                    .iter()
+                    .filter(|row| is_removed(row.place) || health.is_bad(row.place));
                 stopped.extend(
                     may_retire(&rows, &missing.map(|row| row.replica).collect())
                         .err()
@@ -121,11 +128,11 @@ impl<'a> Loss<'a> {
         }
     }
 
-    pub(super) fn ensure_majorities(&self) -> Result<(), Fail> {
+    pub(super) fn ensure_majorities(&self) -> Result<(), ApiError> {
         if self.stopped.is_empty() {
             return Ok(());
         }
-        Err(Fail::refused(format_args!(
+        Err(ApiError::refused(format_args!(
             "without {name}, {} would have no majority that runs, and mail could be lost. Nothing was changed. Drain {name} first, \
              or bring back what is down: holdfast status shows it",
             group_list(self.stopped.iter().copied()),
@@ -134,11 +141,11 @@ impl<'a> Loss<'a> {
     }
 
     /// `advice` is the text that precedes `--accept-risk` in the error.
-    fn ensure_none(&self, advice: &str) -> Result<(), Fail> {
+    fn ensure_no_replicas(&self, advice: &str) -> Result<(), ApiError> {
         if self.weakened.is_empty() {
             return Ok(());
         }
-        Err(Fail::refused(format_args!(
+        Err(ApiError::refused(format_args!(
             "{name} still holds replicas of {}. Nothing was changed. {advice} --accept-risk: the cluster then survives less \
              until it has made new replicas",
             group_list(self.weakened.iter().copied()),
@@ -146,7 +153,7 @@ impl<'a> Loss<'a> {
         )))
     }
 
-    async fn accept(self, node: &Node, command: impl Into<DirectoryCommand>) -> Result<Removal, Fail> {
+    async fn apply(self, node: &CallContext, command: impl Into<DirectoryCommand>) -> Result<Removal, ApiError> {
         Ok(Removal {
             inventory: inventory::change(node, command).await?,
             weakened: self.weakened.into_iter().collect(),

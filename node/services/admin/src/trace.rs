@@ -13,25 +13,29 @@ use mail_model::{AccountId, MailboxId};
 use mailstore::front::Freshness;
 use tokio::time::timeout;
 
-use super::Node;
-use super::failure::Fail;
+use super::CallContext;
+use super::failure::ApiError;
 
-pub(super) async fn trace(node: Node, call: Trace) -> Result<TraceReply, Fail> {
+pub(super) async fn trace(node: CallContext, call: Trace) -> Result<TraceReply, ApiError> {
     if call.text.trim().is_empty() {
-        return Err(Fail::refused("name an id, a Message-ID or an address"));
+        return Err(ApiError::refused("name an id, a Message-ID or an address"));
     }
     let query = Query::new(&call.text, call.limit);
     let account = match query.address() {
-        Some(address) => in_time(node.directory.account_of(&address, Read::Local)).await,
+        Some(address) => with_lookup_timeout(node.directory.account_of(&address, Read::Local)).await,
         None => Some(None),
     };
-    let found = node.delivery.delivery_log.search(query.or_for(account.flatten())).await;
-    let found = found.map_err(|error| Fail::unavailable(format_args!("read the delivery log: {error}")))?;
+    let found = node
+        .delivery
+        .delivery_log
+        .search(query.or_account(account.flatten()))
+        .await;
+    let found = found.map_err(|error| ApiError::unavailable(format_args!("read the delivery log: {error}")))?;
     let names = names(&node, &found.records).await;
     Ok(TraceReply {
         records: found.records.into_iter().map(|record| row(record, &names)).collect(),
         // If the directory did not answer, mail delivered through aliases is missing.
-        is_whole: found.is_whole && account.is_some(),
+        is_whole: found.is_complete && account.is_some(),
     })
 }
 
@@ -40,7 +44,7 @@ type MailboxKey = (u64, Option<u64>);
 /// The address of the account and the name of the mailbox, as far as they are known.
 type Names = BTreeMap<MailboxKey, (Option<String>, Option<String>)>;
 
-async fn names(node: &Node, records: &[DeliveryRecord]) -> Names {
+async fn names(node: &CallContext, records: &[DeliveryRecord]) -> Names {
     let places = records.iter().filter_map(|record| match record.outcome {
         LoggedOutcome::Accepted { account, mailbox, .. } => Some((account, mailbox)),
         _ => None,
@@ -50,10 +54,10 @@ async fn names(node: &Node, records: &[DeliveryRecord]) -> Names {
         .into_iter()
         .map(|place| async move {
             let id = AccountId(place.0);
-            let account = in_time(node.directory.account(id, Read::Local)).await??;
+            let account = with_lookup_timeout(node.directory.account(id, Read::Local)).await??;
             let handle = node.store.account(id, account.group);
             let mailbox = match place.1 {
-                Some(mailbox) => in_time(handle.mailbox(MailboxId(mailbox), Freshness::Seen)).await,
+                Some(mailbox) => with_lookup_timeout(handle.mailbox(MailboxId(mailbox), Freshness::Seen)).await,
                 None => None,
             };
             let address = account.primary().map(ToString::to_string);
@@ -62,8 +66,8 @@ async fn names(node: &Node, records: &[DeliveryRecord]) -> Names {
     join_all(named).await.into_iter().flatten().collect()
 }
 
-async fn in_time<T, E>(question: impl Future<Output = Result<T, E>>) -> Option<T> {
-    timeout(NAMES_WITHIN, question).await.ok()?.ok()
+async fn with_lookup_timeout<T, E>(lookup: impl Future<Output = Result<T, E>>) -> Option<T> {
+    timeout(NAMES_WITHIN, lookup).await.ok()?.ok()
 }
 
 fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
@@ -148,7 +152,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_tells_where_the_message_is_or_what_the_client_was_told() {
+    fn trace_row_shows_the_mailbox_or_the_smtp_reply() {
         let accepted = LoggedOutcome::Accepted {
             account: 7,
             mailbox: Some(3),

@@ -1,28 +1,28 @@
 //! Reports and raises levels, and restarts this node so that it runs the installed version.
 
 use cluster_config::admin::{
-    AnnouncedRow, Done, GetUpgrade, GroupLevelRow, NextLevelRow, RaiseLevel, RestartNode, UpgradeReport,
+    Done, GetUpgrade, GroupLevelRow, NextLevelRow, NodeVersionRow, RaiseLevel, RestartNode, UpgradeReport,
 };
 use cluster_directory::Read;
 use mail_model::{Level, LevelMark};
 use node_base::systemd;
 
-use super::Node;
-use super::failure::Fail;
+use super::CallContext;
+use super::failure::ApiError;
 
-pub(super) async fn get(node: Node, _: GetUpgrade) -> Result<UpgradeReport, Fail> {
+pub(super) async fn get(node: CallContext, _: GetUpgrade) -> Result<UpgradeReport, ApiError> {
     let directory = &node.directory;
     let topology = match directory.topology(Read::Fresh).await {
         Ok(topology) => topology,
         // The administrator may be asking precisely because the cluster has no quorum.
         Err(_) => directory.topology(Read::Local).await?,
     };
-    let topology = topology.ok_or_else(|| Fail::unavailable("the directory is not founded yet"))?;
-    let allowed = topology.cluster.mark();
-    let next = Some(allowed.level.next()).filter(|next| *next <= node.local.knows);
-    let nodes = topology.nodes.into_iter().map(|info| AnnouncedRow {
+    let topology = topology.ok_or_else(|| ApiError::unavailable("the directory is not founded yet"))?;
+    let allowed = topology.cluster.level_mark();
+    let next = Some(allowed.level.next()).filter(|next| *next <= node.local.max_known_level);
+    let nodes = topology.nodes.into_iter().map(|info| NodeVersionRow {
         node: info.record.name,
-        knows: info.record.knows.map(|level| level.0),
+        knows: info.record.supported_level.map(|level| level.0),
         program: info.record.program,
     });
     let groups = topology.groups.into_iter().map(|info| GroupLevelRow {
@@ -37,11 +37,11 @@ pub(super) async fn get(node: Node, _: GetUpgrade) -> Result<UpgradeReport, Fail
     })
 }
 
-pub(super) async fn raise(node: Node, call: RaiseLevel) -> Result<Done, Fail> {
+pub(super) async fn raise(node: CallContext, call: RaiseLevel) -> Result<Done, ApiError> {
     let to = Level(call.to);
-    if to > node.local.knows {
+    if to > node.local.max_known_level {
         let (name, version) = (&node.local.name, env!("CARGO_PKG_VERSION"));
-        return Err(Fail::unavailable(format_args!(
+        return Err(ApiError::unavailable(format_args!(
             "{name} runs holdfast {version}, which does not know level {to}"
         )));
     }
@@ -50,10 +50,10 @@ pub(super) async fn raise(node: Node, call: RaiseLevel) -> Result<Done, Fail> {
     Ok(Done {})
 }
 
-pub(super) async fn restart(node: Node, _: RestartNode) -> Result<Done, Fail> {
+pub(super) async fn restart(node: CallContext, _: RestartNode) -> Result<Done, ApiError> {
     let name = &node.local.name;
-    if !systemd::is_there() {
-        return Err(Fail::refused(format_args!(
+    if !systemd::is_managed() {
+        return Err(ApiError::refused(format_args!(
             "{name} was not started by systemd: restart it as it was started"
         )));
     }

@@ -6,11 +6,11 @@ use cluster_config::admin::{AccountRow, FindAccount, GetUsage, ListMailboxes, Ma
 use mail_model::AccountId;
 use mailstore::front::{Freshness, Usage};
 
-use super::failure::Fail;
+use super::failure::ApiError;
 use super::queue::mail_group;
-use super::{Node, accounts};
+use super::{CallContext, accounts};
 
-pub(super) async fn find(node: Node, call: FindAccount) -> Result<AccountRow, Fail> {
+pub(super) async fn find(node: CallContext, call: FindAccount) -> Result<AccountRow, ApiError> {
     let (id, account) = accounts::find(&node, &call.address).await?;
     Ok(AccountRow {
         account: id.0,
@@ -22,7 +22,7 @@ pub(super) async fn find(node: Node, call: FindAccount) -> Result<AccountRow, Fa
     })
 }
 
-pub(super) async fn get(node: Node, call: GetUsage) -> Result<Vec<(u64, UsageRow)>, Fail> {
+pub(super) async fn get(node: CallContext, call: GetUsage) -> Result<Vec<(u64, UsageRow)>, ApiError> {
     let accounts = call.accounts.into_iter().map(AccountId).collect();
     let usage = node.store.usage(mail_group(call.group)?, accounts).await?;
     let rows = usage.into_iter().map(|(account, Usage { quota, deleted })| {
@@ -38,7 +38,7 @@ pub(super) async fn get(node: Node, call: GetUsage) -> Result<Vec<(u64, UsageRow
     Ok(rows.collect())
 }
 
-pub(super) async fn mailboxes(node: Node, call: ListMailboxes) -> Result<Vec<MailboxRow>, Fail> {
+pub(super) async fn mailboxes(node: CallContext, call: ListMailboxes) -> Result<Vec<MailboxRow>, ApiError> {
     let (id, account) = accounts::find(&node, &call.address).await?;
     let account = node.store.account(id, account.group);
     let list = account.list(Freshness::Latest).await?;

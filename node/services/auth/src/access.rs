@@ -27,7 +27,7 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 use self::holders::Holder;
-use super::authenticator::{LoggedIn, still_has};
+use super::authenticator::{LoggedIn, has_credential};
 use super::limits::{ACCESS_CHECKS_MAX, ACCESS_RETRY};
 
 /// The passes of a node. Cheap to clone.
@@ -41,7 +41,7 @@ struct Shared {
     /// Locked for look-ups only, never across an await.
     registry: Mutex<Registry>,
     /// Signals that a check is pending.
-    doubt: Notify,
+    check_requested: Notify,
 }
 
 #[derive(Default)]
@@ -49,7 +49,7 @@ struct Registry {
     passes: BTreeMap<(AccountId, u64), PassRecord>,
     next: u64,
     /// Accounts with a pending check, and the kind of read that it needs.
-    doubts: BTreeMap<AccountId, Read>,
+    pending_checks: BTreeMap<AccountId, Read>,
 }
 
 /// The registry's record of a pass.
@@ -57,7 +57,7 @@ struct PassRecord {
     holder: Holder,
     credential_version: u64,
     app_password: Option<u64>,
-    end: CancellationToken,
+    revoked: CancellationToken,
 }
 
 /// A session's permission to continue. Dropping it removes it from the registry.
@@ -65,7 +65,7 @@ pub struct Pass {
     shared: Arc<Shared>,
     account: AccountId,
     number: u64,
-    end: CancellationToken,
+    revoked: CancellationToken,
 }
 
 impl Worker for Access {
@@ -73,11 +73,11 @@ impl Worker for Access {
 
     /// Revokes passes until the node stops.
     async fn work(&self) {
-        let mut feed = self.shared.directory.follow_access();
+        let mut feed = self.shared.directory.subscribe_access();
         // After a panic, updates may have been missed.
-        self.shared.registry().doubt(AccessUpdate::Anything);
+        self.shared.registry().schedule_checks(AccessUpdate::RecheckAll);
         while self.wait(&mut feed).await {
-            self.settle().await;
+            self.run_pending_checks().await;
         }
     }
 }
@@ -89,7 +89,7 @@ impl Access {
         let shared = Shared {
             directory,
             registry: Mutex::default(),
-            doubt: Notify::new(),
+            check_requested: Notify::new(),
         };
         let shared = Arc::new(shared);
         Self { shared }
@@ -99,7 +99,7 @@ impl Access {
     #[must_use]
     pub fn admit(&self, user: &LoggedIn, protocol: &'static str, peer: IpAddr) -> Pass {
         let end = CancellationToken::new();
-        let given = PassRecord {
+        let record = PassRecord {
             holder: Holder {
                 address: user.address.clone(),
                 protocol,
@@ -108,69 +108,74 @@ impl Access {
             },
             credential_version: user.credential_version,
             app_password: user.app_password,
-            end: end.clone(),
+            revoked: end.clone(),
         };
         let mut registry = self.shared.registry();
         let number = registry.next;
         registry.next += 1;
-        registry.passes.insert((user.account, number), given);
-        registry.doubts.entry(user.account).or_insert(Read::Local);
+        registry.passes.insert((user.account, number), record);
+        registry.pending_checks.entry(user.account).or_insert(Read::Local);
         drop(registry);
-        self.shared.doubt.notify_one();
+        self.shared.check_requested.notify_one();
         Pass {
             shared: self.shared.clone(),
             account: user.account,
             number,
-            end,
+            revoked: end,
         }
     }
 
     /// Waits for a pending check. Returns `false` once the node stops.
     async fn wait(&self, feed: &mut AccessFeed) -> bool {
-        let is_left = !self.shared.registry().doubts.is_empty();
+        let has_pending = !self.shared.registry().pending_checks.is_empty();
         tokio::select! {
-            news = feed.next() => {
-                let Some(news) = news else { return false };
-                self.shared.registry().doubt(news);
+            update = feed.next() => {
+                let Some(update) = update else { return false };
+                self.shared.registry().schedule_checks(update);
             }
-            () = self.shared.doubt.notified() => {}
-            () = sleep(ACCESS_RETRY), if is_left => {}
+            () = self.shared.check_requested.notified() => {}
+            () = sleep(ACCESS_RETRY), if has_pending => {}
         }
         true
     }
 
     /// Runs all pending checks. A check that fails stays pending.
-    async fn settle(&self) {
-        let doubts = std::mem::take(&mut self.shared.registry().doubts);
-        let looks = futures::stream::iter(doubts);
-        looks
-            .for_each_concurrent(ACCESS_CHECKS_MAX, |(account, read)| self.look(account, read))
+    async fn run_pending_checks(&self) {
+        let pending = std::mem::take(&mut self.shared.registry().pending_checks);
+        let checks = futures::stream::iter(pending);
+        checks
+            .for_each_concurrent(ACCESS_CHECKS_MAX, |(account, read)| self.check_account(account, read))
             .await;
     }
 
-    async fn look(&self, account: AccountId, read: Read) {
+    async fn check_account(&self, account: AccountId, read: Read) {
         let directory = &self.shared.directory;
         // A later pass may be based on a newer read than those below. It triggers its own check.
         let passes = (account, 0)..(account, self.shared.registry().next);
         if read == Read::Local
             && let Ok(record) = directory.account(account, Read::Local).await
-            && self.shared.registry().lost(&passes, record.as_ref()).next().is_none()
+            && self
+                .shared
+                .registry()
+                .invalid_passes(&passes, record.as_ref())
+                .next()
+                .is_none()
         {
             return;
         }
-        if self.shared.registry().of(&passes).next().is_none() {
+        if self.shared.registry().passes_in(&passes).next().is_none() {
             return;
         }
         match directory.account(account, Read::Fresh).await {
             Ok(record) => {
                 let registry = self.shared.registry();
                 registry
-                    .lost(&passes, record.as_ref())
-                    .for_each(|given| given.end.cancel());
+                    .invalid_passes(&passes, record.as_ref())
+                    .for_each(|pass| pass.revoked.cancel());
             }
             Err(error) => {
                 tracing::debug!(%account, %error, "failed to check whether an account's sessions must end, will retry");
-                self.shared.registry().doubts.insert(account, Read::Fresh);
+                self.shared.registry().pending_checks.insert(account, Read::Fresh);
             }
         }
     }
@@ -184,40 +189,44 @@ impl Shared {
 }
 
 impl Registry {
-    fn doubt(&mut self, news: AccessUpdate) {
-        match news {
-            AccessUpdate::Account(account) => drop(self.doubts.insert(account, Read::Fresh)),
-            AccessUpdate::Anything => {
+    fn schedule_checks(&mut self, update: AccessUpdate) {
+        match update {
+            AccessUpdate::Account(account) => drop(self.pending_checks.insert(account, Read::Fresh)),
+            AccessUpdate::RecheckAll => {
                 let all = self.passes.keys().map(|(account, _)| (*account, Read::Fresh));
-                self.doubts.extend(all);
+                self.pending_checks.extend(all);
             }
         }
     }
 
     /// Some passes of one account.
-    fn of(&self, passes: &Range<(AccountId, u64)>) -> impl Iterator<Item = &PassRecord> {
-        self.passes.range(passes.clone()).map(|(_, given)| given)
+    fn passes_in(&self, passes: &Range<(AccountId, u64)>) -> impl Iterator<Item = &PassRecord> {
+        self.passes.range(passes.clone()).map(|(_, pass)| pass)
     }
 
     /// The passes that are no longer valid, given the directory's record of the account.
-    fn lost(&self, passes: &Range<(AccountId, u64)>, record: Option<&Account>) -> impl Iterator<Item = &PassRecord> {
+    fn invalid_passes(
+        &self,
+        passes: &Range<(AccountId, u64)>,
+        record: Option<&Account>,
+    ) -> impl Iterator<Item = &PassRecord> {
         let record = record.filter(|record| record.state == AccountState::Active);
-        self.of(passes).filter(move |given| {
-            record.is_none_or(|record| !still_has(record, given.credential_version, given.app_password))
+        self.passes_in(passes).filter(move |pass| {
+            record.is_none_or(|record| !has_credential(record, pass.credential_version, pass.app_password))
         })
     }
 }
 
 impl Pass {
     /// Waits until the session has to end. Cancel safe.
-    pub async fn ended(&self) {
-        self.end.cancelled().await;
+    pub async fn revoked(&self) {
+        self.revoked.cancelled().await;
     }
 
     /// Whether the session has to end.
     #[must_use]
-    pub fn has_ended(&self) -> bool {
-        self.end.is_cancelled()
+    pub fn is_revoked(&self) -> bool {
+        self.revoked.is_cancelled()
     }
 }
 
@@ -241,24 +250,24 @@ mod tests {
     use super::*;
 
     /// Time for a pass to end. Paused clocks make it short.
-    const PATIENCE: Duration = Duration::from_secs(60);
+    const REVOKE_TIMEOUT: Duration = Duration::from_secs(60);
     const PEER: IpAddr = IpAddr::V4(std::net::Ipv4Addr::LOCALHOST);
 
-    struct Following {
+    struct RunningAccess {
         access: Access,
         task: JoinHandle<()>,
     }
 
-    impl Drop for Following {
+    impl Drop for RunningAccess {
         fn drop(&mut self) {
             self.task.abort();
         }
     }
 
-    fn follow(cluster: &Cluster) -> Following {
+    fn follow(cluster: &Cluster) -> RunningAccess {
         let access = Access::new(cluster.directory.clone());
         let task = node_base::testing::spawn(access.clone());
-        Following { access, task }
+        RunningAccess { access, task }
     }
 
     async fn admit(cluster: &Cluster, access: &Access, password: &str) -> Pass {
@@ -267,11 +276,11 @@ mod tests {
     }
 
     async fn ends(pass: &Pass) -> bool {
-        timeout(PATIENCE, pass.ended()).await.is_ok()
+        timeout(REVOKE_TIMEOUT, pass.revoked()).await.is_ok()
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_new_password_ends_sessions_of_the_old_one_alone() {
+    async fn password_change_ends_only_sessions_of_the_old_password() {
         let cluster = Cluster::with_ann("old").await;
         let following = follow(&cluster);
         let old = admit(&cluster, &following.access, "old").await;
@@ -296,11 +305,11 @@ mod tests {
         let pass = admit(&cluster, &following.access, "pencil").await;
         assert!(!ends(&pass).await);
         cluster.change(RemoveAccount { account }).await;
-        assert!(ends(&pass).await && pass.has_ended());
+        assert!(ends(&pass).await && pass.is_revoked());
     }
 
     #[tokio::test(start_paused = true)]
-    async fn what_changed_between_the_log_in_and_the_pass_is_not_missed() {
+    async fn change_between_login_and_pass_is_not_missed() {
         let cluster = Cluster::with_ann("pencil").await;
         let user = cluster.log_in("ann", "pencil").await.expect("let in");
         cluster.change(DisableAccount { account: cluster.ann }).await;
@@ -309,7 +318,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_replica_that_lags_behind_ends_nobody() {
+    async fn lagging_replica_revokes_no_pass() {
         let cluster = Cluster::with_ann("old").await;
         cluster.change(DisableAccount { account: cluster.ann }).await;
         cluster.client.inner().freeze_local_replica(GroupId::SYSTEM);
@@ -320,7 +329,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn without_a_leader_sessions_go_on_until_there_is_one() {
+    async fn revocation_waits_for_a_leader() {
         let cluster = Cluster::with_ann("pencil").await;
         let following = follow(&cluster);
         let pass = admit(&cluster, &following.access, "pencil").await;
@@ -334,7 +343,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn nothing_is_kept_of_a_session_that_is_over() {
+    async fn dropped_pass_is_removed_from_the_registry() {
         let cluster = Cluster::with_ann("pencil").await;
         let access = Access::new(cluster.directory.clone());
         drop(admit(&cluster, &access, "pencil").await);

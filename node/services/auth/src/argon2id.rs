@@ -16,7 +16,7 @@ pub(super) const SCHEME: &str = "ARGON2ID";
 const HASH_BYTES: usize = 32;
 
 /// Hashes with a fresh salt. Returns `None` if the system's random source fails.
-pub(super) fn make(password: &[u8]) -> Option<String> {
+pub(super) fn hash_password(password: &[u8]) -> Option<String> {
     let params = Params::new(ARGON2_MEMORY_KIB, ARGON2_PASSES, ARGON2_LANES, Some(HASH_BYTES)).ok()?;
     let mut salt = [0; SALT_BYTES];
     aws_lc_rs::rand::fill(&mut salt).ok()?;
@@ -30,14 +30,14 @@ pub(super) struct Hash(PasswordHash);
 
 impl Hash {
     /// Parses a PHC string. Returns `None` if it is invalid or out of bounds.
-    pub(super) fn read(value: &str) -> Option<Self> {
+    pub(super) fn parse(value: &str) -> Option<Self> {
         let hash = PasswordHash::new(value).ok()?;
         let params = Params::try_from(&hash).ok()?;
-        let bearable = params.m_cost() <= ARGON2_MEMORY_KIB_MAX
+        let is_within_limits = params.m_cost() <= ARGON2_MEMORY_KIB_MAX
             && params.t_cost() <= ARGON2_PASSES_MAX
             && params.p_cost() <= ARGON2_LANES_MAX;
         let complete = hash.salt.is_some() && hash.hash.is_some();
-        (hash.algorithm.as_str() == "argon2id" && bearable && complete).then_some(Self(hash))
+        (hash.algorithm.as_str() == "argon2id" && is_within_limits && complete).then_some(Self(hash))
     }
 
     /// A hash that matches no password and costs as much to check as a real one.
@@ -45,11 +45,11 @@ impl Hash {
         let (salt, hash) = ([0u8; SALT_BYTES], [0u8; HASH_BYTES]);
         let (salt, hash) = (STANDARD_NO_PAD.encode(salt), STANDARD_NO_PAD.encode(hash));
         let cost = format!("m={ARGON2_MEMORY_KIB},t={ARGON2_PASSES},p={ARGON2_LANES}");
-        Self::read(&format!("$argon2id$v=19${cost}${salt}${hash}"))
+        Self::parse(&format!("$argon2id$v=19${cost}${salt}${hash}"))
     }
 
     /// Whether it is the hash of `password`. Compares in constant time.
-    pub(super) fn is_of(&self, password: &[u8]) -> bool {
+    pub(super) fn verify(&self, password: &[u8]) -> bool {
         Argon2::default().verify_password(password, &self.0).is_ok()
     }
 }
@@ -59,27 +59,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_hash_is_of_its_password_only_and_says_its_cost() {
-        let value = make(b"pencil").expect("made");
+    fn hash_verifies_only_its_password_and_encodes_its_cost() {
+        let value = hash_password(b"pencil").expect("made");
         assert!(value.starts_with("$argon2id$v=19$m=19456,t=2,p=1$"), "{value}");
-        let hash = Hash::read(&value).expect("reads");
-        assert!(hash.is_of(b"pencil"));
-        assert!(!hash.is_of(b"pencil "));
-        assert!(!hash.is_of(b""));
-        assert_ne!(make(b"pencil").expect("made"), value, "the same salt twice");
+        let hash = Hash::parse(&value).expect("reads");
+        assert!(hash.verify(b"pencil"));
+        assert!(!hash.verify(b"pencil "));
+        assert!(!hash.verify(b""));
+        assert_ne!(hash_password(b"pencil").expect("made"), value, "the same salt twice");
     }
 
     #[test]
-    fn a_hash_of_another_program_with_another_cost_counts() {
+    fn imported_hash_with_another_cost_is_accepted() {
         // From the Argon2 reference implementation: password "password", salt "somesalt", m=65536, t=2, p=1.
         let value = "$argon2id$v=19$m=65536,t=2,p=1$c29tZXNhbHQ$CTFhFdXPJO1aFaMaO6Mm5c8y7cJHAph8ArZWb2GRPPc";
-        let hash = Hash::read(value).expect("reads");
-        assert!(hash.is_of(b"password"));
-        assert!(!hash.is_of(b"Password"));
+        let hash = Hash::parse(value).expect("reads");
+        assert!(hash.verify(b"password"));
+        assert!(!hash.verify(b"Password"));
     }
 
     #[test]
-    fn hashes_of_other_kinds_or_of_absurd_cost_do_not_count() {
+    fn other_algorithms_and_excessive_costs_are_rejected() {
         let tail = "c29tZXNhbHQ$CTFhFdXPJO1aFaMaO6Mm5c8y7cJHAph8ArZWb2GRPPc";
         for value in [
             String::new(),
@@ -89,17 +89,17 @@ mod tests {
             format!("$argon2id$v=19$m=65536,t=200,p=1${tail}"),
             "$argon2id$v=19$m=65536,t=2,p=1$c29tZXNhbHQ".to_owned(),
         ] {
-            assert!(Hash::read(&value).is_none(), "{value}");
+            assert!(Hash::parse(&value).is_none(), "{value}");
         }
     }
 
     #[test]
-    fn the_decoy_costs_what_a_hash_costs() {
+    fn decoy_has_the_same_cost_as_a_real_hash() {
         let decoy = Hash::decoy().expect("reads");
-        let made = Hash::read(&make(b"x").expect("made")).expect("reads");
+        let made = Hash::parse(&hash_password(b"x").expect("made")).expect("reads");
         assert_eq!(decoy.0.params, made.0.params);
         assert_eq!(decoy.0.version, made.0.version);
         assert_eq!(decoy.0.hash.map(|hash| hash.len()), made.0.hash.map(|hash| hash.len()));
-        assert!(!decoy.is_of(b""));
+        assert!(!decoy.verify(b""));
     }
 }

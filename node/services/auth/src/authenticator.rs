@@ -4,7 +4,6 @@
 //! it does a fresh read and checks again if the record has changed. Every denial takes the same steps, so timing does not reveal
 //! whether a name exists. Tokens cannot be guessed, so the throttle does not count them.
 
-use super::error::LoginError;
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::net::IpAddr;
@@ -17,18 +16,19 @@ use mail_model::{AccountId, Address, GroupId, Secret};
 use net::client_network::ClientNetwork;
 use node_base::clock::now_ms;
 
-use super::errands::PostLoginWrites;
+use super::attempt_queue::{AttemptPermit, AttemptQueues};
+use super::error::LoginError;
 use super::issuer::Issuer;
-use super::known::{Day, KnownClients};
+use super::known_clients::{Day, KnownClients};
 use super::limits::{ATTEMPT_WAIT, DELAY_FIRST};
-use super::password::{self, UnfitPassword};
+use super::password::{self, InvalidPassword};
 use super::pool::{Busy, HashPool};
-use super::proof::{Proof, Proved};
+use super::post_login::PostLoginWrites;
+use super::proof::{Proof, VerifiedProof};
 use super::scram::{Salt, ScramProof, ServerSignature, lacks_keys};
 use super::scram_offer::ScramOffer;
 use super::success_cache::SuccessCache;
-use super::throttle::{Attempt, LoginTarget, Standing, Throttle};
-use super::turns::{AttemptPermit, AttemptQueues};
+use super::throttle::{Attempt, LoginTarget, Throttle, TrustLevel};
 use super::{app_password, credential};
 
 /// An authenticated owner of an account.
@@ -47,7 +47,7 @@ pub struct LoggedIn {
 }
 
 /// Whether `account` still has the password of this version, and this app password if there is one.
-pub(super) fn still_has(account: &Account, credential_version: u64, app_password: Option<u64>) -> bool {
+pub(super) fn has_credential(account: &Account, credential_version: u64, app_password: Option<u64>) -> bool {
     // A version newer than the record was verified on a later read than this one.
     credential_version >= account.credential_version
         && app_password.is_none_or(|id| account.app_passwords.iter().any(|app| app.id == id))
@@ -68,7 +68,7 @@ impl LoginError {
 pub const LOGIN_OUTCOMES: [&str; 3] = ["accepted", "denied", "unavailable"];
 
 /// Counts a log-in in the metrics.
-pub fn counted<T>(outcome: Result<T, LoginError>) -> Result<T, LoginError> {
+pub fn count_login<T>(outcome: Result<T, LoginError>) -> Result<T, LoginError> {
     let [accepted, denied, unavailable] = LOGIN_OUTCOMES;
     let label = match &outcome {
         Ok(_) => accepted,
@@ -87,10 +87,10 @@ impl From<Busy> for LoginError {
 
 /// Why credentials could not be created for a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum MakeError {
+pub enum CredentialError {
     /// The password is not acceptable.
     #[error(transparent)]
-    Unfit(#[from] UnfitPassword),
+    Invalid(#[from] InvalidPassword),
     /// Too many passwords are being checked.
     #[error("the server is busy checking passwords")]
     Busy,
@@ -103,21 +103,21 @@ pub enum MakeError {
 pub struct Authenticator {
     directory: Directory,
     pool: Arc<HashPool>,
-    pub(super) errands: PostLoginWrites,
+    pub(super) post_login_writes: PostLoginWrites,
     pub(super) scram: ScramOffer,
     issuer: Option<Issuer>,
-    at_account: AttemptQueues<(ClientNetwork, LoginTarget)>,
-    from_site: AttemptQueues<ClientNetwork>,
+    account_queues: AttemptQueues<(ClientNetwork, LoginTarget)>,
+    site_queues: AttemptQueues<ClientNetwork>,
     hasher: RandomState,
-    memory: Arc<Mutex<LoginState>>,
+    state: Arc<Mutex<LoginState>>,
 }
 
 /// State from earlier attempts. Locked for look-ups only, never across an await.
 struct LoginState {
     successes: SuccessCache,
     throttle: Throttle,
-    known: KnownClients,
-    guessed: BTreeMap<Address, IpAddr>,
+    known_clients: KnownClients,
+    attacked_accounts: BTreeMap<Address, IpAddr>,
 }
 
 impl Authenticator {
@@ -125,29 +125,29 @@ impl Authenticator {
     ///
     /// # Errors
     /// When the system's random source fails.
-    pub fn new(directory: Directory) -> Result<Self, MakeError> {
-        let memory = LoginState {
-            successes: SuccessCache::new().ok_or(MakeError::NoRandomness)?,
+    pub fn new(directory: Directory) -> Result<Self, CredentialError> {
+        let state = LoginState {
+            successes: SuccessCache::new().ok_or(CredentialError::NoRandomness)?,
             throttle: Throttle::default(),
-            known: KnownClients::default(),
-            guessed: BTreeMap::new(),
+            known_clients: KnownClients::default(),
+            attacked_accounts: BTreeMap::new(),
         };
         let pool = Arc::new(HashPool::for_this_machine());
         Ok(Self {
-            errands: PostLoginWrites::new(directory.clone(), pool.clone()),
+            post_login_writes: PostLoginWrites::new(directory.clone(), pool.clone()),
             scram: ScramOffer::default(),
             issuer: None,
             directory,
             pool,
-            at_account: AttemptQueues::new(),
-            from_site: AttemptQueues::new(),
+            account_queues: AttemptQueues::new(),
+            site_queues: AttemptQueues::new(),
             hasher: RandomState::new(),
-            memory: Arc::new(Mutex::new(memory)),
+            state: Arc::new(Mutex::new(state)),
         })
     }
 
     /// Sets the issuer whose tokens are accepted. `None` disables tokens.
-    pub fn trust(&mut self, issuer: Option<OauthConfig>) {
+    pub fn set_issuer(&mut self, issuer: Option<OauthConfig>) {
         self.issuer = issuer.map(Issuer::new);
     }
 
@@ -157,32 +157,36 @@ impl Authenticator {
 
     /// Whether every active account can log in by SCRAM.
     pub fn offers_scram(&self) -> bool {
-        self.scram.is_open()
+        self.scram.is_enabled()
     }
 
-    fn memory(&self) -> MutexGuard<'_, LoginState> {
-        lock(&self.memory)
+    fn state(&self) -> MutexGuard<'_, LoginState> {
+        lock(&self.state)
     }
 
     /// Creates the credentials of a new password, for every scheme and with fresh salts.
     ///
     /// # Errors
     /// When the password is not acceptable, or cannot be hashed now.
-    pub async fn make_credentials(&self, password: &Secret) -> Result<Vec<Credential>, MakeError> {
+    pub async fn make_credentials(&self, password: &Secret) -> Result<Vec<Credential>, CredentialError> {
         let password = password::prepare(password);
         password::check(&password)?;
         // Only logged-in users and administrators set passwords.
-        let made = self.pool.run(Standing::Known, move || credential::make(&password));
+        let made = self
+            .pool
+            .run(TrustLevel::Known, move || credential::from_password(&password));
         made.await
-            .map_err(|Busy| MakeError::Busy)?
-            .ok_or(MakeError::NoRandomness)
+            .map_err(|Busy| CredentialError::Busy)?
+            .ok_or(CredentialError::NoRandomness)
     }
 
     /// Generates an app password and its credentials for an account.
-    pub async fn make_app_password(&self, account: &Account) -> Result<(Secret, Vec<Credential>), MakeError> {
+    pub async fn make_app_password(&self, account: &Account) -> Result<(Secret, Vec<Credential>), CredentialError> {
         let beside = account.credentials.clone();
-        let made = self.pool.run(Standing::Known, move || app_password::make(&beside));
-        made.await.map_err(|Busy| MakeError::Busy)
+        let made = self
+            .pool
+            .run(TrustLevel::Known, move || app_password::generate(&beside));
+        made.await.map_err(|Busy| CredentialError::Busy)
     }
 
     /// Logs in with the password or an app password of the account `name`: a full address, or a bare name in the default domain.
@@ -191,12 +195,12 @@ impl Authenticator {
     /// # Errors
     /// When the name or the password is wrong, the account is not active, or the check is temporarily impossible.
     pub async fn log_in(&self, name: &str, password: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
-        Ok(counted(self.attempt(name, &Proof::any(password), peer).await)?.0)
+        Ok(count_login(self.attempt(name, &Proof::any(password), peer).await)?.0)
     }
 
     /// Like [`Self::log_in`], but rejects app passwords.
     pub async fn log_in_owner(&self, name: &str, password: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
-        Ok(counted(self.attempt(name, &Proof::own(password), peer).await)?.0)
+        Ok(count_login(self.attempt(name, &Proof::own(password), peer).await)?.0)
     }
 
     /// The salt to send to a SCRAM client. Unknown names get one too.
@@ -207,10 +211,10 @@ impl Authenticator {
         let domain = self.directory.policy(Read::Local).await?.default_domain;
         let address = Address::new(name).ok().or_else(|| Address::of(name, domain?).ok());
         let spelled = address.map_or_else(|| name.to_owned(), |address| address.to_string());
-        let invented = self.scram.invented_salt(&spelled.to_lowercase());
+        let fake_salt = self.scram.fake_salt(&spelled.to_lowercase());
         Ok(record
             .and_then(|record| Salt::of(&record.credentials))
-            .unwrap_or(invented))
+            .unwrap_or(fake_salt))
     }
 
     /// [`Self::log_in`] by SCRAM. Returns the server's signature, too.
@@ -220,7 +224,7 @@ impl Authenticator {
         proof: ScramProof,
         peer: IpAddr,
     ) -> Result<(LoggedIn, ServerSignature), LoginError> {
-        let (user, proved) = counted(self.attempt(name, &Proof::Scram(proof), peer).await)?;
+        let (user, proved) = count_login(self.attempt(name, &Proof::Scram(proof), peer).await)?;
         Ok((user, proved.signature))
     }
 
@@ -228,18 +232,22 @@ impl Authenticator {
     /// Cancel safe.
     pub async fn log_in_by_token(&self, claimed: &str, token: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
         let attempt = async {
-            let name = self.issuer().ok_or(LoginError::NoIssuerKeys)?.name_in(token).await?;
-            let record = match self.named_by_token(&name, claimed.trim(), Read::Local).await {
+            let name = self
+                .issuer()
+                .ok_or(LoginError::NoIssuerKeys)?
+                .validate_token(token)
+                .await?;
+            let record = match self.token_account(&name, claimed.trim(), Read::Local).await {
                 Ok(record) => record,
-                Err(_) => self.named_by_token(&name, claimed.trim(), Read::Fresh).await?,
+                Err(_) => self.token_account(&name, claimed.trim(), Read::Fresh).await?,
             };
-            self.memory().known.note(record.account, peer, today());
-            Ok(let_in(&record, None))
+            self.state().known_clients.record(record.account, peer, today());
+            Ok(logged_in(&record, None))
         };
-        counted(attempt.await)
+        count_login(attempt.await)
     }
 
-    async fn named_by_token(&self, name: &str, claimed: &str, read: Read) -> Result<LoginRecord, LoginError> {
+    async fn token_account(&self, name: &str, claimed: &str, read: Read) -> Result<LoginRecord, LoginError> {
         let record = self.directory.login_record(name, read).await?;
         let record = record.ok_or_else(|| LoginError::BadToken(format!("no account is called {name}")))?;
         if !claimed.is_empty() && claimed != name {
@@ -262,71 +270,71 @@ impl Authenticator {
 
     async fn account_of(&self, user: &LoggedIn, read: Read) -> Result<Account, LoginError> {
         let account = self.directory.account(user.account, read).await?;
-        let account = account.filter(|account| still_has(account, user.credential_version, user.app_password));
+        let account = account.filter(|account| has_credential(account, user.credential_version, user.app_password));
         let account = account.ok_or(LoginError::Denied)?;
         ensure_active(account.state).map(|()| account)
     }
 
-    async fn attempt(&self, name: &str, proof: &Proof, peer: IpAddr) -> Result<(LoggedIn, Proved), LoginError> {
+    async fn attempt(&self, name: &str, proof: &Proof, peer: IpAddr) -> Result<(LoggedIn, VerifiedProof), LoginError> {
         // Phone keyboards append a space when they autocomplete a name.
         let name = name.trim();
         let local = self.directory.login_record(name, Read::Local).await?;
-        let attempt = self.describe(name, proof, peer, local.as_ref());
-        let is_repetition = self.memory().throttle.is_repetition(&attempt, now());
-        let turns = tokio::time::timeout(ATTEMPT_WAIT, self.wait(&attempt, is_repetition));
+        let attempt = self.new_attempt(name, proof, peer, local.as_ref());
+        let is_repeat = self.state().throttle.is_repetition(&attempt, now());
+        let permits = tokio::time::timeout(ATTEMPT_WAIT, self.acquire_permits(&attempt, is_repeat));
         // Held to the end, so that the next attempt in the queue sees the outcome of this one.
-        let _turns = turns.await.map_err(|_| LoginError::Busy)?;
-        if self.memory().throttle.is_stopped(&attempt, now()) {
+        let _permits = permits.await.map_err(|_| LoginError::Busy)?;
+        if self.state().throttle.is_blocked(&attempt, now()) {
             return Err(LoginError::Stopped);
         }
-        let standing = self.memory().throttle.standing(&attempt, now());
-        let proved = match is_repetition {
+        let trust = self.state().throttle.trust_level(&attempt, now());
+        let proved = match is_repeat {
             true => None,
-            false => self.proves(local.as_ref(), proof, standing).await?,
+            false => self.verify_proof(local.as_ref(), proof, trust).await?,
         };
-        let outcome = self.decide(name, proof, local.as_ref(), proved, standing).await;
+        let outcome = self.decide(name, proof, local.as_ref(), proved, trust).await;
         if matches!(outcome, Err(LoginError::Denied))
-            && self.memory().throttle.failed(&attempt, now())
+            && self.state().throttle.record_failure(&attempt, now())
             && let Some(record) = local
         {
             tracing::warn!(account = %record.address, client = %peer, "somebody guesses the password of an account");
-            self.memory().guessed.insert(record.address, peer);
+            self.state().attacked_accounts.insert(record.address, peer);
         }
         let (record, proved) = outcome?;
-        self.memory().known.note(record.account, peer, today());
+        self.state().known_clients.record(record.account, peer, today());
         self.spawn_post_login_writes(&record, proof, proved);
-        Ok((let_in(&record, proved.app_password), proved))
+        Ok((logged_in(&record, proved.app_password), proved))
     }
 
-    fn spawn_post_login_writes(&self, record: &LoginRecord, proof: &Proof, proved: Proved) {
+    fn spawn_post_login_writes(&self, record: &LoginRecord, proof: &Proof, proved: VerifiedProof) {
         let mut apps = record.app_passwords.iter();
         if let Some(app) = apps.find(|app| Some(app.id) == proved.app_password) {
             if app.used_ms.is_none_or(|used_ms| day_of(used_ms) < today()) {
-                self.errands.note_use(record.account, app.id);
+                self.post_login_writes.record_app_password_use(record.account, app.id);
             }
         } else if let Some(password) = proof.password()
             && self.scram.is_at_level()
             && lacks_keys(&record.credentials)
         {
-            self.errands.make_keys(record, password.clone());
+            self.post_login_writes.store_scram_keys(record, password.clone());
         }
     }
 
-    fn describe(&self, name: &str, proof: &Proof, peer: IpAddr, record: Option<&LoginRecord>) -> Attempt {
+    fn new_attempt(&self, name: &str, proof: &Proof, peer: IpAddr, record: Option<&LoginRecord>) -> Attempt {
         let name = self.hasher.hash_one(name.to_ascii_lowercase());
-        let aim = version(record).map_or(LoginTarget::Unknown(name), |(account, version)| {
+        let target = version(record).map_or(LoginTarget::Unknown(name), |(account, version)| {
             LoginTarget::Account(account, version)
         });
         Attempt {
             networks: ClientNetwork::all_of(peer),
-            aim,
-            guess: self.hasher.hash_one((aim, name, proof)),
-            is_known: record.is_some_and(|record| self.memory().known.knows(record.account, peer, today())),
+            target,
+            guess: self.hasher.hash_one((target, name, proof)),
+            is_known: record.is_some_and(|record| self.state().known_clients.contains(record.account, peer, today())),
         }
     }
 
     /// Waits until the password may be checked. A delay affects only attempts from the same network on the same account.
-    async fn wait(
+    async fn acquire_permits(
         &self,
         attempt: &Attempt,
         is_repetition: bool,
@@ -335,37 +343,37 @@ impl Authenticator {
         Option<AttemptPermit<'_, ClientNetwork>>,
     ) {
         let [client, site, _] = attempt.networks;
-        let at_account = self.at_account.take((client, attempt.aim)).await;
+        let account_permit = self.account_queues.acquire((client, attempt.target)).await;
         let delay = match is_repetition {
             true => DELAY_FIRST,
-            false => self.memory().throttle.delay(attempt, now()),
+            false => self.state().throttle.delay(attempt, now()),
         };
         if !delay.is_zero() {
             tokio::time::sleep(delay).await;
         }
         match attempt.is_known || is_repetition {
-            true => (at_account, None),
-            false => (at_account, Some(self.from_site.take(site).await)),
+            true => (account_permit, None),
+            false => (account_permit, Some(self.site_queues.acquire(site).await)),
         }
     }
 
     /// Restores the clients that [`Self::serialize_known_clients`] returned in an earlier process.
-    pub(super) fn recall(&self, known_clients: &str) {
-        self.memory().known = KnownClients::from_text(known_clients);
+    pub(super) fn restore_known_clients(&self, known_clients: &str) {
+        self.state().known_clients = KnownClients::from_text(known_clients);
     }
 
     /// Serializes the addresses that accounts have logged in from, if they changed since the last call. Slow with many accounts.
-    pub(super) fn known_clients(&self) -> Option<String> {
+    pub(super) fn serialize_known_clients(&self) -> Option<String> {
         let changed = {
-            let known = &mut self.memory().known;
+            let known = &mut self.state().known_clients;
             std::mem::take(&mut known.is_changed).then(|| known.clone())
         };
         changed.map(|known| known.to_text(today()))
     }
 
     /// The accounts on which password guessing began since the last call, each with one client address.
-    pub(super) fn take_guessed(&self) -> BTreeMap<Address, IpAddr> {
-        std::mem::take(&mut self.memory().guessed)
+    pub(super) fn take_attacked_accounts(&self) -> BTreeMap<Address, IpAddr> {
+        std::mem::take(&mut self.state().attacked_accounts)
     }
 
     async fn decide(
@@ -373,9 +381,9 @@ impl Authenticator {
         name: &str,
         proof: &Proof,
         local: Option<&LoginRecord>,
-        proved: Option<Proved>,
-        standing: Standing,
-    ) -> Result<(LoginRecord, Proved), LoginError> {
+        proved: Option<VerifiedProof>,
+        trust: TrustLevel,
+    ) -> Result<(LoginRecord, VerifiedProof), LoginError> {
         if let Some((record, proved)) = local.filter(|record| record.state == AccountState::Active).zip(proved) {
             return Ok((record.clone(), proved));
         }
@@ -390,25 +398,25 @@ impl Authenticator {
         }
         let proved = match has_same_secrets(local, fresh.as_ref()) {
             true => proved,
-            false => self.proves(fresh.as_ref(), proof, standing).await?,
+            false => self.verify_proof(fresh.as_ref(), proof, trust).await?,
         };
         let (record, proved) = fresh.zip(proved).ok_or(LoginError::Denied)?;
         ensure_active(record.state)?;
         Ok((record, proved))
     }
 
-    async fn proves(
+    async fn verify_proof(
         &self,
         record: Option<&LoginRecord>,
         proof: &Proof,
-        standing: Standing,
-    ) -> Result<Option<Proved>, Busy> {
+        trust: TrustLevel,
+    ) -> Result<Option<VerifiedProof>, Busy> {
         let proved = record.and_then(|record| proof.check_quickly(record));
         match proof.password() {
             Some(password) if proved.is_none() => Ok(self
-                .is_own_password(record, password, standing)
+                .is_own_password(record, password, trust)
                 .await?
-                .then(Proved::default)),
+                .then(VerifiedProof::default)),
             _ => Ok(proved),
         }
     }
@@ -419,37 +427,37 @@ impl Authenticator {
         &self,
         record: Option<&LoginRecord>,
         password: &Arc<Secret>,
-        standing: Standing,
+        trust: TrustLevel,
     ) -> Result<bool, Busy> {
         let entry = record.map(|record| {
             let (account, version) = (record.account, record.credential_version);
-            self.memory().successes.entry(account, version, password)
+            self.state().successes.entry(account, version, password)
         });
-        let (memory, asked) = (self.memory.clone(), now());
-        let is_known =
-            move |memory: &Mutex<LoginState>| entry.is_some_and(|entry| lock(memory).successes.knows(&entry, asked));
-        if is_known(&memory) {
+        let (state, started) = (self.state.clone(), now());
+        let is_cached =
+            move |state: &Mutex<LoginState>| entry.is_some_and(|entry| lock(state).successes.contains(&entry, started));
+        if is_cached(&state) {
             return Ok(true);
         }
         let credentials = record.map(|record| record.credentials.clone()).unwrap_or_default();
         let password = password.clone();
         let check = move || {
-            if is_known(&memory) {
+            if is_cached(&state) {
                 return true;
             }
             let is_right = credential::check(&credentials, &password);
             if let Some(entry) = entry.filter(|_| is_right) {
-                lock(&memory).successes.remember(entry, asked);
+                lock(&state).successes.insert(entry, started);
             }
             is_right
         };
-        self.pool.run(standing, check).await
+        self.pool.run(trust, check).await
     }
 }
 
-fn lock(memory: &Mutex<LoginState>) -> MutexGuard<'_, LoginState> {
+fn lock(state: &Mutex<LoginState>) -> MutexGuard<'_, LoginState> {
     // Only look-ups and counters: a panic cannot leave them inconsistent in a way that matters.
-    memory.lock().unwrap_or_else(PoisonError::into_inner)
+    state.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The current time on tokio's clock, which tests can pause.
@@ -486,7 +494,7 @@ fn ensure_active(state: AccountState) -> Result<(), LoginError> {
     }
 }
 
-fn let_in(record: &LoginRecord, app_password: Option<u64>) -> LoggedIn {
+fn logged_in(record: &LoginRecord, app_password: Option<u64>) -> LoggedIn {
     LoggedIn {
         account: record.account,
         group: record.group,
@@ -508,11 +516,11 @@ mod tests {
         ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, ATTEMPTS_AT_ONCE, GUESSES_MAX, KNOWN_DELAY_MAX, NETWORK_DELAY_MAX,
         NETWORK_FAILURES_FREE,
     };
-    use super::super::testing::{Cluster, HOME, TRAIN, another_guess, secret};
+    use super::super::testing::{Cluster, HOME_IP, OTHER_IP, another_guess, secret};
     use super::*;
 
     #[tokio::test]
-    async fn the_right_password_lets_in_by_every_name() {
+    async fn correct_password_logs_in_under_every_name() {
         let cluster = Cluster::with_ann("pencil").await;
         for name in ["ann", "ANN@a.org", "ann@a.org", "ann@a.org ", "\u{a0}ann"] {
             let logged_in = cluster.log_in(name, "pencil").await.expect("let in");
@@ -529,7 +537,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn without_a_leader_the_right_password_lets_in_and_a_wrong_one_is_a_temporary_no() {
+    async fn without_leader_correct_password_works_and_wrong_one_fails_temporarily() {
         let cluster = Cluster::with_ann("pencil").await;
         cluster.client.set(GroupId::SYSTEM, Fault::NoLeader);
         assert!(cluster.log_in("ann", "pencil").await.is_ok());
@@ -545,7 +553,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_new_password_counts_before_the_local_replica_has_it() {
+    async fn new_password_works_before_the_local_replica_has_it() {
         let cluster = Cluster::with_ann("old").await;
         assert!(cluster.log_in("ann", "old").await.is_ok());
         cluster.client.inner().freeze_local_replica(GroupId::SYSTEM);
@@ -561,7 +569,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_disabled_account_is_told_to_those_only_who_know_its_password() {
+    async fn disabled_state_is_revealed_only_with_the_correct_password() {
         let cluster = Cluster::with_ann("pencil").await;
         let account = cluster.ann;
         assert!(cluster.log_in("ann", "pencil").await.is_ok());
@@ -580,7 +588,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_account_without_a_password_lets_nobody_in() {
+    async fn account_without_password_denies_every_login() {
         let cluster = Cluster::with_ann("pencil").await;
         let (account, credentials) = (cluster.ann, Vec::new());
         cluster.change(SetCredentials { account, credentials }).await;
@@ -589,7 +597,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_account_that_is_being_made_is_a_temporary_no() {
+    async fn login_during_account_creation_fails_temporarily() {
         let cluster = Cluster::with_ann("pencil").await;
         cluster.add_unfinished("bob@a.org", "pencil").await;
         let error = cluster.log_in("bob", "pencil").await.expect_err("not yet");
@@ -606,14 +614,14 @@ mod tests {
             (outcome.is_ok(), start.elapsed())
         };
         for number in 0..=ACCOUNT_FAILURES_FREE {
-            assert!(!timed(&number.to_string(), TRAIN).await.0);
+            assert!(!timed(&number.to_string(), OTHER_IP).await.0);
         }
-        let (let_in, took) = timed("pencil", TRAIN).await;
+        let (let_in, took) = timed("pencil", OTHER_IP).await;
         assert!(let_in && took >= DELAY_FIRST, "{took:?}");
         for number in 10..30 {
-            timed(&number.to_string(), TRAIN).await;
+            timed(&number.to_string(), OTHER_IP).await;
         }
-        let (let_in, took) = timed("pencil", HOME).await;
+        let (let_in, took) = timed("pencil", HOME_IP).await;
         assert!(let_in && took <= ACCOUNT_DELAY_MAX, "{took:?}");
     }
 
@@ -628,7 +636,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn guessing_in_parallel_gains_little_and_neither_keeps_the_owner_out_nor_who_comes_from_elsewhere() {
+    async fn parallel_guessing_is_throttled_and_blocks_no_other_client() {
         const NETWORKS: u8 = 2;
         const PARALLEL: usize = 64;
         // Measured on the paused test clock.
@@ -643,7 +651,7 @@ mod tests {
         });
         let owner = async {
             while tokio::time::Instant::now() < until {
-                for (from, most) in [(HOME, KNOWN_DELAY_MAX), (TRAIN, ACCOUNT_DELAY_MAX)] {
+                for (from, most) in [(HOME_IP, KNOWN_DELAY_MAX), (OTHER_IP, ACCOUNT_DELAY_MAX)] {
                     let begun = tokio::time::Instant::now();
                     let outcome = cluster.authenticator.log_in("ann", &secret("pencil"), from).await;
                     assert!(
@@ -669,12 +677,12 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_newcomer_gets_in_beside_a_guesser_behind_the_same_address() {
+    async fn new_client_logs_in_from_the_same_address_as_an_attacker() {
         let cluster = Cluster::with_ann("pencil").await;
         let account = cluster.add_unfinished("bob@a.org", "pen").await;
         cluster.change(cluster_directory::ActivateAccount { account }).await;
         let until = tokio::time::Instant::now() + Duration::from_secs(600);
-        let guessers = futures::future::join_all((0..64).map(|_| guess(&cluster, HOME, until)));
+        let guessers = futures::future::join_all((0..64).map(|_| guess(&cluster, HOME_IP, until)));
         let newcomer = async {
             tokio::time::sleep(Duration::from_secs(60)).await;
             cluster.log_in("bob", "pen").await
@@ -685,7 +693,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn ten_phones_with_an_old_password_slow_nobody_and_get_in_if_it_is_set_again() {
+    async fn repeated_old_password_causes_no_throttling_and_works_if_restored() {
         let cluster = Cluster::with_ann("new").await;
         for _ in 0..100 {
             let phones = futures::future::join_all((0..10).map(|_| cluster.log_in("ann", "old")));
@@ -693,21 +701,21 @@ mod tests {
         }
         let begun = tokio::time::Instant::now();
         assert!(cluster.log_in("ann", "new").await.is_ok() && begun.elapsed().is_zero());
-        assert!(cluster.authenticator.take_guessed().is_empty());
+        assert!(cluster.authenticator.take_attacked_accounts().is_empty());
         cluster.client.inner().freeze_local_replica(GroupId::SYSTEM);
         cluster.set_password("old").await;
         assert!(cluster.log_in("ann", "old").await.is_ok());
     }
 
     #[tokio::test]
-    async fn unfit_passwords_are_not_made() {
+    async fn invalid_passwords_get_no_credentials() {
         let cluster = Cluster::with_ann("pencil").await;
         let made = cluster.authenticator.make_credentials(&secret("")).await;
-        assert_eq!(made, Err(MakeError::Unfit(UnfitPassword::Empty)));
+        assert_eq!(made, Err(CredentialError::Invalid(InvalidPassword::Empty)));
     }
 
     #[tokio::test]
-    async fn a_password_typed_on_another_keyboard_is_the_same() {
+    async fn password_is_normalized_before_the_check() {
         let cluster = Cluster::with_ann("gr\u{fc}n").await;
         assert!(cluster.log_in("ann", "gru\u{308}n").await.is_ok());
     }

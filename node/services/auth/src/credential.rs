@@ -9,19 +9,19 @@ use super::{argon2id, scram};
 
 /// Creates all stored credentials of a prepared password. Returns `None` if the system's random source fails. Takes about 50 ms
 /// of CPU.
-pub(super) fn make(password: &Secret) -> Option<Vec<Credential>> {
+pub(super) fn from_password(password: &Secret) -> Option<Vec<Credential>> {
     let hash = Credential {
         scheme: argon2id::SCHEME.to_owned(),
-        value: argon2id::make(password.expose().as_bytes())?,
+        value: argon2id::hash_password(password.expose().as_bytes())?,
     };
     Some(with_keys(vec![hash], password))
 }
 
 /// The `credentials` of the prepared `password`, with keys for SCRAM that clients can use.
 pub(super) fn with_keys(mut credentials: Vec<Credential>, password: &Secret) -> Vec<Credential> {
-    let salt = scram::Salt::for_keys_beside(&credentials);
+    let salt = scram::Salt::for_account(&credentials);
     credentials.retain(|credential| credential.scheme != scram::SCHEME);
-    credentials.extend(scram::make(password.expose(), &salt));
+    credentials.extend(scram::make_credentials(password.expose(), &salt));
     credentials
 }
 
@@ -32,17 +32,17 @@ pub(super) fn check(credentials: &[Credential], password: &Secret) -> bool {
     let hashes: Vec<_> = credentials
         .iter()
         .filter(|credential| credential.scheme == argon2id::SCHEME)
-        .filter_map(|found| argon2id::Hash::read(&found.value))
+        .filter_map(|found| argon2id::Hash::parse(&found.value))
         .collect();
     if !hashes.is_empty() {
-        return hashes.iter().any(|hash| hash.is_of(password));
+        return hashes.iter().any(|hash| hash.verify(password));
     }
-    let keys: Vec<_> = scram::Keys::among(credentials).collect();
+    let keys: Vec<_> = scram::Keys::parse_all(credentials).collect();
     if !keys.is_empty() {
-        return keys.iter().any(|keys| keys.are_of(password));
+        return keys.iter().any(|keys| keys.verify(password));
     }
     // The result is always false. The hash only equalizes the timing.
-    std::hint::black_box(argon2id::Hash::decoy().map(|decoy| decoy.is_of(password)));
+    std::hint::black_box(argon2id::Hash::decoy().map(|decoy| decoy.verify(password)));
     false
 }
 
@@ -55,8 +55,8 @@ mod tests {
     }
 
     #[test]
-    fn a_password_is_kept_in_both_schemes_and_never_in_clear() {
-        let made = make(&secret("pencil")).expect("made");
+    fn password_is_stored_in_both_schemes_and_never_in_cleartext() {
+        let made = from_password(&secret("pencil")).expect("made");
         let schemes: Vec<_> = made.iter().map(|credential| credential.scheme.as_str()).collect();
         assert_eq!(schemes, [argon2id::SCHEME, scram::SCHEME]);
         assert!(made.iter().all(|credential| !credential.value.contains("pencil")));
@@ -64,13 +64,13 @@ mod tests {
             assert!(check(some, &secret("pencil")));
             assert!(!check(some, &secret("Pencil")));
         }
-        let again = make(&secret("pencil")).expect("made");
+        let again = from_password(&secret("pencil")).expect("made");
         assert_ne!(scram::Salt::of(&made), scram::Salt::of(&again));
     }
 
     #[test]
-    fn unknown_schemes_do_not_count_and_do_not_disturb() {
-        let mut made = make(&secret("pencil")).expect("made");
+    fn unknown_schemes_are_ignored() {
+        let mut made = from_password(&secret("pencil")).expect("made");
         let old = Credential {
             scheme: "SSHA".to_owned(),
             value: "xxxx".to_owned(),

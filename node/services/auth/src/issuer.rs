@@ -10,7 +10,6 @@ mod keys;
 #[cfg(test)]
 mod tests;
 
-use super::error::LoginError;
 use std::sync::Arc;
 
 use cluster_config::{KeySource, OauthConfig};
@@ -22,27 +21,26 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout};
 
 use self::keys::Key;
-use super::limits::{
-    ISSUER_KEYS_AGAIN_AFTER, ISSUER_KEYS_TRIED_MAX, ISSUER_KEYS_WITHIN, TOKEN_CLOCK_SLACK_S,
-};
+use super::error::LoginError;
+use super::limits::{ISSUER_KEYS_AGAIN_AFTER, ISSUER_KEYS_TRIED_MAX, ISSUER_KEYS_WITHIN, TOKEN_CLOCK_SLACK_S};
 
 /// Validates tokens, and caches the issuer's public keys.
 pub struct Issuer {
     config: OauthConfig,
-    known: watch::Sender<KeyCache>,
+    cache: watch::Sender<KeyCache>,
     /// Allows one fetch at a time.
-    turn: Semaphore,
+    fetch_permit: Semaphore,
 }
 
 #[derive(Clone, Default)]
 struct KeyCache {
     keys: Arc<Vec<Key>>,
     /// When the last fetch began.
-    asked: Option<Instant>,
+    fetch_started: Option<Instant>,
     /// Whether `keys` came from that fetch.
     is_current: bool,
     /// Whether the current run of failures has been logged.
-    is_failure_told: bool,
+    is_failure_logged: bool,
 }
 
 /// A token that is not valid, and why, for the log.
@@ -79,8 +77,8 @@ impl Issuer {
     pub(super) fn new(config: OauthConfig) -> Self {
         Self {
             config,
-            known: watch::Sender::default(),
-            turn: Semaphore::new(1),
+            cache: watch::Sender::default(),
+            fetch_permit: Semaphore::new(1),
         }
     }
 
@@ -94,25 +92,25 @@ impl Issuer {
     }
 
     /// Validates a token and returns its log-in name. Cancel safe.
-    pub(super) async fn name_in(&self, token: &Secret) -> Result<String, LoginError> {
+    pub(super) async fn validate_token(&self, token: &Secret) -> Result<String, LoginError> {
         let token = token.expose();
         let header = jsonwebtoken::decode_header(token).map_err(|_| invalid("not a signed JWT"))?;
         if header.alg.family() == AlgorithmFamily::Hmac {
             return Err(invalid("it is not signed with a public key"));
         }
-        let (came, mut known) = (Instant::now(), self.known.borrow().clone());
-        if !known.keys.iter().any(|key| key.fits(&header)) {
+        let (received_at, mut cache) = (Instant::now(), self.cache.borrow().clone());
+        if !cache.keys.iter().any(|key| key.matches(&header)) {
             self.refresh().await;
-            known = self.known.borrow().clone();
+            cache = self.cache.borrow().clone();
         }
-        let fitting = known.keys.iter().filter(|key| key.fits(&header));
-        let mut refusal = match known.is_current && known.asked >= Some(came) {
+        let candidates = cache.keys.iter().filter(|key| key.matches(&header));
+        let mut refusal = match cache.is_current && cache.fetch_started >= Some(received_at) {
             true => invalid("the issuer does not have its key"),
             false => LoginError::NoIssuerKeys,
         };
-        for key in fitting.take(ISSUER_KEYS_TRIED_MAX) {
+        for key in candidates.take(ISSUER_KEYS_TRIED_MAX) {
             match jsonwebtoken::decode::<Value>(token, &key.public, &self.validation(&header)) {
-                Ok(data) => return self.name_among(&data.claims),
+                Ok(data) => return self.login_name(&data.claims),
                 Err(error) if matches!(error.kind(), ErrorKind::InvalidSignature) => refusal = invalid(error),
                 Err(error) => return Err(invalid(error)),
             }
@@ -130,7 +128,7 @@ impl Issuer {
         validation
     }
 
-    fn name_among(&self, claims: &Value) -> Result<String, LoginError> {
+    fn login_name(&self, claims: &Value) -> Result<String, LoginError> {
         let claim = &self.config.account_claim;
         // RFC 8725 section 3.12. Keycloak marks its tokens so.
         if claims["typ"] == "ID" {
@@ -151,30 +149,30 @@ impl Issuer {
 
     /// Whether the last fetch of the keys succeeded.
     pub(super) fn has_current_keys(&self) -> bool {
-        self.known.borrow().is_current
+        self.cache.borrow().is_current
     }
 
     /// Fetches the keys. If a fetch began recently, waits for that one instead. Cancel safe.
     pub(super) async fn refresh(&self) {
-        let _turn = self.turn.acquire().await;
-        let asked = self.known.borrow().asked;
-        if asked.is_some_and(|asked| asked.elapsed() < ISSUER_KEYS_AGAIN_AFTER) {
+        let _turn = self.fetch_permit.acquire().await;
+        let fetch_started = self.cache.borrow().fetch_started;
+        if fetch_started.is_some_and(|fetch_started| fetch_started.elapsed() < ISSUER_KEYS_AGAIN_AFTER) {
             return;
         }
-        self.known
-            .send_modify(|known| (known.asked, known.is_current) = (Some(Instant::now()), false));
+        self.cache
+            .send_modify(|cache| (cache.fetch_started, cache.is_current) = (Some(Instant::now()), false));
         let fetched = timeout(ISSUER_KEYS_WITHIN, Box::pin(keys::fetch(&self.config))).await;
         let fetched = fetched.unwrap_or_else(|_| Err(anyhow::anyhow!("the request to the issuer timed out")));
-        self.known.send_modify(|known| match fetched {
+        self.cache.send_modify(|cache| match fetched {
             Ok(keys) => {
-                if std::mem::take(&mut known.is_failure_told) {
+                if std::mem::take(&mut cache.is_failure_logged) {
                     tracing::info!("fetching the token issuer's keys works again");
                 }
-                (known.keys, known.is_current) = (Arc::new(keys), true);
+                (cache.keys, cache.is_current) = (Arc::new(keys), true);
             }
             Err(error) => {
-                if !std::mem::replace(&mut known.is_failure_told, true) {
-                    let (error, kept) = (format!("{error:#}"), known.keys.len());
+                if !std::mem::replace(&mut cache.is_failure_logged, true) {
+                    let (error, kept) = (format!("{error:#}"), cache.keys.len());
                     tracing::warn!(error, kept, "failed to fetch the token issuer's keys");
                 }
             }

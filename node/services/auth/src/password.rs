@@ -7,7 +7,7 @@ use unicode_normalization::UnicodeNormalization;
 
 /// Why a text cannot be a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum UnfitPassword {
+pub enum InvalidPassword {
     /// No character.
     #[error("a password must not be empty")]
     Empty,
@@ -31,11 +31,11 @@ pub(super) fn prepare(password: &Secret) -> Secret {
 }
 
 /// Checks that the prepared `password` is acceptable as a new password.
-pub(super) fn check(password: &Secret) -> Result<(), UnfitPassword> {
+pub(super) fn check(password: &Secret) -> Result<(), InvalidPassword> {
     match password.expose() {
-        "" => Err(UnfitPassword::Empty),
-        text if text.len() > SASL_TEXT_BYTES_MAX => Err(UnfitPassword::TooLong),
-        text if text.chars().any(char::is_control) => Err(UnfitPassword::Control),
+        "" => Err(InvalidPassword::Empty),
+        text if text.len() > SASL_TEXT_BYTES_MAX => Err(InvalidPassword::TooLong),
+        text if text.chars().any(char::is_control) => Err(InvalidPassword::Control),
         _ => Ok(()),
     }
 }
@@ -57,7 +57,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_characters_are_the_same_password() {
+    fn equivalent_unicode_forms_are_the_same_password() {
         let composed = prepare(&secret("gr\u{fc}n tee"));
         let decomposed = prepare(&secret("gru\u{308}n\u{a0}tee"));
         assert_eq!(composed.expose(), decomposed.expose());
@@ -69,12 +69,12 @@ mod tests {
     }
 
     #[test]
-    fn what_a_client_could_not_send_is_no_password() {
-        assert_eq!(check(&secret("")), Err(UnfitPassword::Empty));
-        assert_eq!(check(&secret("a\0b")), Err(UnfitPassword::Control));
+    fn passwords_that_clients_cannot_send_are_rejected() {
+        assert_eq!(check(&secret("")), Err(InvalidPassword::Empty));
+        assert_eq!(check(&secret("a\0b")), Err(InvalidPassword::Control));
         assert_eq!(
             check(&secret(&"x".repeat(SASL_TEXT_BYTES_MAX + 1))),
-            Err(UnfitPassword::TooLong)
+            Err(InvalidPassword::TooLong)
         );
         assert_eq!(check(&secret("demo")), Ok(()));
     }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use tokio::sync::Semaphore;
 
 use super::limits::{HASH_WAIT, HASHES_QUEUED_MAX};
-use super::throttle::Standing;
+use super::throttle::TrustLevel;
 
 /// The pool is overloaded; retry later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -20,13 +20,13 @@ pub(super) struct Busy;
 pub(super) struct HashPool {
     running: Arc<Semaphore>,
     known: Queue,
-    unremarkable: Queue,
-    conspicuous: Queue,
+    neutral: Queue,
+    suspicious: Queue,
 }
 
 /// The queue of one trust level.
 struct Queue {
-    places: Arc<Semaphore>,
+    slots: Arc<Semaphore>,
     /// Only the holder waits for `running`, which is first come, first served.
     head: Semaphore,
 }
@@ -34,19 +34,19 @@ struct Queue {
 impl Queue {
     fn new() -> Self {
         Self {
-            places: Arc::new(Semaphore::new(HASHES_QUEUED_MAX)),
+            slots: Arc::new(Semaphore::new(HASHES_QUEUED_MAX)),
             head: Semaphore::new(1),
         }
     }
 }
 
 impl HashPool {
-    pub(super) fn new(at_once: usize) -> Self {
+    pub(super) fn new(concurrency: usize) -> Self {
         Self {
-            running: Arc::new(Semaphore::new(at_once.max(1))),
+            running: Arc::new(Semaphore::new(concurrency.max(1))),
             known: Queue::new(),
-            unremarkable: Queue::new(),
-            conspicuous: Queue::new(),
+            neutral: Queue::new(),
+            suspicious: Queue::new(),
         }
     }
 
@@ -55,30 +55,30 @@ impl HashPool {
         Self::new(std::thread::available_parallelism().map_or(1, |cores| cores.get() / 2))
     }
 
-    fn queue(&self, standing: Standing) -> &Queue {
-        match standing {
-            Standing::Known => &self.known,
-            Standing::Unremarkable => &self.unremarkable,
-            Standing::Conspicuous => &self.conspicuous,
+    fn queue(&self, trust: TrustLevel) -> &Queue {
+        match trust {
+            TrustLevel::Known => &self.known,
+            TrustLevel::Neutral => &self.neutral,
+            TrustLevel::Suspicious => &self.suspicious,
         }
     }
 
     /// Queues `hash` and runs it. Cancel safe: a dropped call leaves the queue, and a running hash finishes under its permit.
     pub(super) async fn run<T: Send + 'static>(
         &self,
-        standing: Standing,
+        trust: TrustLevel,
         hash: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Busy> {
-        let queue = self.queue(standing);
-        let place = queue.places.clone().try_acquire_owned().map_err(|_| Busy)?;
-        let turn = tokio::time::timeout(HASH_WAIT, async {
+        let queue = self.queue(trust);
+        let slot = queue.slots.clone().try_acquire_owned().map_err(|_| Busy)?;
+        let permit = tokio::time::timeout(HASH_WAIT, async {
             let _head = queue.head.acquire().await?;
             self.running.clone().acquire_owned().await
         });
-        let turn = turn.await.map_err(|_| Busy)?.map_err(|_| Busy)?;
+        let permit = permit.await.map_err(|_| Busy)?.map_err(|_| Busy)?;
         let hashed = tokio::task::spawn_blocking(move || {
             let hashed = hash();
-            drop((place, turn));
+            drop((slot, permit));
             hashed
         });
         // It ends without a result only when the runtime shuts down.
@@ -94,7 +94,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
-    async fn no_more_run_at_once_than_allowed() {
+    async fn concurrency_is_limited() {
         static RUNNING: AtomicUsize = AtomicUsize::new(0);
         static MOST: AtomicUsize = AtomicUsize::new(0);
         let pool = Arc::new(HashPool::new(2));
@@ -106,7 +106,7 @@ mod tests {
                     std::thread::yield_now();
                     RUNNING.fetch_sub(1, Ordering::SeqCst);
                 };
-                pool.run(Standing::Unremarkable, hash).await
+                pool.run(TrustLevel::Neutral, hash).await
             })
         });
         for hash in hashes.collect::<Vec<_>>() {
@@ -116,66 +116,66 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn past_the_queue_s_bound_one_is_told_to_come_again() {
+    async fn full_queue_returns_busy() {
         let pool = Arc::new(HashPool::new(1));
         let (release, blocked) = mpsc::channel::<()>();
         let first = tokio::spawn({
             let pool = pool.clone();
-            async move { pool.run(Standing::Conspicuous, move || blocked.recv().is_ok()).await }
+            async move { pool.run(TrustLevel::Suspicious, move || blocked.recv().is_ok()).await }
         });
         let waiting: Vec<_> = (1..HASHES_QUEUED_MAX)
             .map(|n| {
                 let pool = pool.clone();
-                tokio::spawn(async move { pool.run(Standing::Conspicuous, move || n).await })
+                tokio::spawn(async move { pool.run(TrustLevel::Suspicious, move || n).await })
             })
             .collect();
-        while pool.conspicuous.places.available_permits() > 0 {
+        while pool.suspicious.slots.available_permits() > 0 {
             tokio::task::yield_now().await;
         }
-        assert_eq!(pool.run(Standing::Conspicuous, || ()).await, Err(Busy));
+        assert_eq!(pool.run(TrustLevel::Suspicious, || ()).await, Err(Busy));
         waiting.iter().take(10).for_each(tokio::task::JoinHandle::abort);
-        while pool.conspicuous.places.available_permits() < 10 {
+        while pool.suspicious.slots.available_permits() < 10 {
             tokio::task::yield_now().await;
         }
         release.send(()).expect("still running");
         assert_eq!(first.await.expect("ran"), Ok(true));
         assert_eq!(
-            pool.run(Standing::Conspicuous, || 7).await,
+            pool.run(TrustLevel::Suspicious, || 7).await,
             Ok(7),
             "places of those who gave up are free again"
         );
     }
 
     #[tokio::test(start_paused = true)]
-    async fn whoever_waits_too_long_is_told_to_come_again() {
+    async fn queue_timeout_returns_busy() {
         let pool = HashPool::new(1);
         let turn = pool.running.clone().acquire_owned().await.expect("open");
-        assert_eq!(pool.run(Standing::Conspicuous, || ()).await, Err(Busy));
+        assert_eq!(pool.run(TrustLevel::Suspicious, || ()).await, Err(Busy));
         drop(turn);
-        assert_eq!(pool.conspicuous.places.available_permits(), HASHES_QUEUED_MAX);
+        assert_eq!(pool.suspicious.slots.available_permits(), HASHES_QUEUED_MAX);
     }
 
     #[tokio::test]
-    async fn a_full_queue_of_guesses_is_not_in_the_way_of_who_is_known() {
+    async fn full_queue_of_guesses_does_not_block_known_clients() {
         let pool = HashPool::new(1);
         let (release, blocked) = mpsc::channel::<()>();
         let (ran, order) = mpsc::channel();
-        let first = async { pool.run(Standing::Conspicuous, move || blocked.recv().is_ok()).await };
+        let first = async { pool.run(TrustLevel::Suspicious, move || blocked.recv().is_ok()).await };
         let guesses = (1..HASHES_QUEUED_MAX).map(|_| {
             let ran = ran.clone();
-            pool.run(Standing::Conspicuous, move || ran.send(Standing::Conspicuous))
+            pool.run(TrustLevel::Suspicious, move || ran.send(TrustLevel::Suspicious))
         });
         let guesses = futures::future::join_all(guesses);
         let owner = async {
             let ran = ran.clone();
-            let let_in = pool.run(Standing::Known, move || ran.send(Standing::Known));
+            let let_in = pool.run(TrustLevel::Known, move || ran.send(TrustLevel::Known));
             tokio::join!(let_in, async { release.send(()).expect("still running") }).0
         };
         let (_, guesses, owner) = tokio::join!(first, guesses, owner);
         assert!(owner.is_ok() && guesses.iter().all(Result::is_ok));
         let before = order
             .try_iter()
-            .take_while(|standing| *standing != Standing::Known)
+            .take_while(|standing| *standing != TrustLevel::Known)
             .count();
         assert!(before < 5, "{before} guesses went first");
     }

@@ -20,7 +20,7 @@ pub(super) enum Proof {
 
 /// The result of a valid proof.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Proved {
+pub(super) struct VerifiedProof {
     /// The id of the app password; `None` for the account's own password.
     pub(super) app_password: Option<u64>,
     /// The answer to a proof by SCRAM.
@@ -45,19 +45,19 @@ impl Proof {
     }
 
     /// Tries everything that costs no slow hash.
-    pub(super) fn check_quickly(&self, record: &LoginRecord) -> Option<Proved> {
+    pub(super) fn check_quickly(&self, record: &LoginRecord) -> Option<VerifiedProof> {
         match self {
             Self::OwnPassword(_) => None,
-            Self::AnyPassword(password) => Some(Proved {
+            Self::AnyPassword(password) => Some(VerifiedProof {
                 app_password: Some(app_password::find(&record.app_passwords, password)?),
-                ..Proved::default()
+                ..VerifiedProof::default()
             }),
             Self::Scram(proof) => {
                 let apps = record.app_passwords.iter().map(|app| (Some(app.id), &app.credentials));
                 let mut all = [(None, &record.credentials)].into_iter().chain(apps);
                 all.find_map(|(app_password, credentials)| {
                     let signature = proof.check(credentials)?;
-                    Some(Proved {
+                    Some(VerifiedProof {
                         app_password,
                         signature,
                     })

@@ -53,13 +53,13 @@ impl Salt {
 
     /// The salt of the keys in `credentials`, if clients can use them.
     pub(super) fn of(credentials: &[Credential]) -> Option<Self> {
-        let mut salts = Keys::among(credentials).map(|keys| keys.salt);
+        let mut salts = Keys::parse_all(credentials).map(|keys| keys.salt);
         salts.find(|salt| salt.iterations.get() <= SCRAM_ITERATIONS_ASKED_MAX)
     }
 
     /// The salt for further keys of an account whose password has these credentials. If it has none yet, the salt comes from the
     /// first hash, which has random bytes of its own. So nodes that make keys at the same time make the same ones.
-    pub(super) fn for_keys_beside(credentials: &[Credential]) -> Self {
+    pub(super) fn for_account(credentials: &[Credential]) -> Self {
         let hash = credentials.first().map_or("", |first| &first.value);
         Self::of(credentials).unwrap_or_else(|| Self::derived(hash.as_bytes()))
     }
@@ -73,7 +73,7 @@ pub(super) fn lacks_keys(credentials: &[Credential]) -> bool {
 /// The keys of a prepared password. Takes a core for some 15 ms.
 ///
 /// Clients should apply SASLprep (RFC 4013) first, and some do not. Where it changes the password, both forms get keys.
-pub(super) fn make(password: &str, salt: &Salt) -> Vec<Credential> {
+pub(super) fn make_credentials(password: &str, salt: &Salt) -> Vec<Credential> {
     let mapped = stringprep::saslprep(password).ok();
     let mapped = mapped.filter(|mapped| !mapped.is_empty() && mapped != password);
     let credential = |form: &str| Credential {
@@ -91,14 +91,14 @@ impl ScramProof {
     /// Returns the server's signature if the proof matches `credentials`. Compares in constant time.
     pub(super) fn check(&self, credentials: &[Credential]) -> Option<ServerSignature> {
         let sign = |key: &[u8]| hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key), self.auth_message.as_bytes());
-        Keys::among(credentials).find_map(|keys| {
+        Keys::parse_all(credentials).find_map(|keys| {
             let mut client_key = self.client_proof;
             for (byte, mask) in client_key.iter_mut().zip(sign(&keys.stored_key).as_ref()) {
                 *byte ^= mask;
             }
             let stored_key = digest::digest(&digest::SHA256, &client_key);
             constant_time::verify_slices_are_equal(stored_key.as_ref(), &keys.stored_key).ok()?;
-            Some(sized(sign(&keys.server_key).as_ref()))
+            Some(to_key(sign(&keys.server_key).as_ref()))
         })
     }
 }
@@ -127,27 +127,27 @@ impl Keys {
         let stored_key = digest::digest(&digest::SHA256, client_key.as_ref());
         Self {
             salt,
-            stored_key: sized(stored_key.as_ref()),
-            server_key: sized(hmac::sign(&salted, b"Server Key").as_ref()),
+            stored_key: to_key(stored_key.as_ref()),
+            server_key: to_key(hmac::sign(&salted, b"Server Key").as_ref()),
         }
     }
 
     /// The valid keys in `credentials`.
-    pub(super) fn among(credentials: &[Credential]) -> impl Iterator<Item = Self> {
+    pub(super) fn parse_all(credentials: &[Credential]) -> impl Iterator<Item = Self> {
         let ours = credentials.iter().filter(|credential| credential.scheme == SCHEME);
-        ours.filter_map(|credential| Self::read(&credential.value))
+        ours.filter_map(|credential| Self::parse(&credential.value))
     }
 
     /// Parses stored keys. Returns `None` if they are invalid or out of bounds.
-    fn read(value: &str) -> Option<Self> {
+    fn parse(value: &str) -> Option<Self> {
         let (head, keys) = value.split_once('$')?;
         let (iterations, salt) = head.split_once(':')?;
         let (stored_key, server_key) = keys.split_once(':')?;
         let iterations: NonZeroU32 = iterations.parse().ok()?;
         let salt = STANDARD.decode(salt).ok()?;
-        let bearable = (SCRAM_ITERATIONS_MIN..=SCRAM_ITERATIONS_MAX).contains(&iterations.get())
+        let is_within_limits = (SCRAM_ITERATIONS_MIN..=SCRAM_ITERATIONS_MAX).contains(&iterations.get())
             && (1..=SALT_BYTES_MAX).contains(&salt.len());
-        bearable.then_some(())?;
+        is_within_limits.then_some(())?;
         Some(Self {
             salt: Salt {
                 bytes: salt,
@@ -166,14 +166,14 @@ impl Keys {
     }
 
     /// Whether they are the keys of `password`. Compares in constant time.
-    pub(super) fn are_of(&self, password: &[u8]) -> bool {
+    pub(super) fn verify(&self, password: &[u8]) -> bool {
         let other = Self::derive(password, self.salt.clone());
         constant_time::verify_slices_are_equal(&other.stored_key, &self.stored_key).is_ok()
     }
 }
 
 /// All outputs here have one length, that of SHA-256; a shorter one would leave zeros, a longer one be cut.
-fn sized(output: &[u8]) -> [u8; KEY_BYTES] {
+fn to_key(output: &[u8]) -> [u8; KEY_BYTES] {
     let mut key = [0; KEY_BYTES];
     for (to, from) in key.iter_mut().zip(output) {
         *to = *from;
@@ -195,18 +195,18 @@ mod tests {
         }
     }
 
-    fn of_the_rfc() -> Keys {
+    fn rfc_keys() -> Keys {
         Keys::derive(b"pencil", salt(4_096))
     }
 
     #[test]
-    fn keys_read_back_and_are_of_their_password_only() {
-        let keys = of_the_rfc();
+    fn keys_round_trip_and_verify_only_their_password() {
+        let keys = rfc_keys();
         let value = keys.to_value();
         assert!(value.starts_with("4096:W22ZaJ0SNY7soEsUEjb6gQ==$"), "{value}");
-        assert_eq!(Keys::read(&value), Some(keys.clone()));
-        assert!(keys.are_of(b"pencil"));
-        assert!(!keys.are_of(b"Pencil"));
+        assert_eq!(Keys::parse(&value), Some(keys.clone()));
+        assert!(keys.verify(b"pencil"));
+        assert!(!keys.verify(b"Pencil"));
     }
 
     #[test]
@@ -222,22 +222,25 @@ mod tests {
         ] {
             let forms = [password].into_iter().chain(mapped);
             let expected = forms.map(|form| Keys::derive(form.as_bytes(), salt(4_096)));
-            assert!(Keys::among(&make(password, &salt(4_096))).eq(expected), "{password:?}");
+            assert!(
+                Keys::parse_all(&make_credentials(password, &salt(4_096))).eq(expected),
+                "{password:?}"
+            );
         }
     }
 
     #[test]
-    fn keys_with_more_rounds_than_clients_do_are_lacking() {
-        let mut keys = make("pencil", &salt(4_096));
+    fn keys_with_too_many_rounds_for_clients_count_as_missing() {
+        let mut keys = make_credentials("pencil", &salt(4_096));
         assert!(!lacks_keys(&keys) && !lacks_keys(&[]));
         keys[0].value = keys[0].value.replace("4096:", "100000:");
         assert!(lacks_keys(&keys));
-        assert_eq!(Salt::for_keys_beside(&keys).iterations.get(), SCRAM_ITERATIONS);
+        assert_eq!(Salt::for_account(&keys).iterations.get(), SCRAM_ITERATIONS);
     }
 
     #[test]
-    fn broken_values_do_not_count() {
-        let good = of_the_rfc().to_value();
+    fn malformed_values_are_ignored() {
+        let good = rfc_keys().to_value();
         let keys = good.split_once('$').expect("two halves").1;
         for value in [
             String::new(),
@@ -248,7 +251,7 @@ mod tests {
             format!("4096:$${keys}"),
             format!("4096:{SALT}$AAAA:AAAA"),
         ] {
-            assert_eq!(Keys::read(&value), None, "{value}");
+            assert_eq!(Keys::parse(&value), None, "{value}");
         }
     }
 }

@@ -20,12 +20,12 @@ use crate::Authenticator;
 pub(super) struct ScramOffer {
     /// A secret shared by all nodes and unknown to clients. Set once the cluster is at the level.
     secret: OnceLock<String>,
-    is_open: AtomicBool,
+    is_enabled: AtomicBool,
 }
 
 impl ScramOffer {
-    pub(super) fn is_open(&self) -> bool {
-        self.is_open.load(Ordering::Relaxed)
+    pub(super) fn is_enabled(&self) -> bool {
+        self.is_enabled.load(Ordering::Relaxed)
     }
 
     /// Whether the directory takes new keys for an old password.
@@ -34,13 +34,13 @@ impl ScramOffer {
     }
 
     /// A fake salt for a name without keys. Like a real one, it is stable and the same on every node.
-    pub(super) fn invented_salt(&self, name: &str) -> Salt {
+    pub(super) fn fake_salt(&self, name: &str) -> Salt {
         let secret = self.secret.get().map_or("", String::as_str);
         Salt::derived(format!("{secret}\0{name}").as_bytes())
     }
 
     /// Updates the flag. `lacking` carries the accounts without keys between calls. Returns whether the cluster is bootstrapped.
-    pub(super) async fn look(
+    pub(super) async fn refresh(
         &self,
         directory: &Directory,
         lacking: &mut Option<Vec<AccountId>>,
@@ -58,8 +58,8 @@ impl ScramOffer {
             self.secret.get_or_init(|| format!("{}{sealed}", cluster.id));
             *lacking = Some(all_without_scram(directory).await?);
         }
-        let is_held_back = has_active(directory, lacking.get_or_insert_default()).await?;
-        self.is_open.store(!is_held_back, Ordering::Relaxed);
+        let is_blocked = has_active(directory, lacking.get_or_insert_default()).await?;
+        self.is_enabled.store(!is_blocked, Ordering::Relaxed);
         Ok(true)
     }
 }
@@ -118,12 +118,12 @@ impl Worker for ScramWatch {
 
     async fn work(&self) {
         let (offer, directory, mut lacking) = (&self.0.scram, &self.1, None);
-        while offer.look(directory, &mut lacking).await != Ok(true) {
+        while offer.refresh(directory, &mut lacking).await != Ok(true) {
             sleep(SCRAM_FIRST_LOOK_EVERY).await;
         }
         loop {
             sleep(SCRAM_LOOK_EVERY).await;
-            if let Err(error) = offer.look(directory, &mut lacking).await {
+            if let Err(error) = offer.refresh(directory, &mut lacking).await {
                 tracing::debug!(%error, "failed to check whether SCRAM can be offered, will retry");
             }
         }

@@ -50,14 +50,14 @@ impl SuccessCache {
     }
 
     /// Whether this password was verified recently.
-    pub(super) fn knows(&self, entry: &Entry, now: Instant) -> bool {
-        self.entries.get(entry).is_some_and(|since| is_young(*since, now))
+    pub(super) fn contains(&self, entry: &Entry, now: Instant) -> bool {
+        self.entries.get(entry).is_some_and(|since| is_fresh(*since, now))
     }
 
     /// Records a verified password. Later hits do not extend the entry's life, so each password is eventually hashed again.
-    pub(super) fn remember(&mut self, entry: Entry, now: Instant) {
+    pub(super) fn insert(&mut self, entry: Entry, now: Instant) {
         while let Some((since, oldest)) = self.order.front()
-            && (!is_young(*since, now) || self.order.len() >= SUCCESSES_MAX)
+            && (!is_fresh(*since, now) || self.order.len() >= SUCCESSES_MAX)
         {
             // An entry that was renewed stays until its later position in `order`.
             if self.entries.get(oldest) == Some(since) {
@@ -70,7 +70,7 @@ impl SuccessCache {
     }
 }
 
-fn is_young(since: Instant, now: Instant) -> bool {
+fn is_fresh(since: Instant, now: Instant) -> bool {
     now.saturating_duration_since(since) < SUCCESS_AGE
 }
 
@@ -85,18 +85,18 @@ mod tests {
     }
 
     #[test]
-    fn only_the_same_account_version_and_password_is_known() {
+    fn hit_needs_the_same_account_version_and_password() {
         let mut cache = SuccessCache::new().expect("random");
         let now = Instant::now();
         let entry = cache.entry(AccountId(1), 7, &secret("x"));
-        cache.remember(entry, now);
-        assert!(cache.knows(&cache.entry(AccountId(1), 7, &secret("x")), now));
+        cache.insert(entry, now);
+        assert!(cache.contains(&cache.entry(AccountId(1), 7, &secret("x")), now));
         for other in [
             cache.entry(AccountId(2), 7, &secret("x")),
             cache.entry(AccountId(1), 8, &secret("x")),
             cache.entry(AccountId(1), 7, &secret("y")),
         ] {
-            assert!(!cache.knows(&other, now));
+            assert!(!cache.contains(&other, now));
         }
         let elsewhere = SuccessCache::new().expect("random");
         assert_ne!(
@@ -107,28 +107,28 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_ages_from_the_hash_on() {
+    fn entry_age_counts_from_the_hash() {
         let mut cache = SuccessCache::new().expect("random");
         let start = Instant::now();
         let entry = cache.entry(AccountId(1), 7, &secret("x"));
-        cache.remember(entry, start);
-        assert!(cache.knows(&entry, start + SUCCESS_AGE - Duration::from_millis(1)));
-        assert!(!cache.knows(&entry, start + SUCCESS_AGE));
-        cache.remember(entry, start + SUCCESS_AGE);
-        assert!(cache.knows(&entry, start + SUCCESS_AGE));
+        cache.insert(entry, start);
+        assert!(cache.contains(&entry, start + SUCCESS_AGE - Duration::from_millis(1)));
+        assert!(!cache.contains(&entry, start + SUCCESS_AGE));
+        cache.insert(entry, start + SUCCESS_AGE);
+        assert!(cache.contains(&entry, start + SUCCESS_AGE));
         assert_eq!((cache.entries.len(), cache.order.len()), (1, 1));
     }
 
     #[test]
-    fn the_cache_has_a_bound_and_the_oldest_go() {
+    fn full_cache_evicts_the_oldest_entries() {
         let mut cache = SuccessCache::new().expect("random");
         let now = Instant::now();
         let entry = |cache: &SuccessCache, n: usize| cache.entry(AccountId(n as u64), 0, &secret("x"));
         for n in 0..SUCCESSES_MAX + 10 {
-            cache.remember(entry(&cache, n), now);
+            cache.insert(entry(&cache, n), now);
         }
         assert_eq!((cache.entries.len(), cache.order.len()), (SUCCESSES_MAX, SUCCESSES_MAX));
-        assert!(!cache.knows(&entry(&cache, 9), now));
-        assert!(cache.knows(&entry(&cache, 10), now));
+        assert!(!cache.contains(&entry(&cache, 9), now));
+        assert!(cache.contains(&entry(&cache, 10), now));
     }
 }

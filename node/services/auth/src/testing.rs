@@ -1,24 +1,23 @@
 //! Test support for authentication: an in-memory directory with one account.
 
-use super::error::LoginError;
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use cluster_directory::testing::{SystemGroup, address, empty_group};
 use cluster_directory::{
-    ActivateAccount, AddAccount, AddDomain, Credential, Directory, DirectoryCommand, Found, NewNode, NewReplica,
-    NewShelf, SetCredentials,
+    ActivateAccount, AddAccount, AddDomain, BootstrapCluster, Credential, Directory, DirectoryCommand, NewNode,
+    NewReplica, NewShelf, SetCredentials,
 };
 use jsonwebtoken::jwk::Jwk;
 use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use mail_model::{AccountId, ClusterId, Domain, GroupId, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
 use serde_json::{Value, json};
 
-use super::authenticator::Authenticator;
-use super::authenticator::LoggedIn;
+use super::authenticator::{Authenticator, LoggedIn};
+use super::error::LoginError;
 
-pub const HOME: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
-pub const TRAIN: IpAddr = IpAddr::V4(Ipv4Addr::new(198, 51, 100, 7));
+pub const HOME_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
+pub const OTHER_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(198, 51, 100, 7));
 
 pub(super) fn secret(text: &str) -> Secret {
     Secret::new(text.to_owned())
@@ -63,13 +62,13 @@ impl Signer {
 
 impl Authenticator {
     /// Runs one round of the SCRAM worker. `lacking` is its state between rounds.
-    pub async fn look_for_scram(&self, directory: &Directory, lacking: &mut Option<Vec<AccountId>>) {
-        assert_eq!(self.scram.look(directory, lacking).await, Ok(true));
+    pub async fn refresh_scram_offer(&self, directory: &Directory, lacking: &mut Option<Vec<AccountId>>) {
+        assert_eq!(self.scram.refresh(directory, lacking).await, Ok(true));
     }
 
     /// Waits until the background writes of earlier log-ins have finished.
-    pub async fn errands_done(&self) {
-        let mut running = self.errands.running.subscribe();
+    pub async fn wait_for_post_login_writes(&self) {
+        let mut running = self.post_login_writes.running.subscribe();
         running.wait_for(|running| running.is_empty()).await.expect("it lives");
     }
 }
@@ -94,7 +93,7 @@ impl Cluster {
             authenticator,
             ann: AccountId(0),
         };
-        cluster.change(founding()).await;
+        cluster.change(bootstrap_command()).await;
         let domain = Domain::new("a.org").expect("a domain");
         cluster.change(AddDomain { domain }).await;
         let account = cluster.add_unfinished("ann@a.org", password).await;
@@ -103,7 +102,7 @@ impl Cluster {
         cluster
     }
 
-    async fn make(&self, password: &str) -> Vec<Credential> {
+    async fn make_credentials(&self, password: &str) -> Vec<Credential> {
         let password = secret(password);
         self.authenticator.make_credentials(&password).await.expect("made")
     }
@@ -115,24 +114,24 @@ impl Cluster {
     pub(super) async fn add_unfinished(&self, name: &str, password: &str) -> AccountId {
         let command = AddAccount {
             address: address(name),
-            credentials: self.make(password).await,
+            credentials: self.make_credentials(password).await,
             quota_bytes: None,
         };
         self.directory.add_account(command).await.expect("added").account
     }
 
     pub async fn set_password(&self, password: &str) {
-        let (account, credentials) = (self.ann, self.make(password).await);
+        let (account, credentials) = (self.ann, self.make_credentials(password).await);
         self.change(SetCredentials { account, credentials }).await;
     }
 
     pub async fn log_in(&self, name: &str, password: &str) -> Result<LoggedIn, LoginError> {
-        self.authenticator.log_in(name, &secret(password), HOME).await
+        self.authenticator.log_in(name, &secret(password), HOME_IP).await
     }
 }
 
 /// One node with one shelf, and a mail group beside the system group.
-pub fn founding() -> Found {
+pub fn bootstrap_command() -> BootstrapCluster {
     let (node, shelf) = (NodeId([1; 16]), ShelfId([2; 16]));
     let replica = |group: u32| NewReplica {
         id: ReplicaId(u64::from(group) + 1),
@@ -140,7 +139,7 @@ pub fn founding() -> Found {
         shelf,
         learner: false,
     };
-    Found {
+    BootstrapCluster {
         cluster: ClusterId([7; 16]),
         version: 1,
         nodes: vec![NewNode {

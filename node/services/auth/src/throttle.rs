@@ -19,12 +19,12 @@ use std::time::{Duration, Instant};
 use mail_model::AccountId;
 use net::client_network::ClientNetwork;
 
+use super::daily_counter::{DailyCounter, keep_higher_half};
 use super::limits::{
     ACCOUNT_DAILY_FAILURES, ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, DELAY_FIRST, FAILURE_DECAY, FAILURES_MAX,
     GUESSES_MAX, KNOWN_DELAY_MAX, KNOWN_GUESSES_MAX, METERS_MAX, NETWORK_DAILY_FAILURES, NETWORK_DELAY_MAX,
     NETWORK_FAILURES_FREE, SUSPECT_GUESSES_MAX, WIDER_FACTOR,
 };
-use super::tally::{Tally, keep_higher_half};
 
 /// The target of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -37,13 +37,13 @@ pub(super) enum LoginTarget {
 
 /// How far a client is trusted. Each trust level has its own queue, so a flood in one does not starve the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Standing {
+pub(super) enum TrustLevel {
     /// Has logged in to this account from this network lately.
     Known,
     /// From a network with few failures.
-    Unremarkable,
+    Neutral,
     /// From a network with many failures.
-    Conspicuous,
+    Suspicious,
 }
 
 /// One attempt to log in.
@@ -51,7 +51,7 @@ pub(super) enum Standing {
 pub(super) struct Attempt {
     /// Where it comes from, the narrowest first.
     pub(super) networks: [ClientNetwork; 3],
-    pub(super) aim: LoginTarget,
+    pub(super) target: LoginTarget,
     /// A keyed hash of target, name and password.
     pub(super) guess: u64,
     /// Whether the account has logged in from there lately.
@@ -60,15 +60,15 @@ pub(super) struct Attempt {
 
 impl Attempt {
     /// Each network with its limit, given the limit of the narrowest one.
-    fn allowances(&self, narrowest: u32) -> impl Iterator<Item = (ClientNetwork, u32)> {
-        let allowances = (0..).map(move |size| narrowest * WIDER_FACTOR.pow(size));
-        self.networks.into_iter().zip(allowances)
+    fn network_limits(&self, narrowest: u32) -> impl Iterator<Item = (ClientNetwork, u32)> {
+        let limits = (0..).map(move |size| narrowest * WIDER_FACTOR.pow(size));
+        self.networks.into_iter().zip(limits)
     }
 
     /// Calls `add` for each network, up to the first whose sum then exceeds its limit.
     fn count(&self, narrowest: u32, mut add: impl FnMut(ClientNetwork) -> u32) {
-        for (network, allowance) in self.allowances(narrowest) {
-            if add(network) > allowance {
+        for (network, limit) in self.network_limits(narrowest) {
+            if add(network) > limit {
                 break;
             }
         }
@@ -78,43 +78,43 @@ impl Attempt {
 #[derive(Default)]
 pub(super) struct Throttle {
     networks: Meters<ClientNetwork>,
-    aims: Meters<LoginTarget>,
-    networks_today: Tally<ClientNetwork>,
-    aims_today: Tally<LoginTarget>,
-    pairs_today: Tally<(ClientNetwork, LoginTarget)>,
-    wrong: Tally<u64>,
+    targets: Meters<LoginTarget>,
+    networks_today: DailyCounter<ClientNetwork>,
+    targets_today: DailyCounter<LoginTarget>,
+    pairs_today: DailyCounter<(ClientNetwork, LoginTarget)>,
+    wrong_guesses: DailyCounter<u64>,
 }
 
 impl Throttle {
-    pub(super) fn standing(&self, attempt: &Attempt, now: Instant) -> Standing {
+    pub(super) fn trust_level(&self, attempt: &Attempt, now: Instant) -> TrustLevel {
         if attempt.is_known {
-            Standing::Known
+            TrustLevel::Known
         } else if self.network_delay(attempt, now).is_zero() {
-            Standing::Unremarkable
+            TrustLevel::Neutral
         } else {
-            Standing::Conspicuous
+            TrustLevel::Suspicious
         }
     }
 
     /// How long an attempt waits before its password is checked.
     pub(super) fn delay(&self, attempt: &Attempt, now: Instant) -> Duration {
-        let by_aim = delay(
-            self.aims.level(&attempt.aim, now),
+        let target_delay = delay(
+            self.targets.level(&attempt.target, now),
             ACCOUNT_FAILURES_FREE,
             ACCOUNT_DELAY_MAX,
         );
-        let most = if attempt.is_known {
+        let max_delay = if attempt.is_known {
             KNOWN_DELAY_MAX
         } else {
             NETWORK_DELAY_MAX
         };
-        self.network_delay(attempt, now).max(by_aim).min(most)
+        self.network_delay(attempt, now).max(target_delay).min(max_delay)
     }
 
     fn network_delay(&self, attempt: &Attempt, now: Instant) -> Duration {
         let of = |(network, free)| delay(self.networks.level(&network, now), free, NETWORK_DELAY_MAX);
         attempt
-            .allowances(NETWORK_FAILURES_FREE)
+            .network_limits(NETWORK_FAILURES_FREE)
             .map(of)
             .max()
             .unwrap_or_default()
@@ -122,43 +122,45 @@ impl Throttle {
 
     /// Whether this very password was wrong before.
     pub(super) fn is_repetition(&self, attempt: &Attempt, now: Instant) -> bool {
-        self.wrong.get(&attempt.guess, now) > 0
+        self.wrong_guesses.get(&attempt.guess, now) > 0
     }
 
     /// Whether this network has used up today's guesses for this account.
-    pub(super) fn is_stopped(&self, attempt: &Attempt, now: Instant) -> bool {
-        let is_used_up = |(network, most)| self.pairs_today.get(&(network, attempt.aim), now) >= most;
+    pub(super) fn is_blocked(&self, attempt: &Attempt, now: Instant) -> bool {
+        let is_used_up = |(network, most)| self.pairs_today.get(&(network, attempt.target), now) >= most;
         if attempt.is_known {
             return is_used_up((attempt.networks[0], KNOWN_GUESSES_MAX));
         }
         let is_over = |(network, most)| self.networks_today.get(&network, now) >= most;
-        let is_suspect = self.aims_today.get(&attempt.aim, now) >= ACCOUNT_DAILY_FAILURES
-            || attempt.allowances(NETWORK_DAILY_FAILURES).any(is_over);
+        let is_suspect = self.targets_today.get(&attempt.target, now) >= ACCOUNT_DAILY_FAILURES
+            || attempt.network_limits(NETWORK_DAILY_FAILURES).any(is_over);
         let most = if is_suspect { SUSPECT_GUESSES_MAX } else { GUESSES_MAX };
-        attempt.allowances(most).any(is_used_up)
+        attempt.network_limits(most).any(is_used_up)
     }
 
     /// Counts a wrong password. Returns true once a day for an account under attack. A success never resets failures: otherwise
     /// the owner of one account could use it to keep guessing at another.
-    pub(super) fn failed(&mut self, attempt: &Attempt, now: Instant) -> bool {
-        if self.wrong.add(attempt.guess, now) > 1 {
+    pub(super) fn record_failure(&mut self, attempt: &Attempt, now: Instant) -> bool {
+        if self.wrong_guesses.add(attempt.guess, now) > 1 {
             return false;
         }
-        let aim = attempt.aim;
+        let target = attempt.target;
         attempt.count(NETWORK_FAILURES_FREE, |network| self.networks.add(network, now));
         attempt.count(NETWORK_DAILY_FAILURES, |network| self.networks_today.add(network, now));
-        attempt.count(GUESSES_MAX, |network| self.pairs_today.add((network, aim), now));
-        self.aims.add(aim, now);
-        self.aims_today.add(aim, now) == GUESSES_MAX
+        attempt.count(GUESSES_MAX, |network| self.pairs_today.add((network, target), now));
+        self.targets.add(target, now);
+        self.targets_today.add(target, now) == GUESSES_MAX
     }
 }
 
-fn delay(level: u32, free: u32, most: Duration) -> Duration {
+fn delay(level: u32, free: u32, max_delay: Duration) -> Duration {
     let Some(over) = level.checked_sub(free + 1) else {
         return Duration::ZERO;
     };
     let factor = 1u32.checked_shl(over).unwrap_or(u32::MAX);
-    DELAY_FIRST.checked_mul(factor).map_or(most, |delay| delay.min(most))
+    DELAY_FIRST
+        .checked_mul(factor)
+        .map_or(max_delay, |delay| delay.min(max_delay))
 }
 
 /// Leaky buckets of failures. Each loses one per [`FAILURE_DECAY`].
@@ -175,9 +177,8 @@ struct Meter {
 
 impl Meter {
     fn level(&self, now: Instant) -> u32 {
-        let forgotten = now.saturating_duration_since(self.at).as_secs() / FAILURE_DECAY.as_secs();
-        self.failures
-            .saturating_sub(u32::try_from(forgotten).unwrap_or(u32::MAX))
+        let decayed = now.saturating_duration_since(self.at).as_secs() / FAILURE_DECAY.as_secs();
+        self.failures.saturating_sub(u32::try_from(decayed).unwrap_or(u32::MAX))
     }
 }
 
@@ -211,10 +212,10 @@ mod tests {
     const ANN: LoginTarget = LoginTarget::Account(AccountId(1), 1);
     const BOB: LoginTarget = LoginTarget::Account(AccountId(2), 1);
 
-    fn from(address: &str, aim: LoginTarget) -> Attempt {
+    fn from(address: &str, target: LoginTarget) -> Attempt {
         Attempt {
             networks: ClientNetwork::all_of(address.parse().expect("an address")),
-            aim,
+            target,
             guess: 0,
             is_known: false,
         }
@@ -246,24 +247,24 @@ mod tests {
         /// Tries different passwords, and returns how many were checked.
         fn guess(&mut self, mut attempt: Attempt, times: u32) -> u32 {
             for checked in 0..times {
-                if self.throttle.is_stopped(&attempt, self.now) {
+                if self.throttle.is_blocked(&attempt, self.now) {
                     return checked;
                 }
                 self.guesses += 1;
                 attempt.guess = self.guesses;
-                self.throttle.failed(&attempt, self.now);
+                self.throttle.record_failure(&attempt, self.now);
             }
             times
         }
 
         /// The delay, unless the attempt is stopped.
         fn wait(&self, attempt: Attempt) -> Option<Duration> {
-            (!self.throttle.is_stopped(&attempt, self.now)).then(|| self.throttle.delay(&attempt, self.now))
+            (!self.throttle.is_blocked(&attempt, self.now)).then(|| self.throttle.delay(&attempt, self.now))
         }
     }
 
     #[test]
-    fn a_few_mistakes_cost_nothing_then_each_doubles_the_delay_and_time_takes_them_back() {
+    fn delay_doubles_after_the_free_failures_and_decays() {
         let (mut rig, home) = (Rig::new(), from("192.0.2.1", ANN));
         let rising = [ACCOUNT_FAILURES_FREE, 1, 1, 1, 1, 1].map(|times| {
             rig.guess(home, times);
@@ -275,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn a_guesser_is_stopped_for_a_day_or_until_there_is_a_new_password() {
+    fn attacker_is_blocked_for_a_day_or_until_the_password_changes() {
         let (mut rig, guesser) = (Rig::new(), from("192.0.2.1", ANN));
         assert_eq!(rig.guess(guesser, 86_400), GUESSES_MAX);
         assert!(rig.wait(from("192.0.2.1", BOB)).is_some(), "a neighbour");
@@ -299,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn guessers_from_everywhere_get_few_tries_each_and_do_not_stop_the_owner() {
+    fn distributed_guessing_is_limited_and_does_not_block_the_owner() {
         let (mut rig, home) = (Rig::new(), from("192.0.2.1", ANN));
         let guesses: Vec<_> = (0..200)
             .map(|net| rig.guess(from(&format!("10.{net}.0.1"), ANN), 100))
@@ -311,19 +312,19 @@ mod tests {
     }
 
     #[test]
-    fn a_network_that_tries_many_names_gets_few_tries_at_each_and_pushes_out_no_count() {
+    fn password_spraying_is_limited_and_evicts_no_counter() {
         let (mut rig, bad) = (Rig::new(), |aim| from("203.0.113.1", aim));
         rig.guess(bad(ANN), 10);
         for name in 0..METERS_MAX as u64 + 50 {
             rig.guess(bad(LoginTarget::Unknown(name)), 1);
         }
-        assert!(rig.throttle.aims.meters.len() <= METERS_MAX);
-        assert_eq!(rig.throttle.aims.level(&ANN, rig.now), 10);
+        assert!(rig.throttle.targets.meters.len() <= METERS_MAX);
+        assert_eq!(rig.throttle.targets.level(&ANN, rig.now), 10);
         let attempts = [bad(BOB), known(bad(BOB)), from("203.0.113.2", BOB)];
-        let standings = attempts.map(|attempt| rig.throttle.standing(&attempt, rig.now));
+        let standings = attempts.map(|attempt| rig.throttle.trust_level(&attempt, rig.now));
         assert_eq!(
             standings,
-            [Standing::Conspicuous, Standing::Known, Standing::Unremarkable]
+            [TrustLevel::Suspicious, TrustLevel::Known, TrustLevel::Neutral]
         );
         assert_eq!(rig.guess(bad(BOB), 100), SUSPECT_GUESSES_MAX);
     }

@@ -3,7 +3,7 @@
 use backup_archive::limits::SEGMENT_BYTES;
 use backup_archive::{ArchiveError, BaseStart, SegmentName, Writer};
 use mail_model::{GroupId, LogPosition};
-use replication::{Frozen, ShelfError, Tap, TapError};
+use replication::{BackupReadError, BackupReader, ShelfError, StateSnapshot};
 
 use super::limits::BASE_BLOBS_AT_ONCE;
 
@@ -12,7 +12,7 @@ use super::limits::BASE_BLOBS_AT_ONCE;
 pub enum CopyError {
     /// Reading from the replica failed.
     #[error(transparent)]
-    Tap(#[from] TapError),
+    Tap(#[from] BackupReadError),
     /// Writing to the archive failed.
     #[error(transparent)]
     Archive(#[from] ArchiveError),
@@ -29,7 +29,7 @@ impl From<ShelfError> for CopyError {
 /// # Errors
 /// See [`CopyError`].
 pub async fn archive_entries(
-    tap: &Tap,
+    tap: &BackupReader,
     writer: &Writer,
     after: LogPosition,
 ) -> Result<Option<(LogPosition, u64)>, CopyError> {
@@ -53,9 +53,9 @@ pub async fn archive_entries(
 /// # Errors
 /// See [`CopyError`].
 pub async fn archive_base(
-    tap: &Tap,
+    tap: &BackupReader,
     writer: &Writer,
-    mut state: Frozen,
+    mut state: StateSnapshot,
     groups: Vec<GroupId>,
     ends_gap: bool,
     progress: impl Fn(u64) + Sync,
@@ -72,21 +72,25 @@ pub async fn archive_base(
         base.add_rows(rows).await?;
         progress(base.added_bytes());
     }
-    let lacking = base.add_known_blobs(&state.blobs().await?);
-    let (lost, lacking): (Vec<_>, Vec<_>) = lacking.into_iter().partition(|index| base.was_lost(*index));
-    let mut is_replica_away = false;
+    let missing = base.add_known_blobs(&state.blobs().await?);
+    let (lost, missing): (Vec<_>, Vec<_>) = missing.into_iter().partition(|index| base.was_lost(*index));
+    let mut is_replica_unreachable = false;
     for index in lost {
         // Every replica has already been asked for this blob once, so one that is unreachable now does not block the base.
-        let records = match is_replica_away {
-            true => Err(TapError::Unreachable(index)),
+        let records = match is_replica_unreachable {
+            true => Err(BackupReadError::Unreachable(index)),
             false => tap.blobs(&state, &[index]).await,
         };
-        is_replica_away = matches!(records, Err(TapError::Unreachable(_)));
-        let records = if is_replica_away { vec![(index, None)] } else { records? };
+        is_replica_unreachable = matches!(records, Err(BackupReadError::Unreachable(_)));
+        let records = if is_replica_unreachable {
+            vec![(index, None)]
+        } else {
+            records?
+        };
         base.add_blobs(records).await?;
         progress(base.added_bytes());
     }
-    let mut left = &lacking[..];
+    let mut left = &missing[..];
     while !left.is_empty() {
         let records = tap.blobs(&state, &left[..left.len().min(BASE_BLOBS_AT_ONCE)]).await?;
         left = &left[records.len()..];

@@ -14,17 +14,17 @@ use mail_model::{GroupId, LogPosition, ReplicaId};
 use membership::context::NodeContext;
 use node_base::clock::now_ms;
 use node_base::events::EventKind;
-use replication::{Frozen, GroupClient, Tap, TapError};
+use replication::{BackupReadError, BackupReader, GroupClient, StateSnapshot};
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, timeout};
 use tokio_util::task::AbortOnDropHandle;
 
 use super::limits::{BACKUP_CATCH_UP_WITHIN, BACKUP_PAUSE};
-use super::plan::Lost;
+use super::plan::LogLoss;
 use super::{CopyError, Target, archive_base, archive_entries};
 
 /// State shared by all jobs for one destination.
-pub(super) struct Site {
+pub(super) struct JobContext {
     pub(super) local: Arc<NodeContext>,
     pub(super) directory: Directory,
     pub(super) epoch_ms: u64,
@@ -57,14 +57,14 @@ pub(super) struct BaseTask {
 
 /// Why a job failed.
 #[derive(Clone, Debug)]
-pub(super) enum Stop {
+pub(super) enum JobError {
     /// The entries after this position are not here.
-    Lost(Lost, LogPosition),
+    Lost(LogLoss, LogPosition),
     /// An error message for the administrator.
     Failed(String),
 }
 
-impl From<CopyError> for Stop {
+impl From<CopyError> for JobError {
     fn from(error: CopyError) -> Self {
         match error {
             CopyError::Archive(error) => error.into(),
@@ -73,7 +73,7 @@ impl From<CopyError> for Stop {
     }
 }
 
-impl From<ArchiveError> for Stop {
+impl From<ArchiveError> for JobError {
     fn from(error: ArchiveError) -> Self {
         Self::Failed(match error {
             ArchiveError::NoArchive => format!("{error}: is its disk mounted?"),
@@ -94,8 +94,8 @@ pub(super) struct Progress {
     /// Whether the job has restarted the log. If so, its base is needed, regardless of the last state read from the directory.
     pub(super) has_resumed: bool,
     /// When the job last made progress.
-    pub(super) stepped: Instant,
-    pub(super) outcome: Option<Result<(), Stop>>,
+    pub(super) last_progress: Instant,
+    pub(super) outcome: Option<Result<(), JobError>>,
 }
 
 /// A running task. Dropping it aborts the task and releases its replicas.
@@ -111,7 +111,7 @@ pub(super) struct Job {
 
 impl Job {
     /// `taps` are this node's replicas of one group, ordered by rank. It must not be empty.
-    pub(super) fn start(site: Arc<Site>, taps: Vec<Tap>, run_ms: u64, task: Task) -> Self {
+    pub(super) fn start(context: Arc<JobContext>, taps: Vec<BackupReader>, run_ms: u64, task: Task) -> Self {
         let (began, is_probe) = (Instant::now(), matches!(task, Task::Probe));
         let (sender, progress) = watch::channel(Progress {
             archived: None,
@@ -119,20 +119,20 @@ impl Job {
             added_bytes: 0,
             writes_log: !is_probe,
             has_resumed: false,
-            stepped: began,
+            last_progress: began,
             outcome: None,
         });
-        let replicas = taps.iter().map(Tap::replica).collect();
-        let work = Work {
-            site,
+        let replicas = taps.iter().map(BackupReader::replica).collect();
+        let work = JobRunner {
+            context,
             taps,
             run_ms,
             progress: sender,
         };
         let task = AbortOnDropHandle::new(tokio::spawn(async move {
             let outcome = Box::pin(work.run(task)).await;
-            work.step(|progress| progress.outcome = Some(outcome));
-            work.site.ended.notify_one();
+            work.update_progress(|progress| progress.outcome = Some(outcome));
+            work.context.ended.notify_one();
         }));
         Self {
             began,
@@ -148,30 +148,36 @@ impl Job {
         let has_ended = self.task.is_finished();
         let mut progress = self.progress.borrow().clone();
         if has_ended && progress.outcome.is_none() {
-            progress.outcome = Some(Err(Stop::Failed("a task of the backup has panicked".to_owned())));
+            progress.outcome = Some(Err(JobError::Failed("a task of the backup has panicked".to_owned())));
         }
         progress
     }
 }
 
-struct Work {
-    site: Arc<Site>,
-    taps: Vec<Tap>,
+struct JobRunner {
+    context: Arc<JobContext>,
+    taps: Vec<BackupReader>,
     run_ms: u64,
     progress: watch::Sender<Progress>,
 }
 
-impl Work {
-    async fn run(&self, task: Task) -> Result<(), Stop> {
-        let target = self.site.target.as_ref().map_err(|why| Stop::Failed(why.clone()))?;
+impl JobRunner {
+    async fn run(&self, task: Task) -> Result<(), JobError> {
+        let target = self
+            .context
+            .target
+            .as_ref()
+            .map_err(|why| JobError::Failed(why.clone()))?;
         match task {
-            Task::Probe => Ok(target.prove().await?),
-            Task::Base(task) => self.base(target, *task).await,
+            Task::Probe => Ok(target.verify_writable().await?),
+            Task::Base(task) => self.write_base(target, *task).await,
             Task::Log { after, is_retry } => {
                 let (writer, applied) = (target.writer().await?.1, self.taps[0].applied());
-                let outcome = self.log(&writer, after, |last| last.entry.index >= applied).await;
-                if is_retry && matches!(outcome, Err(Stop::Failed(_))) {
-                    self.note_stall(&writer, after).await;
+                let outcome = self
+                    .archive_log(&writer, after, |last| last.entry.index >= applied)
+                    .await;
+                if is_retry && matches!(outcome, Err(JobError::Failed(_))) {
+                    self.record_stall(&writer, after).await;
                 }
                 outcome
             }
@@ -179,47 +185,49 @@ impl Work {
     }
 
     /// Records in the archive that the log of this group ends early. If the cluster is lost now, nothing else shows that.
-    async fn note_stall(&self, writer: &Writer, after: LogPosition) {
+    async fn record_stall(&self, writer: &Writer, after: LogPosition) {
         let end = self.progress.borrow().archived.unwrap_or(after);
-        if let Err(error) = writer.note_stall(self.taps[0].group(), end).await {
+        if let Err(error) = writer.record_stall(self.taps[0].group(), end).await {
             tracing::debug!(%error, "failed to record a stalled log in the archive, will retry");
         }
     }
 
-    fn step(&self, change: impl FnOnce(&mut Progress)) {
+    fn update_progress(&self, change: impl FnOnce(&mut Progress)) {
         self.progress.send_modify(|progress| {
-            progress.stepped = Instant::now();
+            progress.last_progress = Instant::now();
             change(progress);
         });
     }
 
     /// Archives segments until `is_done` returns true or no entry follows.
-    async fn log(
+    async fn archive_log(
         &self,
         writer: &Writer,
         mut after: LogPosition,
-        is_far: impl Fn(LogPosition) -> bool,
-    ) -> Result<(), Stop> {
+        is_done: impl Fn(LogPosition) -> bool,
+    ) -> Result<(), JobError> {
         let mut taps = self.taps.iter().peekable();
         while let Some(&tap) = taps.peek() {
             match archive_entries(tap, writer, after).await {
                 Ok(None) => return Ok(()),
                 Ok(Some((last, bytes))) => {
                     after = last;
-                    self.step(|it| (it.archived, it.added_bytes) = (Some(last), it.added_bytes + bytes));
-                    if is_far(last) {
+                    self.update_progress(|it| (it.archived, it.added_bytes) = (Some(last), it.added_bytes + bytes));
+                    if is_done(last) {
                         return Ok(());
                     }
                 }
-                Err(CopyError::Tap(TapError::Purged)) => _ = taps.next(),
-                Err(CopyError::Tap(TapError::Recovered)) => return Err(Stop::Lost(Lost::Recovered, after)),
+                Err(CopyError::Tap(BackupReadError::Purged)) => _ = taps.next(),
+                Err(CopyError::Tap(BackupReadError::Recovered)) => {
+                    return Err(JobError::Lost(LogLoss::Recovered, after));
+                }
                 Err(error) => return Err(error.into()),
             }
         }
-        Err(Stop::Lost(Lost::Purged, after))
+        Err(JobError::Lost(LogLoss::Purged, after))
     }
 
-    async fn base(&self, target: &Target, task: BaseTask) -> Result<(), Stop> {
+    async fn write_base(&self, target: &Target, task: BaseTask) -> Result<(), JobError> {
         let (tap, row, began_ms) = (&self.taps[0], &task.row, now_ms());
         let (archive, writer) = target.writer().await?;
         // If the cluster has written this archive before, continue at its end.
@@ -228,46 +236,48 @@ impl Work {
             known => known,
         };
         // This also rewrites a lost copy of the label. While the destination rejects writes, a new entry or a gap is pointless.
-        target.prove().await?;
+        target.verify_writable().await?;
         let state = self.freeze(row).await?;
         let (position, level) = (state.position, state.level.level);
-        let broken = match after {
+        let log_break = match after {
             None => Some(None),
             Some(after) if after >= position => None,
-            Some(after) => match self.log(&writer, after, |last| last >= position).await {
+            Some(after) => match self.archive_log(&writer, after, |last| last >= position).await {
                 Ok(()) => None,
-                Err(Stop::Lost(lost, end)) if lost == Lost::Recovered || task.accepts_gap || row.archived.is_none() => {
+                Err(JobError::Lost(lost, end))
+                    if lost == LogLoss::Recovered || task.accepts_gap || row.archived.is_none() =>
+                {
                     Some(Some((lost, end)))
                 }
                 Err(stop) => return Err(stop),
             },
         };
-        if let Some(gap) = broken
+        if let Some(gap) = log_break
             && !self.resume(gap, row, position).await?
         {
             return Ok(());
         }
-        self.step(|it| (it.archived, it.writes_log) = (it.archived.max(after), false));
+        self.update_progress(|it| (it.archived, it.writes_log) = (it.archived.max(after), false));
         let log_bytes = self.progress.borrow().added_bytes;
-        let ends_gap = row.has_open_gap() || broken.flatten().is_some();
-        let told = |bytes| self.step(|it| it.added_bytes = log_bytes + bytes);
+        let ends_gap = row.has_open_gap() || log_break.flatten().is_some();
+        let report_progress = |bytes| self.update_progress(|it| it.added_bytes = log_bytes + bytes);
         let base = BackupBase {
-            added_bytes: log_bytes + archive_base(tap, &writer, state, task.groups, ends_gap, told).await?,
+            added_bytes: log_bytes + archive_base(tap, &writer, state, task.groups, ends_gap, report_progress).await?,
             position,
             level,
             run_ms: self.run_ms,
             began_ms,
         };
-        self.step(|it| it.base = Some(base));
+        self.update_progress(|it| it.base = Some(base));
         Ok(())
     }
 
     /// Freezes a state that has all writes acknowledged so far. Without a leader, it uses this replica's state as it is.
-    async fn freeze(&self, row: &GroupBackup) -> Result<Frozen, Stop> {
-        let (tap, replicator) = (&self.taps[0], &self.site.local.replicator);
-        let behind = || Stop::Failed("the replica here is behind its group".to_owned());
+    async fn freeze(&self, row: &GroupBackup) -> Result<StateSnapshot, JobError> {
+        let (tap, replicator) = (&self.taps[0], &self.context.local.replicator);
+        let behind = || JobError::Failed("the replica here is behind its group".to_owned());
         // A base is named by its position, and no file can be replaced. So an idle group needs a new position for a new base.
-        if !replicator.propose_nothing(tap.group(), BACKUP_CATCH_UP_WITHIN).await {
+        if !replicator.propose_noop(tap.group(), BACKUP_CATCH_UP_WITHIN).await {
             tracing::debug!(group = %tap.group(), "failed to append an empty entry before a base");
         }
         if let Ok(token) = replicator.read_index(tap.group(), BACKUP_CATCH_UP_WITHIN).await {
@@ -279,34 +289,42 @@ impl Work {
             timeout(BACKUP_CATCH_UP_WITHIN, caught_up).await.map_err(|_| behind())?;
         }
         let least = row.needs_base.max(row.base.map(|base| base.position.entry));
-        let state = tap.freeze().await.map_err(CopyError::from)?;
+        let state = tap.snapshot().await.map_err(CopyError::from)?;
         state
             .filter(|state| Some(state.position.entry) >= least)
             .ok_or_else(behind)
     }
 
     /// Resumes the archived log at `at`. Returns false if another node has advanced it meanwhile.
-    async fn resume(&self, gap: Option<(Lost, LogPosition)>, row: &GroupBackup, at: LogPosition) -> Result<bool, Stop> {
+    async fn resume(
+        &self,
+        gap: Option<(LogLoss, LogPosition)>,
+        row: &GroupBackup,
+        at: LogPosition,
+    ) -> Result<bool, JobError> {
         let group = self.taps[0].group();
         let command = ResumeBackupLog {
-            epoch_ms: self.site.epoch_ms,
+            epoch_ms: self.context.epoch_ms,
             group,
             after: gap.map(|(_, end)| end),
             at,
         };
-        self.step(|it| it.has_resumed = true);
-        match self.site.directory.change(command).await {
-            Ok(_) => self.step(|it| it.archived = Some(at)),
+        self.update_progress(|it| it.has_resumed = true);
+        match self.context.directory.change(command).await {
+            Ok(_) => self.update_progress(|it| it.archived = Some(at)),
             Err(ChangeError::Rejected(_)) => return Ok(false),
-            Err(error) => return Err(Stop::Failed(error.to_string())),
+            Err(error) => return Err(JobError::Failed(error.to_string())),
         }
         if let Some((lost, _)) = gap.filter(|_| !row.has_open_gap()) {
             let line = match lost {
-                Lost::Purged => format!("group {group}: its replicas no longer have the log"),
-                Lost::Recovered => format!("group {group}: it was recovered from an older replica"),
+                LogLoss::Purged => format!("group {group}: its replicas no longer have the log"),
+                LogLoss::Recovered => format!("group {group}: it was recovered from an older replica"),
             };
             let text = "the archived log has a gap, which a new base will end".to_owned();
-            self.site.local.journal.note_in_series(EventKind::BackupGap, text, line);
+            self.context
+                .local
+                .journal
+                .record_in_series(EventKind::BackupGap, text, line);
         }
         Ok(true)
     }

@@ -5,9 +5,8 @@ use std::sync::Arc;
 use cluster_config::limits::DELETED_TEXT_CHARS_MAX;
 use tokio::sync::watch;
 mod copy;
-mod duty;
+mod group_state;
 mod job;
-mod keeper;
 pub mod limits;
 mod missing;
 mod past;
@@ -21,20 +20,21 @@ mod scratch;
 mod seed;
 mod survey;
 mod target;
+mod worker;
 
 pub use self::copy::{CopyError, archive_base, archive_entries};
-pub use self::keeper::BackupKeeper;
 pub use self::past::{Past, PastError, PastGroup};
 pub use self::replay::check_by_replay;
-pub use self::report::{Seen, without_absent_nodes};
+pub use self::report::{BackupSnapshot, without_absent_nodes};
 pub use self::restore::{Job, LiveArchive, Restores};
 pub use self::schedule::{BackupScheduler, next_run_ms};
 pub use self::seed::Seeder;
 pub use self::survey::survey;
 pub use self::target::{Target, configured, wrappers};
+pub use self::worker::BackupWorker;
 
 /// The latest state of the backup that this node has seen.
-pub type BackupStatus = watch::Sender<Arc<Seen>>;
+pub type BackupStatus = watch::Sender<Arc<BackupSnapshot>>;
 
 /// Shortens a header field to one line for a report.
 pub fn one_line(text: &str) -> String {

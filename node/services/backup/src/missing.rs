@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use backup_archive::ArchiveError;
 use bytes::Bytes;
-use cluster_config::restored::Loss;
+use cluster_config::restored::BackupLoss;
 use cluster_directory::AccountSummary;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{GroupId, LogIndex, MailboxId};
@@ -26,7 +26,7 @@ pub(super) struct Records {
 }
 
 /// Reads and checks the records of blobs.
-pub(super) async fn whole_records(past: &PastGroup, indexes: &[LogIndex]) -> Result<Records, PastError> {
+pub(super) async fn intact_records(past: &PastGroup, indexes: &[LogIndex]) -> Result<Records, PastError> {
     let read = async |indexes: &[LogIndex]| match past.records(indexes).await {
         Err(PastError::Archive(ArchiveError::Fault(_))) => Ok(None),
         other => other.map(Some),
@@ -36,8 +36,8 @@ pub(super) async fn whole_records(past: &PastGroup, indexes: &[LogIndex]) -> Res
     for index in &indexes[records.len()..] {
         records.push(read(&[*index]).await?.and_then(|mut one| one.pop().flatten()));
     }
-    let whole = |record: Option<Bytes>| record.filter(|record| piece::verify(record).is_ok());
-    let records = indexes.iter().copied().zip(records.into_iter().map(whole)).collect();
+    let intact = |record: Option<Bytes>| record.filter(|record| piece::verify(record).is_ok());
+    let records = indexes.iter().copied().zip(records.into_iter().map(intact)).collect();
     Ok(Records { records, has_fault })
 }
 
@@ -46,19 +46,19 @@ pub(super) async fn lost_bodies(
     group: GroupId,
     past: &Arc<PastGroup>,
     accounts: &[AccountSummary],
-) -> anyhow::Result<Loss> {
-    let blobs = past.state().freeze().await?.blobs().await?;
-    let reads = stream::iter(blobs.chunks(SEED_BLOBS_AT_ONCE)).map(|some| whole_records(past, some));
-    let (mut reads, mut loss) = (reads.buffered(SEED_READS_AT_ONCE), Loss::default());
+) -> anyhow::Result<BackupLoss> {
+    let blobs = past.state().snapshot().await?.blobs().await?;
+    let reads = stream::iter(blobs.chunks(SEED_BLOBS_AT_ONCE)).map(|some| intact_records(past, some));
+    let (mut reads, mut loss) = (reads.buffered(SEED_READS_AT_ONCE), BackupLoss::default());
     while let Some(read) = reads.try_next().await? {
         loss.missing_pieces += read.records.iter().filter(|(_, record)| record.is_none()).count() as u64;
         loss.has_lost_files |= read.has_fault;
     }
     if loss.missing_pieces > 0 {
-        loss.has_lost_files |= past.lacking() > 0;
+        loss.has_lost_files |= past.missing_piece_count() > 0;
         let store = Mailstore::new(Arc::new(Past::new([past.clone()])));
         for account in accounts.iter().filter(|account| account.group == group) {
-            Box::pin(name_unreadable(&store, account, &mut loss.unreadable)).await?;
+            Box::pin(list_unreadable(&store, account, &mut loss.unreadable)).await?;
         }
         loss.unreadable.truncate(LACKING_NAMED_MAX);
     }
@@ -66,7 +66,7 @@ pub(super) async fn lost_bodies(
 }
 
 /// Adds the unreadable messages of an account to `names`, up to the limit.
-async fn name_unreadable(store: &Mailstore, of: &AccountSummary, names: &mut Vec<String>) -> anyhow::Result<()> {
+async fn list_unreadable(store: &Mailstore, of: &AccountSummary, names: &mut Vec<String>) -> anyhow::Result<()> {
     let account = store.account(of.account, of.group);
     let address = of.addresses.first().map(ToString::to_string).unwrap_or_default();
     let mut next = Some((MailboxId(0), 1));

@@ -16,10 +16,10 @@ use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{BlobId, ClusterId, GroupId, Level, LogIndex, LogPosition, NodeId, ReplicaId, ShelfId};
 use mailstore::MailMachine;
 use replication::{
-    Applied, BoxFuture, CheckedPiece, Command, Feed, GroupClient, Loading, ProposeError, QueryReply, ReadError, Replay,
-    ReplayError, ShelfError, StateMachine, Token, piece,
+    Applied, BaseLoader, BoxFuture, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError,
+    Replay, ReplayError, ShelfError, StateMachine, Token, piece,
 };
-use shelf::{Opened, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
+use shelf::{OpenOutcome, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
 use tempfile::TempDir;
 
 use super::limits::{SCRATCH_CLOSED_WITHIN, SEGMENTS_AHEAD};
@@ -46,10 +46,11 @@ pub enum PastError {
 
 impl PastError {
     /// Whether the archive is at fault, so that a retry will not help.
-    pub(super) fn is_of_archive(&self) -> bool {
+    pub(super) fn is_archive_fault(&self) -> bool {
         matches!(
             self,
-            Self::Archive(ArchiveError::Fault(_) | ArchiveError::TooEarly { .. }) | Self::Replay(ReplayError::Unfit(_))
+            Self::Archive(ArchiveError::Fault(_) | ArchiveError::TooEarly { .. })
+                | Self::Replay(ReplayError::Inconsistent(_))
         )
     }
 }
@@ -90,8 +91,8 @@ impl PastGroup {
         within: (&Path, &SharedPool),
         progress: impl Fn(usize, usize),
     ) -> Result<Self, PastError> {
-        let way = reader.route(group, moment_ms).await?;
-        Self::replay(reader, (group, moment_ms), way, within, progress).await
+        let route = reader.route(group, moment_ms).await?;
+        Self::replay(reader, (group, moment_ms), route, within, progress).await
     }
 
     /// Rebuilds exactly the state at `position`, regardless of what was archived since.
@@ -103,11 +104,11 @@ impl PastGroup {
         (group, position): (GroupId, LogPosition),
         within: (&Path, &SharedPool),
     ) -> Result<Self, PastError> {
-        let way = reader.route_to(group, position.entry).await?;
-        let past = Self::replay(reader, (group, u64::MAX), way, within, |_, _| {}).await?;
+        let route = reader.route_to(group, position.entry).await?;
+        let past = Self::replay(reader, (group, u64::MAX), route, within, |_, _| {}).await?;
         match past.replay.position() == position {
             true => Ok(past),
-            false => Err(ReplayError::Unfit(format!("it no longer leads to entry {}", position.entry)).into()),
+            false => Err(ReplayError::Inconsistent(format!("it no longer leads to entry {}", position.entry)).into()),
         }
     }
 
@@ -125,7 +126,7 @@ impl PastGroup {
             Ok::<_, PastError>((scratch, store))
         });
         let (scratch, store) = open.await.map_err(io::Error::from)??;
-        let (loading, steps) = (Loading::new(store), base.pages() + route.steps.len());
+        let (loading, steps) = (BaseLoader::new(store), base.pages() + route.steps.len());
         for page in 0..base.pages() {
             loading.add_rows(base.rows(page).await?).await?;
             progress(page + 1, steps);
@@ -171,8 +172,8 @@ impl PastGroup {
 
     /// The number of body pieces of the base that the archive lacks.
     #[must_use]
-    pub fn lacking(&self) -> usize {
-        self.base.lacking()
+    pub fn missing_piece_count(&self) -> usize {
+        self.base.missing_piece_count()
     }
 
     /// Reads blob records in the order of `indexes`, with `None` for those that the backup lacks. Batching saves requests.
@@ -202,8 +203,8 @@ struct Scratch {
 
 impl Scratch {
     /// Blocks.
-    fn new(within: &Path, pool: &SharedPool) -> Result<Self, PastError> {
-        let dir = tempfile::Builder::new().prefix(SCRATCH_PREFIX).tempdir_in(within)?;
+    fn new(parent_dir: &Path, pool: &SharedPool) -> Result<Self, PastError> {
+        let dir = tempfile::Builder::new().prefix(SCRATCH_PREFIX).tempdir_in(parent_dir)?;
         let (cluster, node, shelf) = (ClusterId::default(), NodeId::default(), ShelfId::default());
         let config = ShelfConfig {
             name: "scratch".to_owned(),
@@ -213,13 +214,13 @@ impl Scratch {
             state_dir: dir.path().to_owned(),
             siblings: Vec::new(),
             epoch: 1,
-            knows: Level::KNOWN,
+            max_level: Level::MAX_SUPPORTED,
         };
         std::fs::create_dir(&config.dir)?;
         shelf::init(&config.name, &config.dir, &ShelfIdentity { cluster, node, shelf }, pool)?;
         let shelf = match shelf::open(&config, pool)? {
-            Opened::Sound(shelf, _) => shelf,
-            Opened::Doubtful(doubtful) => doubtful.doubt_replicas()?,
+            OpenOutcome::Trusted(shelf, _) => shelf,
+            OpenOutcome::Doubtful(doubtful) => doubtful.mark_replicas_doubtful()?,
         };
         let dir = Some(dir);
         Ok(Self { shelf, dir })
@@ -284,7 +285,7 @@ impl GroupClient for Past {
         Box::pin(async move {
             let record = match self.group(id.group)?.records(&[id.index]).await {
                 Ok(mut records) => records.pop().flatten(),
-                Err(error) if error.is_of_archive() => None,
+                Err(error) if error.is_archive_fault() => None,
                 Err(error) => return Err(unavailable(id.group, error)),
             };
             let piece = record.and_then(|record| piece::decode(&record).ok());
@@ -323,7 +324,7 @@ impl GroupClient for Past {
         self.group(group).map_or(Level::FIRST, |past| past.replay.level())
     }
 
-    fn applied_here(&self, group: GroupId) -> Option<Token> {
+    fn local_applied_index(&self, group: GroupId) -> Option<Token> {
         self.group(group).ok().map(PastGroup::token)
     }
 }

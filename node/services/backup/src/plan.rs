@@ -13,7 +13,7 @@ use super::limits::{BACKUP_ENTRIES_HURRY, BACKUP_GAP_DEFERRED, BACKUP_RANKS_MAX,
 
 /// Why the replicas of this node cannot continue the archived log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Lost {
+pub(super) enum LogLoss {
     /// Another replica may still have the entries.
     Purged,
     /// No replica has the entries.
@@ -21,7 +21,7 @@ pub(super) enum Lost {
 }
 
 /// The planning inputs for one group that has a replica here.
-pub(super) struct Facts<'a> {
+pub(super) struct PlanInputs<'a> {
     pub(super) backup: &'a Backup,
     /// Includes what this node has written but not yet reported.
     pub(super) row: &'a GroupBackup,
@@ -33,15 +33,15 @@ pub(super) struct Facts<'a> {
     pub(super) is_alone: bool,
     pub(super) applied: LogIndex,
     /// Whether a local replica started after the archived position. It may lack that log, and may replace a replica that has it.
-    pub(super) has_newcomer: bool,
+    pub(super) has_new_replica: bool,
     pub(super) level: Level,
     /// Why the log cannot be continued here, and the time since this node detected that.
-    pub(super) lost: Option<(Lost, Duration)>,
+    pub(super) lost: Option<(LogLoss, Duration)>,
 }
 
 /// How long each condition has lasted.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Waited {
+pub(super) struct WaitTimes {
     /// Entries have waited, and the archived position has not moved.
     pub(super) log: Duration,
     /// A base has been due, and no other node has worked on it.
@@ -50,7 +50,7 @@ pub(super) struct Waited {
     pub(super) since_log: Duration,
 }
 
-impl Facts<'_> {
+impl PlanInputs<'_> {
     /// Whether the replica has entries that are worth a segment. After a recovery its index may be lower than the archived one.
     pub(super) fn has_entries(&self) -> bool {
         let Some(archived) = self.row.archived.map(|position| position.entry.index) else {
@@ -64,16 +64,16 @@ impl Facts<'_> {
 
     fn is_urgent(&self) -> bool {
         let archived = self.row.archived.map_or(self.applied, |position| position.entry.index);
-        self.has_newcomer || self.applied.0.saturating_sub(archived.0) >= BACKUP_ENTRIES_HURRY
+        self.has_new_replica || self.applied.0.saturating_sub(archived.0) >= BACKUP_ENTRIES_HURRY
     }
 
     /// Whether the archive needs a new base.
-    pub(super) fn owes_base(&self) -> bool {
+    pub(super) fn is_base_due(&self) -> bool {
         let (Some(base), Some(archived)) = (self.row.base, self.row.archived) else {
             return true;
         };
         self.row.needs_base.is_some()
-            || self.lost.is_some_and(|(lost, _)| lost == Lost::Recovered)
+            || self.lost.is_some_and(|(lost, _)| lost == LogLoss::Recovered)
             || base.run_ms < self.backup.run_ms
             || base.level < self.level
             || timeline_of(base.position.entry) < timeline_of(archived.entry)
@@ -88,33 +88,33 @@ impl Facts<'_> {
     /// A node that reports an error may have the entries and only be unable to write them.
     pub(super) fn accepts_gap(&self) -> bool {
         let is_other_failing = self.row.error.as_ref().is_some_and(|error| error.node != self.node);
-        let turns = self.log_every() + takeover_delay(BACKUP_RANKS_MAX) + BACKUP_TAKE_OVER;
-        let patience = match (self.is_alone, is_other_failing) {
+        let takeover_time = self.log_interval() + takeover_delay(BACKUP_RANKS_MAX) + BACKUP_TAKE_OVER;
+        let gap_delay = match (self.is_alone, is_other_failing) {
             (true, _) => Duration::ZERO,
-            (false, false) => turns,
-            (false, true) => turns + BACKUP_GAP_DEFERRED,
+            (false, false) => takeover_time,
+            (false, true) => takeover_time + BACKUP_GAP_DEFERRED,
         };
         self.lost
-            .is_some_and(|(lost, since)| lost == Lost::Purged && since >= patience)
+            .is_some_and(|(lost, since)| lost == LogLoss::Purged && since >= gap_delay)
     }
 
     /// Whether this node archives the log now.
-    pub(super) fn wants_log(&self, waited: Waited) -> bool {
+    pub(super) fn wants_log(&self, waited: WaitTimes) -> bool {
         let pause = match self.is_urgent() {
             true => Duration::ZERO,
-            false => self.log_every(),
+            false => self.log_interval(),
         };
-        let is_turn = self.is_first() || waited.log >= pause + takeover_delay(self.rank);
-        self.has_entries() && self.lost.is_none() && is_turn && waited.since_log >= pause
+        let may_start = self.is_first() || waited.log >= pause + takeover_delay(self.rank);
+        self.has_entries() && self.lost.is_none() && may_start && waited.since_log >= pause
     }
 
     /// Whether this node begins a base now.
-    pub(super) fn wants_base(&self, waited: Waited) -> bool {
-        let is_turn = self.is_first() || waited.base >= takeover_delay(self.rank);
+    pub(super) fn wants_base(&self, waited: WaitTimes) -> bool {
+        let may_start = self.is_first() || waited.base >= takeover_delay(self.rank);
         !self.is_claimed()
             && match self.lost {
-                Some((Lost::Purged, _)) => self.accepts_gap(),
-                _ => self.owes_base() && is_turn,
+                Some((LogLoss::Purged, _)) => self.accepts_gap(),
+                _ => self.is_base_due() && may_start,
             }
     }
 
@@ -122,7 +122,7 @@ impl Facts<'_> {
         self.rank == 0 || self.is_alone
     }
 
-    fn log_every(&self) -> Duration {
+    fn log_interval(&self) -> Duration {
         Duration::from_secs(self.backup.schedule.log_every_s.into())
     }
 }
@@ -152,7 +152,7 @@ mod tests {
         applied: u64,
         has_newcomer: bool,
         level: Level,
-        lost: Option<(Lost, u64)>,
+        lost: Option<(LogLoss, u64)>,
         waited: u64,
         since_log: u64,
     }
@@ -175,7 +175,7 @@ mod tests {
         case.row.running = Some(RunningBase {
             node: OTHER,
             added_bytes: 0,
-            told_ms: 0,
+            reported_ms: 0,
         });
     }
 
@@ -203,7 +203,7 @@ mod tests {
         case.row.advance(Some(at(1, 100)), Some(base));
         change(&mut case);
         let reports = case.reports.map(|(first, last)| (LogIndex(first), LogIndex(last)));
-        let facts = Facts {
+        let facts = PlanInputs {
             backup: &Backup {
                 run_ms: case.run_ms,
                 ..Backup::default()
@@ -214,12 +214,12 @@ mod tests {
             rank: case.rank,
             is_alone: case.is_alone,
             applied: LogIndex(case.applied),
-            has_newcomer: case.has_newcomer,
+            has_new_replica: case.has_newcomer,
             level: case.level,
             lost: case.lost.map(|(lost, since)| (lost, Duration::from_secs(since))),
         };
         let [log, base, since_log] = [case.waited, case.waited, case.since_log].map(Duration::from_secs);
-        let waited = Waited { log, base, since_log };
+        let waited = WaitTimes { log, base, since_log };
         match (facts.wants_log(waited), facts.wants_base(waited), facts.accepts_gap()) {
             (false, false, _) => "",
             (true, false, _) => "log",
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_rank_archives_at_its_pace_and_the_others_in_their_turn() {
+    fn first_rank_archives_on_schedule_and_others_after_their_delay() {
         check(&[
             ("", |_| {}),
             ("log", |it| it.applied = 101),
@@ -255,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn reports_alone_make_no_segment_until_they_are_many() {
+    fn report_entries_alone_start_no_segment_until_there_are_many() {
         check(&[
             ("", |it| (it.applied, it.reports) = (105, Some((101, 105)))),
             ("", |it| (it.applied, it.reports) = (105, Some((90, 106)))),
@@ -267,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_a_level_and_a_recovery_each_want_a_base_of_one_node() {
+    fn new_run_level_or_recovery_triggers_a_base_on_one_node() {
         check(&[
             ("base", |it| it.row = GroupBackup::default()),
             ("base", |it| it.run_ms = 2),
@@ -276,7 +276,7 @@ mod tests {
             ("", |it| it.level = Level(9)),
             ("base", |it| it.row.archived = Some(at(TERMS_SKIPPED + 1, 100))),
             ("base", |it| it.row.needs_base = Some(at(1, 100).entry)),
-            ("base", |it| (it.applied, it.lost) = (90, Some((Lost::Recovered, 0)))),
+            ("base", |it| (it.applied, it.lost) = (90, Some((LogLoss::Recovered, 0)))),
             ("", |it| (it.run_ms, it.rank, it.waited) = (2, 1, 9)),
             ("base", |it| (it.run_ms, it.rank, it.waited) = (2, 1, 10)),
             ("", |it| (it.run_ms, ()) = (2, other_writes(it))),
@@ -284,16 +284,18 @@ mod tests {
     }
 
     #[test]
-    fn a_replica_that_has_purged_leaves_a_gap_only_after_all_others_had_their_turn() {
+    fn purged_replica_accepts_a_gap_only_after_all_takeover_delays() {
         check(&[
             ("", |it| {
-                (it.applied, it.run_ms, it.lost) = (900, 2, Some((Lost::Purged, 89)))
+                (it.applied, it.run_ms, it.lost) = (900, 2, Some((LogLoss::Purged, 89)))
             }),
-            ("gap", |it| it.lost = Some((Lost::Purged, 90))),
-            ("gap", |it| (it.is_alone, it.lost) = (true, Some((Lost::Purged, 0)))),
-            ("", |it| (it.lost, ()) = (Some((Lost::Purged, 3_000)), other_fails(it))),
+            ("gap", |it| it.lost = Some((LogLoss::Purged, 90))),
+            ("gap", |it| (it.is_alone, it.lost) = (true, Some((LogLoss::Purged, 0)))),
+            ("", |it| {
+                (it.lost, ()) = (Some((LogLoss::Purged, 3_000)), other_fails(it))
+            }),
             ("gap", |it| {
-                (it.lost, ()) = (Some((Lost::Purged, 4_000)), other_fails(it))
+                (it.lost, ()) = (Some((LogLoss::Purged, 4_000)), other_fails(it))
             }),
         ]);
     }

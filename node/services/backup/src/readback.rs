@@ -13,12 +13,12 @@ use mail_model::GroupId;
 use tokio::time::Instant;
 use tokio_util::task::AbortOnDropHandle;
 
-use super::job::Site;
+use super::job::JobContext;
 use super::limits::{BACKUP_READBACK_EVERY, BACKUP_READBACK_RETRY, BACKUP_READBACKS_AT_ONCE};
 
 /// The result of reading a base back.
 #[derive(Clone, Debug)]
-pub(super) struct Reading {
+pub(super) struct ReadbackResult {
     pub(super) base: BackupBase,
     /// How many body pieces the base lacks, or why it cannot be read.
     pub(super) missing_pieces: Result<u64, String>,
@@ -26,16 +26,16 @@ pub(super) struct Reading {
 }
 
 /// The latest readback result of each group.
-pub(super) type Readings = BTreeMap<GroupId, Reading>;
+pub(super) type ReadbackResults = BTreeMap<GroupId, ReadbackResult>;
 
 /// The readings for one destination, and the task that refreshes them.
 #[derive(Default)]
 pub(super) struct Readback {
-    pub(super) readings: Readings,
-    task: Option<AbortOnDropHandle<Readings>>,
+    pub(super) readings: ReadbackResults,
+    task: Option<AbortOnDropHandle<ReadbackResults>>,
 }
 
-impl Reading {
+impl ReadbackResult {
     pub(super) fn new(base: BackupBase, missing_pieces: Result<u64, String>) -> Self {
         let at = Instant::now();
         Self {
@@ -56,7 +56,7 @@ impl Reading {
 
 impl Readback {
     /// Collects the task's results, and starts a new task if a reading is due.
-    pub(super) fn advance(&mut self, site: &Arc<Site>, state: &BackupState) {
+    pub(super) fn advance(&mut self, context: &Arc<JobContext>, state: &BackupState) {
         if let Some(task) = self.task.take_if(|task| task.is_finished()) {
             self.readings
                 .extend(task.now_or_never().and_then(Result::ok).unwrap_or_default());
@@ -66,13 +66,13 @@ impl Readback {
             |(group, base): &(GroupId, BackupBase)| self.readings.get(group).is_none_or(|last| !last.is_current(*base));
         let due = Vec::from_iter(bases.filter(is_due));
         if self.task.is_none() && !due.is_empty() {
-            self.task = Some(AbortOnDropHandle::new(tokio::spawn(read_all(site.clone(), due))));
+            self.task = Some(AbortOnDropHandle::new(tokio::spawn(read_all(context.clone(), due))));
         }
     }
 }
 
-async fn read_all(site: Arc<Site>, bases: Vec<(GroupId, BackupBase)>) -> Readings {
-    let writer = match &site.target {
+async fn read_all(context: Arc<JobContext>, bases: Vec<(GroupId, BackupBase)>) -> ReadbackResults {
+    let writer = match &context.target {
         Ok(target) => target
             .writer()
             .await
@@ -86,17 +86,17 @@ async fn read_all(site: Arc<Site>, bases: Vec<(GroupId, BackupBase)>) -> Reading
         .boxed()
         .collect()
         .await;
-    site.ended.notify_one();
+    context.ended.notify_one();
     readings
 }
 
-async fn read(writer: Result<Writer, String>, group: GroupId, base: BackupBase) -> (GroupId, Reading) {
+async fn read(writer: Result<Writer, String>, group: GroupId, base: BackupBase) -> (GroupId, ReadbackResult) {
     let missing_pieces = match writer {
         Ok(writer) => writer
-            .read_back(group, base.position)
+            .verify_base(group, base.position)
             .await
             .map_err(|error| error.to_string()),
         Err(why) => Err(why),
     };
-    (group, Reading::new(base, missing_pieces))
+    (group, ReadbackResult::new(base, missing_pieces))
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use anyhow::Context;
 use backup_archive::place::{Credential, connect};
 use backup_archive::{Archive, Reader};
-use cluster_config::admin::{ReplayOrder, Replayed};
+use cluster_config::admin::{BackupCheckInput, BackupCheckOutput};
 use cluster_directory::{AccountSummary, Directory};
 use mail_model::GroupId;
 use mailstore::{Mailstore, Rejection};
@@ -22,7 +22,7 @@ use super::{Past, PastGroup};
 ///
 /// # Errors
 /// The archive cannot be opened, or its storage or the scratch directory fails. Damage to the archive is in the report.
-pub async fn check_by_replay(order: &ReplayOrder, scratch: &Path) -> anyhow::Result<Replayed> {
+pub async fn check_by_replay(order: &BackupCheckInput, scratch: &Path) -> anyhow::Result<BackupCheckOutput> {
     let credential = order.archive.place_password.as_ref();
     let credential = credential.map(|text| serde_json::from_str::<Credential>(&text.0).ok());
     let credential = credential.flatten().unwrap_or_default();
@@ -30,7 +30,7 @@ pub async fn check_by_replay(order: &ReplayOrder, scratch: &Path) -> anyhow::Res
     let mut groups = archive.groups().await?;
     let reader = Reader::new(archive, order.key_password.0.parse()?)?;
     let pool = SharedPool::new(1, REPLAY_CACHE_BYTES)?;
-    let open = async |group, report: &mut Replayed| match PastGroup::open(
+    let open = async |group, report: &mut BackupCheckOutput| match PastGroup::open(
         &reader,
         (group, u64::MAX),
         (scratch, &pool),
@@ -39,7 +39,7 @@ pub async fn check_by_replay(order: &ReplayOrder, scratch: &Path) -> anyhow::Res
     .await
     {
         Ok(past) => anyhow::Ok(Some(Arc::new(past))),
-        Err(error) if error.is_of_archive() => {
+        Err(error) if error.is_archive_fault() => {
             report
                 .findings
                 .push(format!("group {group} cannot be restored: {error}"));
@@ -47,7 +47,7 @@ pub async fn check_by_replay(order: &ReplayOrder, scratch: &Path) -> anyhow::Res
         }
         Err(error) => Err(error).with_context(|| format!("replay group {group} in {}", scratch.display())),
     };
-    let mut report = Replayed::default();
+    let mut report = BackupCheckOutput::default();
     let accounts = match open(GroupId::SYSTEM, &mut report).await? {
         Some(past) => finished_accounts(&Directory::new(Arc::new(Past::new([past])))).await?,
         None => Vec::new(),
@@ -72,7 +72,7 @@ async fn check_rows(
     group: GroupId,
     past: Arc<PastGroup>,
     accounts: &[AccountSummary],
-    report: &mut Replayed,
+    report: &mut BackupCheckOutput,
 ) -> anyhow::Result<()> {
     let store = Mailstore::new(Arc::new(Past::new([past])));
     for account in accounts.iter().filter(|account| account.group == group) {

@@ -13,36 +13,36 @@ use metrics::gauge;
 use node_base::names::Names;
 
 use super::limits::{BACKUP_CLAIM_LASTS, BACKUP_LOG_LATE, BACKUP_RUN_LATE};
-use super::readback::Readings;
+use super::readback::ReadbackResults;
 
 /// A snapshot of the backup status on this node.
 #[derive(Clone, Debug, Default)]
-pub struct Seen {
+pub struct BackupSnapshot {
     pub state: BackupState,
     /// How long entries of the local replicas have waited to be archived, in seconds.
     pub behind_s: BTreeMap<GroupId, u64>,
     /// The latest results of reading the bases back.
-    pub(super) readings: Readings,
+    pub(super) readings: ReadbackResults,
     /// Since when this node has seen a group without a base, in milliseconds since 1970.
     lacks_base_since_ms: Option<u64>,
 }
 
 /// Drops the errors and claims of dead or removed nodes, which cannot withdraw them.
 pub fn without_absent_nodes(local: &NodeContext, mut state: BackupState, now_ms: u64) -> BackupState {
-    let (health, inventory) = (local.replicator.health(), local.machines.now());
+    let (health, inventory) = (local.replicator.health(), local.machines.current());
     let is_absent = |node| health.dead.contains(&node) || inventory.has_removed(node);
-    let is_old = |told_ms| Duration::from_millis(now_ms.saturating_sub(told_ms)) >= BACKUP_CLAIM_LASTS;
+    let is_old = |reported_ms| Duration::from_millis(now_ms.saturating_sub(reported_ms)) >= BACKUP_CLAIM_LASTS;
     for row in state.groups.values_mut() {
         row.error.take_if(|error| is_absent(error.node));
         row.running
-            .take_if(|running| is_absent(running.node) || is_old(running.told_ms));
+            .take_if(|running| is_absent(running.node) || is_old(running.reported_ms));
     }
     state
 }
 
-impl Seen {
+impl BackupSnapshot {
     /// Returns the snapshot that follows this one.
-    pub fn then(&self, state: BackupState, behind_s: BTreeMap<GroupId, u64>, now_ms: u64) -> Self {
+    pub fn next_snapshot(&self, state: BackupState, behind_s: BTreeMap<GroupId, u64>, now_ms: u64) -> Self {
         let lacks_base = state.groups.values().any(|row| row.base.is_none());
         let since_ms = self.lacks_base_since_ms.unwrap_or(now_ms).max(state.backup.epoch_ms);
         Self {
@@ -68,7 +68,7 @@ impl Seen {
     }
 
     /// Describes the problems of the latest bases.
-    fn base_troubles(&self) -> impl Iterator<Item = String> {
+    fn base_problems(&self) -> impl Iterator<Item = String> {
         let readings = || {
             self.state
                 .groups
@@ -91,15 +91,15 @@ impl Seen {
     }
 
     /// The groups whose archived log lags far behind the schedule.
-    pub fn late(&self) -> BTreeSet<GroupId> {
-        let allowed_s = self.log_every_s() + BACKUP_LOG_LATE.as_secs();
+    pub fn late_groups(&self) -> BTreeSet<GroupId> {
+        let allowed_s = self.log_interval_s() + BACKUP_LOG_LATE.as_secs();
         let late = self.behind_s.iter().filter(|(_, behind_s)| **behind_s > allowed_s);
         late.map(|(group, _)| *group).collect()
     }
 
     /// The last archived state of each group that has later entries waiting, or a log that cannot be written.
-    pub fn stalled(&self) -> BTreeMap<GroupId, LogPosition> {
-        let (late, rows) = (self.late(), self.state.groups.iter());
+    pub fn stalled_groups(&self) -> BTreeMap<GroupId, LogPosition> {
+        let (late, rows) = (self.late_groups(), self.state.groups.iter());
         let stalled = rows.filter(|(group, row)| late.contains(group) || row.error.is_some());
         stalled
             .filter_map(|(group, row)| Some((*group, row.archived?)))
@@ -107,7 +107,7 @@ impl Seen {
     }
 
     /// Describes each problem in one sentence. Nodes that see the same problem produce the same text.
-    pub fn troubles(&self, names: &Names, now_ms: u64) -> Vec<String> {
+    pub fn problems(&self, names: &Names, now_ms: u64) -> Vec<String> {
         let rows = || self.state.groups.values();
         let failing = rows()
             .filter_map(|row| row.error.as_ref())
@@ -121,19 +121,19 @@ impl Seen {
         });
         let others = [
             (
-                self.age_s(now_ms) > self.run_every_s() + BACKUP_RUN_LATE.as_secs(),
+                self.age_s(now_ms) > self.run_interval_s() + BACKUP_RUN_LATE.as_secs(),
                 "the backup is older than its schedule allows",
             ),
-            (!self.late().is_empty(), "the backup lacks the latest changes"),
+            (!self.late_groups().is_empty(), "the backup lacks the latest changes"),
             (
                 rows().any(GroupBackup::has_open_gap),
                 "the backup has a gap that no base has ended yet",
             ),
         ];
-        let others = others.into_iter().filter(|(is_so, _)| *is_so);
+        let others = others.into_iter().filter(|(applies, _)| *applies);
         failing
             .into_iter()
-            .chain(self.base_troubles())
+            .chain(self.base_problems())
             .chain(others.map(|(_, text)| text.to_owned()))
             .collect()
     }
@@ -171,13 +171,13 @@ impl Seen {
 
     /// Sets the gauges. All are 0 without a backup.
     #[allow(clippy::cast_precision_loss, reason = "a level is shown, not counted with")]
-    pub fn show(&self, now_ms: u64) {
+    pub fn update_metrics(&self, now_ms: u64) {
         let rows = || self.state.groups.values();
         let is_set_up = u64::from(self.state.backup.place.is_some());
         gauge!("holdfast_backup_age_seconds").set(self.age_s(now_ms) as f64);
-        gauge!("holdfast_backup_every_seconds").set((is_set_up * self.run_every_s()) as f64);
+        gauge!("holdfast_backup_every_seconds").set((is_set_up * self.run_interval_s()) as f64);
         gauge!("holdfast_backup_log_behind_seconds").set(self.log_behind_s() as f64);
-        gauge!("holdfast_backup_log_every_seconds").set((is_set_up * self.log_every_s()) as f64);
+        gauge!("holdfast_backup_log_every_seconds").set((is_set_up * self.log_interval_s()) as f64);
         gauge!("holdfast_backup_groups_failing").set(rows().filter(|row| row.error.is_some()).count() as f64);
         gauge!("holdfast_backup_gaps_open").set(rows().filter(|row| row.has_open_gap()).count() as f64);
         // Use the last readings, so that a new base does not clear an alert before it is verified.
@@ -203,11 +203,11 @@ impl Seen {
         self.behind_s.values().copied().max().unwrap_or(0)
     }
 
-    fn run_every_s(&self) -> u64 {
+    fn run_interval_s(&self) -> u64 {
         u64::from(self.state.backup.schedule.every_days) * 86_400
     }
 
-    fn log_every_s(&self) -> u64 {
+    fn log_interval_s(&self) -> u64 {
         self.state.backup.schedule.log_every_s.into()
     }
 }
@@ -218,7 +218,7 @@ mod tests {
     use mail_model::Level;
 
     use super::*;
-    use crate::readback::Reading;
+    use crate::readback::ReadbackResult;
 
     const DAY_MS: u64 = 86_400_000;
 
@@ -239,17 +239,17 @@ mod tests {
     }
 
     #[test]
-    fn a_group_that_never_gets_a_base_grows_old_from_run_to_run() {
-        let mut seen = Seen::default();
+    fn age_of_a_group_without_a_base_grows_across_runs() {
+        let mut seen = BackupSnapshot::default();
         for days in 0..3 {
             let now_ms = (10 + days) * DAY_MS;
-            seen = seen.then(after_run(now_ms), BTreeMap::new(), now_ms);
+            seen = seen.next_snapshot(after_run(now_ms), BTreeMap::new(), now_ms);
             assert_eq!(seen.age_s(now_ms), days * 86_400);
         }
     }
 
     #[test]
-    fn a_reading_is_trouble_only_for_the_base_that_was_read() {
+    fn readback_problem_applies_only_to_the_base_that_was_read() {
         let (state, later) = (after_run(1), after_run(2));
         let base = state.groups[&GroupId(0)].base.unwrap();
         for (found, words) in [
@@ -259,12 +259,17 @@ mod tests {
                 "the latest backup of group 0 fails verification: a is damaged",
             ),
         ] {
-            let mut seen = Seen::default().then(state.clone(), BTreeMap::new(), 0);
+            let mut seen = BackupSnapshot::default().next_snapshot(state.clone(), BTreeMap::new(), 0);
             assert!(!seen.has_read_back(&state));
-            seen.readings.insert(GroupId(0), Reading::new(base, found));
+            seen.readings.insert(GroupId(0), ReadbackResult::new(base, found));
             assert!(seen.has_read_back(&state) && !seen.has_read_back(&later));
-            assert!(seen.base_troubles().collect::<String>().starts_with(words));
-            assert_eq!(seen.then(later.clone(), BTreeMap::new(), 0).base_troubles().count(), 0);
+            assert!(seen.base_problems().collect::<String>().starts_with(words));
+            assert_eq!(
+                seen.next_snapshot(later.clone(), BTreeMap::new(), 0)
+                    .base_problems()
+                    .count(),
+                0
+            );
         }
     }
 
@@ -272,7 +277,11 @@ mod tests {
     fn a_log_is_late_some_minutes_after_its_schedule() {
         let state = after_run(0);
         let allowed_s = u64::from(state.backup.schedule.log_every_s) + BACKUP_LOG_LATE.as_secs();
-        let seen = |behind_s| Seen::default().then(state.clone(), [(GroupId(0), behind_s)].into(), 0);
-        assert_eq!([allowed_s, allowed_s + 1].map(|s| seen(s).stalled().len()), [0, 1]);
+        let seen =
+            |behind_s| BackupSnapshot::default().next_snapshot(state.clone(), [(GroupId(0), behind_s)].into(), 0);
+        assert_eq!(
+            [allowed_s, allowed_s + 1].map(|s| seen(s).stalled_groups().len()),
+            [0, 1]
+        );
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use cluster_directory::{BackupState, BeginBackupRun, Directory, Read, SetBackupPlace};
+use cluster_directory::{BackupState, BeginBackupRun, Directory, Read, SetBackupDestination};
 use jiff::civil::{Date, Time};
 use jiff::{ToSpan, ZonedDateTime};
 use mail_model::GroupId;
@@ -45,17 +45,17 @@ impl Worker for BackupScheduler {
 
 impl BackupScheduler {
     async fn round(&self, directory: &Directory) -> anyhow::Result<()> {
-        let seen = self.status.borrow().clone();
-        let backup = &seen.state.backup;
+        let snapshot = self.status.borrow().clone();
+        let backup = &snapshot.state.backup;
         let Some(old) = &backup.place else { return Ok(()) };
-        if next_run_ms(&seen.state, &self.zone.at(backup.run_ms)).is_some_and(|due_ms| due_ms <= now_ms()) {
+        if next_run_ms(&snapshot.state, &self.zone.at(backup.run_ms)).is_some_and(|due_ms| due_ms <= now_ms()) {
             let after_ms = Some(backup.run_ms);
             directory.change(BeginBackupRun { after_ms }).await?;
         }
         // The cluster keeps only a few former wrappers.
         let wrappers = wrappers(&self.local, directory, Read::Local).await?;
-        if !wrappers.is_present(&old.wrapped) {
-            let command = SetBackupPlace {
+        if !wrappers.is_wrapped_by_current(&old.wrapped) {
+            let command = SetBackupDestination {
                 replaces: Some(old.clone()),
                 place: Target::open(old, &wrappers)?.wrap(&wrappers)?,
                 begins_run: false,
@@ -94,17 +94,17 @@ pub fn next_run_ms(state: &BackupState, latest: &ZonedDateTime) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    use cluster_directory::BackupPlace;
+    use cluster_directory::BackupDestination;
     use jiff::Timestamp;
     use jiff::tz::TimeZone;
 
     use super::*;
 
     #[test]
-    fn a_run_is_due_at_the_time_of_the_zone_also_when_its_clocks_change() {
+    fn run_is_due_at_local_time_across_dst_changes() {
         let mut state = BackupState::default();
         let (address, wrapped) = (String::new(), Vec::new());
-        state.backup.place = Some(BackupPlace { address, wrapped });
+        state.backup.place = Some(BackupDestination { address, wrapped });
         state.backup.schedule.at_minute = 150;
         let zone = TimeZone::get("Europe/Berlin").unwrap();
         let instant = |text: &str| format!("2027-{text}:00Z").parse::<Timestamp>().unwrap();

@@ -12,7 +12,7 @@ use backup_archive::Reader;
 use mail_model::GroupId;
 use membership::context::NodeContext;
 use membership::shelves::free_bytes;
-use replication::Room;
+use replication::FreeSpaceClass;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
@@ -31,7 +31,7 @@ impl ScratchDisks {
         let shelves = local.shelves.iter().map(|shelf| shelf.dir().to_owned());
         for dir in shelves.chain([state_dir.clone()]) {
             // One task each, since a disk may hang.
-            spawn_blocking(move || remove_left_overs(&dir));
+            spawn_blocking(move || remove_leftovers(&dir));
         }
         Self { local, state_dir }
     }
@@ -45,19 +45,25 @@ impl ScratchDisks {
     ) -> anyhow::Result<PastGroup> {
         // Above this threshold, groups drop deleted mail.
         let shelves = self.local.shelves.iter().filter(|shelf| shelf.is_in_use());
-        let mut disks: Vec<_> = shelves.map(|shelf| (shelf.dir().to_owned(), Room::NoLeaders)).collect();
-        disks.push((self.state_dir.clone(), Room::NoGrowth));
-        let mut roomy = Vec::new();
-        for (dir, mark) in disks {
-            roomy.extend(self.free_bytes(&dir, mark).await.map(|free| (free, dir, mark)));
+        let mut disks: Vec<_> = shelves
+            .map(|shelf| (shelf.dir().to_owned(), FreeSpaceClass::NoLeaders))
+            .collect();
+        disks.push((self.state_dir.clone(), FreeSpaceClass::NoGrowth));
+        let mut candidates = Vec::new();
+        for (dir, threshold) in disks {
+            candidates.extend(
+                self.free_bytes(&dir, threshold)
+                    .await
+                    .map(|free| (free, dir, threshold)),
+            );
         }
-        let roomiest = roomy.into_iter().max_by_key(|(free, ..)| *free);
+        let best = candidates.into_iter().max_by_key(|(free, ..)| *free);
         let node = &self.local.name;
-        let (_, dir, mark) = roomiest.with_context(|| {
+        let (_, dir, threshold) = best.with_context(|| {
             format!("node {node} has no room to replay the backup: make room in its state directory or on a shelf")
         })?;
         let filled = async {
-            while self.free_bytes(&dir, mark).await.is_some() {
+            while self.free_bytes(&dir, threshold).await.is_some() {
                 sleep(SCRATCH_LOOKED_AT_EVERY).await;
             }
         };
@@ -67,15 +73,15 @@ impl ScratchDisks {
         }
     }
 
-    async fn free_bytes(&self, dir: &Path, mark: Room) -> Option<u64> {
+    async fn free_bytes(&self, dir: &Path, threshold: FreeSpaceClass) -> Option<u64> {
         let (dir, full_percent) = (dir.to_owned(), self.local.config.limits.shelf_full_percent);
-        spawn_blocking(move || free_bytes(&dir, full_percent, mark))
+        spawn_blocking(move || free_bytes(&dir, full_percent, threshold))
             .await
             .ok()?
     }
 }
 
-fn remove_left_overs(dir: &Path) {
+fn remove_leftovers(dir: &Path) {
     let entries = fs::read_dir(dir).into_iter().flatten().flatten();
     let left = entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(SCRATCH_PREFIX));
     // Collect all names first, because a restore may start meanwhile.

@@ -11,26 +11,28 @@ use backup_archive::Reader;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
-use cluster_config::restored::{BackupSource, Restored, RestoredGroup};
-use cluster_directory::{ChangeReply, Directory, DirectoryCommand, Event, Found, NoteEvents, Read, Refound, Subject};
+use cluster_config::restored::{BackupSource, RestorePlan, RestoredGroup};
+use cluster_directory::{
+    AppendEvents, BootstrapCluster, ChangeReply, Directory, DirectoryCommand, Event, Read, RebootstrapCluster, Subject,
+};
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{GroupId, Level, LevelMark};
 use mailstore::command::{EnsureAccount, Reopen, Reopened};
 use node_base::events::EventKind;
 use node_base::limits::BLOCK_CACHE_BYTES;
-use replication::{GroupPlan, Rebootstrap, Seeding, piece};
+use replication::{GroupPlan, Rebootstrap, piece};
 use shelf::{ReplicaStore, SharedPool};
 
 use super::limits::{SEED_BLOBS_AT_ONCE, SEED_READS_AT_ONCE};
-use super::missing::{Records, whole_records};
+use super::missing::{Records, intact_records};
 use super::past::finished_accounts;
-use super::survey::reader_of;
+use super::survey::open_reader;
 use super::{Past, PastGroup};
 
 /// Seeds replicas from one backup.
 pub struct Seeder<'a> {
-    restored: &'a Restored,
-    found: Found,
+    restored: &'a RestorePlan,
+    found: BootstrapCluster,
     reader: Reader,
     scratch: &'a Path,
     pool: SharedPool,
@@ -42,10 +44,10 @@ impl<'a> Seeder<'a> {
     /// Opens the backup, and reads its directory. `found` is the new cluster.
     pub async fn open(
         source: &BackupSource,
-        (restored, found): (&'a Restored, Found),
+        (restored, found): (&'a RestorePlan, BootstrapCluster),
         scratch: &'a Path,
     ) -> anyhow::Result<Self> {
-        let reader = reader_of(source).await?;
+        let reader = open_reader(source).await?;
         let (writer, wanted) = (reader.archive().label().cluster, restored.former_cluster);
         ensure!(
             writer == wanted,
@@ -70,7 +72,7 @@ impl<'a> Seeder<'a> {
         let group = members.group;
         let (mut past, pinned) = self.past(group).await?;
         let commands = match group {
-            GroupId::SYSTEM => self.first_of_directory()?,
+            GroupId::SYSTEM => self.initial_directory_commands()?,
             _ => {
                 let (skipped, accounts) = (pinned.skipped, self.accounts.get(&group).cloned().unwrap_or_default());
                 vec![Reopen { skipped, accounts }.into_payload()]
@@ -83,17 +85,14 @@ impl<'a> Seeder<'a> {
             time_ms: self.restored.time_ms,
             commands,
         };
-        let replies = past.state_mut().refound(first).await?;
-        ensure!(
-            replies.len() == count,
-            "the group skipped one of its initial commands"
-        );
+        let replies = past.state_mut().rebootstrap(first).await?;
+        ensure!(replies.len() == count, "the group skipped one of its initial commands");
         replies.iter().try_for_each(|reply| expect_done(group, reply))?;
 
-        let mut state = past.state().freeze().await?;
-        let seeding = Seeding::begin(&mut state, stores).await?;
+        let mut state = past.state().snapshot().await?;
+        let seeding = replication::Seeder::begin(&mut state, stores).await?;
         let (blobs, mut lost) = (state.blobs().await?, 0);
-        let reads = stream::iter(blobs.chunks(SEED_BLOBS_AT_ONCE)).map(|some| whole_records(&past, some));
+        let reads = stream::iter(blobs.chunks(SEED_BLOBS_AT_ONCE)).map(|some| intact_records(&past, some));
         let mut reads = reads.buffered(SEED_READS_AT_ONCE);
         while let Some(Records { records, .. }) = reads.try_next().await? {
             lost += records.iter().filter(|(_, record)| record.is_none()).count();
@@ -116,8 +115,8 @@ impl<'a> Seeder<'a> {
         Ok((Box::pin(open).await?, pinned))
     }
 
-    fn first_of_directory(&self) -> anyhow::Result<Vec<Bytes>> {
-        let Restored {
+    fn initial_directory_commands(&self) -> anyhow::Result<Vec<Bytes>> {
+        let RestorePlan {
             former_cluster,
             time_ms,
             key_commands,
@@ -131,11 +130,11 @@ impl<'a> Seeder<'a> {
             text: format!("the cluster was restored from the backup of cluster {former_cluster}"),
             evidence: Vec::new(),
         };
-        let refound = Refound {
-            found: self.found.clone(),
+        let refound = RebootstrapCluster {
+            bootstrap: self.found.clone(),
             keeps_keys: !key_commands.is_empty(),
         };
-        let own: [DirectoryCommand; 2] = [refound.into(), NoteEvents { events: vec![event] }.into()];
+        let own: [DirectoryCommand; 2] = [refound.into(), AppendEvents { events: vec![event] }.into()];
         let mut payloads = Vec::from_iter(own.iter().map(|command| Bytes::from(command.to_payload())));
         for command in key_commands {
             payloads.push(STANDARD.decode(command).context("the plan is damaged")?.into());
@@ -160,9 +159,9 @@ async fn accounts_of(directory: &Directory) -> anyhow::Result<BTreeMap<GroupId, 
     }
     let (mut after, mut more) = (None, true);
     while more {
-        let page = directory.removed(after, Read::Local).await?;
-        let kept = page.rows.iter().filter(|row| !row.record.is_erased);
-        kept.for_each(|row| add(row.record.group, row.account, row.record.quota_bytes));
+        let page = directory.removed_accounts(after, Read::Local).await?;
+        let retained = page.rows.iter().filter(|row| !row.record.is_erased);
+        retained.for_each(|row| add(row.record.group, row.account, row.record.quota_bytes));
         (after, more) = (page.rows.last().map(|row| row.account), page.more);
     }
     Ok(accounts)
@@ -175,7 +174,8 @@ fn expect_done(group: GroupId, reply: &[u8]) -> anyhow::Result<()> {
             _ => Ok(()),
         };
     }
-    let Reopened { made, erased } = Reopened::from_reply(reply).context("the group refuses its first command")?;
+    let Reopened { created: made, erased } =
+        Reopened::from_reply(reply).context("the group refuses its first command")?;
     for account in made {
         tracing::warn!(%group, %account, "the account is newer than the backup of its group, and begins without mail");
     }

@@ -11,7 +11,7 @@ use backup_archive::Reader;
 use backup_archive::place::{Credential, connect};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use cluster_config::restored::{BackupSource, Loss, Restored, RestoredGroup, Survey, SurveyRequest};
+use cluster_config::restored::{BackupLoss, BackupSource, BackupSurvey, RestorePlan, RestoredGroup, SurveyRequest};
 use cluster_directory::{Directory, Read, SecretName};
 use mail_model::{GroupId, LogPosition, ReplicaId};
 use mailstore::limits::NUMBERS_SKIPPED;
@@ -30,7 +30,7 @@ use super::{Past, PastGroup};
 ///
 /// # Errors
 /// When the backup cannot be read, or lacks a group.
-pub fn survey(request: &SurveyRequest) -> anyhow::Result<Survey> {
+pub fn survey(request: &SurveyRequest) -> anyhow::Result<BackupSurvey> {
     let private = Permissions::from_mode(0o700);
     let scratch = tempfile::Builder::new().permissions(private).tempdir();
     let scratch = scratch.context("make a scratch directory in $TMPDIR or /tmp")?;
@@ -38,8 +38,8 @@ pub fn survey(request: &SurveyRequest) -> anyhow::Result<Survey> {
     runtime.block_on(read(request, scratch.path()))
 }
 
-async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<Survey> {
-    let reader = reader_of(&request.source).await?;
+async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<BackupSurvey> {
+    let reader = open_reader(&request.source).await?;
     let (former_cluster, time_ms) = (reader.archive().label().cluster, now_ms());
     let pool = SharedPool::new(1, BLOCK_CACHE_BYTES)?;
     let open = async |group: GroupId| {
@@ -53,7 +53,7 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<Survey>
             id: group,
             entry: [position.entry.term, position.entry.leader.0, position.entry.index.0],
             time_ms: position.time_ms,
-            skipped: skipped(position, history.latest().unwrap_or(position), time_ms),
+            skipped: numbers_to_skip(position, history.latest().unwrap_or(position), time_ms),
             is_in_gap: is_stalled || past.gap().is_some(),
         };
         anyhow::Ok((Arc::new(past), pinned, ends_early))
@@ -73,9 +73,9 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<Survey>
     let accounts = finished_accounts(&directory).await?;
     let (mut groups, mut losses) = (
         vec![system],
-        vec![Loss {
+        vec![BackupLoss {
             ends_early,
-            ..Loss::default()
+            ..BackupLoss::default()
         }],
     );
     for group in topology.groups.iter().map(|info| info.id) {
@@ -83,13 +83,13 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<Survey>
             let (past, pinned, ends_early) = Box::pin(open(group)).await?;
             let loss = Box::pin(lost_bodies(group, &past, &accounts)).await;
             let loss = loss.with_context(|| format!("read the bodies of group {group}"))?;
-            losses.push(Loss { ends_early, ..loss });
+            losses.push(BackupLoss { ends_early, ..loss });
             groups.push(pinned);
         }
     }
     let key_commands = key_commands.iter().map(|command| STANDARD.encode(command.to_payload()));
-    Ok(Survey {
-        restored: Restored {
+    Ok(BackupSurvey {
+        restored: RestorePlan {
             former_cluster,
             time_ms,
             key_commands: key_commands.collect(),
@@ -103,7 +103,7 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<Survey>
 }
 
 /// Opens a backup.
-pub(super) async fn reader_of(source: &BackupSource) -> anyhow::Result<Reader> {
+pub(super) async fn open_reader(source: &BackupSource) -> anyhow::Result<Reader> {
     let credential = STANDARD.decode(&source.credential).ok();
     let credential = credential.and_then(|bytes| Credential::from_bytes(&bytes));
     let credential = credential.context("the credential for the place is damaged")?;
@@ -116,7 +116,7 @@ pub(super) async fn reader_of(source: &BackupSource) -> anyhow::Result<Reader> {
 }
 
 /// How many numbers a group skips when it is restored to `position` at `now_ms`. The backup extends to `latest`.
-fn skipped(position: LogPosition, latest: LogPosition, now_ms: u64) -> u32 {
+fn numbers_to_skip(position: LogPosition, latest: LogPosition, now_ms: u64) -> u32 {
     // Each later recovery has skipped numbers, too.
     let recoveries = timeline_of(latest.entry).saturating_sub(timeline_of(position.entry));
     // An old backup is far behind. Adding its age also puts a second restore from the same backup above the numbers of the first.
@@ -131,11 +131,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn more_numbers_are_left_out_after_a_recovery_and_after_a_long_time() {
+    fn more_numbers_are_skipped_after_a_recovery_or_for_an_old_backup() {
         let position = LogPosition::default();
         let mut recovered = position;
         recovered.entry.term += TERMS_SKIPPED;
-        assert_eq!(skipped(position, position, 0), NUMBERS_SKIPPED);
-        assert_eq!(skipped(position, recovered, 60_000), 2 * NUMBERS_SKIPPED + 60);
+        assert_eq!(numbers_to_skip(position, position, 0), NUMBERS_SKIPPED);
+        assert_eq!(numbers_to_skip(position, recovered, 60_000), 2 * NUMBERS_SKIPPED + 60);
     }
 }

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use anyhow::Context;
 use backup_archive::place::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Place, SealingKey, Writer};
-use cluster_directory::{BackupPlace, Directory, Read, SecretName};
+use cluster_directory::{BackupDestination, Directory, Read, SecretName};
 use mail_model::Level;
 use membership::context::NodeContext;
-use membership::keys::Wrappers;
+use membership::keys::WrappingKeys;
 use minicbor::bytes::ByteVec;
 
 /// A backup destination that this node can write to.
@@ -31,8 +31,8 @@ impl Target {
     }
 
     /// The inverse of [`Target::wrap`].
-    pub(super) fn open(place: &BackupPlace, wrappers: &Wrappers) -> anyhow::Result<Self> {
-        let secrets = wrappers.open_key(&place.wrapped).and_then(|plain| {
+    pub(super) fn open(place: &BackupDestination, wrappers: &WrappingKeys) -> anyhow::Result<Self> {
+        let secrets = wrappers.unwrap_key(&place.wrapped).and_then(|plain| {
             let (key, credential): (ByteVec, ByteVec) = minicbor::decode(&plain).ok()?;
             SealingKey::from_bytes(&key).zip(Credential::from_bytes(&credential))
         });
@@ -43,12 +43,12 @@ impl Target {
     }
 
     /// Wraps the secrets for storage in the directory.
-    pub fn wrap(&self, wrappers: &Wrappers) -> anyhow::Result<BackupPlace> {
+    pub fn wrap(&self, wrappers: &WrappingKeys) -> anyhow::Result<BackupDestination> {
         let secrets = (
             ByteVec::from(self.key.to_bytes()),
             ByteVec::from(self.credential.to_bytes()),
         );
-        Ok(BackupPlace {
+        Ok(BackupDestination {
             address: self.address.to_string(),
             wrapped: wrappers.wrap(&minicbor::to_vec(secrets)?)?,
         })
@@ -61,7 +61,7 @@ impl Target {
     }
 
     /// Verifies that this node can write to the archive. It adds at most a lost copy of the label.
-    pub async fn prove(&self) -> Result<(), ArchiveError> {
+    pub async fn verify_writable(&self) -> Result<(), ArchiveError> {
         let (archive, _) = self.writer().await?;
         Archive::create(self.place.clone(), archive.label().clone()).await?;
         Ok(())
@@ -69,9 +69,9 @@ impl Target {
 }
 
 /// The keys that wrap the secrets of the backup.
-pub async fn wrappers(local: &NodeContext, directory: &Directory, read: Read) -> anyhow::Result<Wrappers> {
+pub async fn wrappers(local: &NodeContext, directory: &Directory, read: Read) -> anyhow::Result<WrappingKeys> {
     let secret = directory.keyring(SecretName::CertificateKeys, read).await?.secret;
-    let opened = secret.and_then(|secret| Wrappers::open(&secret, local.plan.cluster, &local.key));
+    let opened = secret.and_then(|secret| WrappingKeys::open(&secret, local.plan.cluster, &local.key));
     opened.context("this node does not have the secrets of the cluster yet")
 }
 

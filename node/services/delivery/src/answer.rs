@@ -30,39 +30,39 @@ pub enum Answer {
 impl Answer {
     /// Combines the outcomes of these addressees into one reply. `own` is the id of the current transaction.
     pub(super) fn of<'a>(own: DeliveryId, outcomes: impl Iterator<Item = &'a Outcome>) -> Self {
-        let mut firsts = Vec::new();
+        let mut first_ids = Vec::new();
         let mut is_queued = false;
         let mut refused: Option<Refusal> = None;
         for outcome in outcomes {
             match outcome {
-                Ok(kept) => {
-                    firsts.push(kept.brought_before(own).unwrap_or(own));
-                    is_queued |= !matches!(kept, StoredIn::Here(Accepted::Placed(_)));
+                Ok(stored) => {
+                    first_ids.push(stored.earlier_delivery(own).unwrap_or(own));
+                    is_queued |= !matches!(stored, StoredIn::Local(Accepted::Placed(_)));
                 }
                 Err(failure) => {
                     // Prefer `TryLater`, which is not the recipient's fault and may clear sooner. A permanent refusal has the lowest
                     // priority.
                     let refusal = failure.refusal();
                     let is_first = refused.is_none_or(|before| before == Refusal::TooLarge);
-                    if is_first || refusal == Refusal::Later {
+                    if is_first || refusal == Refusal::TryLater {
                         refused = Some(refusal);
                     }
                 }
             }
         }
-        match (refused, firsts.as_slice()) {
+        match (refused, first_ids.as_slice()) {
             (Some(refusal), _) => Self::Refused(refusal),
             (None, [first, others @ ..]) if *first != own && others.iter().all(|other| other == first) => {
                 Self::DeliveredBefore(*first)
             }
-            (None, []) => Self::Refused(Refusal::Later),
+            (None, []) => Self::Refused(Refusal::TryLater),
             (None, _) if is_queued => Self::Queued(own),
             (None, _) => Self::Delivered(own),
         }
     }
 
     /// Whether the reply accepts the message.
-    pub(super) fn takes(self) -> bool {
+    pub(super) fn is_accepted(self) -> bool {
         !matches!(self, Self::Refused(_))
     }
 }
@@ -75,27 +75,27 @@ impl Transaction {
         }
         let mut left = outcomes.iter();
         let of_recipient = |count| Answer::of(self.id, left.by_ref().take(count));
-        let counts = self.recipients.iter().map(|taken| taken.destinations.len());
+        let counts = self.recipients.iter().map(|recipient| recipient.destinations.len());
         counts.map(of_recipient).collect()
     }
 
     /// Returns the accounts for which these replies confirm delivery to the client. An account behind two recipients counts only
     /// if both are accepted.
-    pub(super) fn told(&self, answers: &[Answer]) -> BTreeSet<AccountId> {
-        let mut told = BTreeSet::new();
-        let mut untold = BTreeSet::new();
-        for (at, taken) in self.recipients.iter().enumerate() {
+    pub(super) fn acknowledged_accounts(&self, answers: &[Answer]) -> BTreeSet<AccountId> {
+        let mut acknowledged = BTreeSet::new();
+        let mut refused = BTreeSet::new();
+        for (at, recipient) in self.recipients.iter().enumerate() {
             // One answer stands for all of them where there is only one.
             let answer = answers.get(at).or(answers.last());
             let set = match answer {
-                Some(answer) if answer.takes() => &mut told,
-                _ => &mut untold,
+                Some(answer) if answer.is_accepted() => &mut acknowledged,
+                _ => &mut refused,
             };
-            let accounts = taken.destinations.iter().filter_map(Destination::account);
+            let accounts = recipient.destinations.iter().filter_map(Destination::account);
             set.extend(accounts.map(|account| account.account));
         }
-        told.retain(|account| !untold.contains(account));
-        told
+        acknowledged.retain(|account| !refused.contains(account));
+        acknowledged
     }
 }
 
@@ -103,7 +103,7 @@ impl Transaction {
 mod tests {
     use mail_model::{EmailId, GroupId, MailboxId, Uid, UidValidity};
     use mailstore::command::Enqueued;
-    use mailstore::front::{Placed, Queued};
+    use mailstore::front::{Queued, StoredDelivery};
     use mailstore::{Rejection, StoreError};
 
     use super::*;
@@ -113,7 +113,7 @@ mod tests {
     const FIRST: DeliveryId = DeliveryId([2; 16]);
 
     fn placed(delivery: DeliveryId) -> Outcome {
-        Ok(StoredIn::Here(Accepted::Placed(Placed {
+        Ok(StoredIn::Local(Accepted::Placed(StoredDelivery {
             mailbox: MailboxId(1),
             uid_validity: UidValidity::MIN,
             uid: Uid::MIN,
@@ -124,37 +124,37 @@ mod tests {
 
     fn queued(delivery: DeliveryId) -> Outcome {
         let source = GroupId(1);
-        Ok(StoredIn::Here(Accepted::Queued(Queued { source, delivery })))
+        Ok(StoredIn::Local(Accepted::Queued(Queued { source, delivery })))
     }
 
     #[test]
-    fn only_what_is_everywhere_is_acknowledged() {
+    fn message_is_accepted_only_if_stored_for_every_addressee() {
         let full = || Err(Failure::Full);
-        let small = || Err(Failure::TooSmall);
-        let late = || Err(Failure::Late);
+        let small = || Err(Failure::ExceedsQuota);
+        let late = || Err(Failure::TimedOut);
         let over = || Err(Failure::Store(Rejection::OverQuota.into()));
         let no_space = || Err(Failure::Store(StoreError::NoSpace(String::new())));
         let lost = || Err(Failure::Store(StoreError::Uncertain(String::new())));
-        let leaves = || Ok(StoredIn::Outbound(Enqueued::Leaves));
-        let has_left = || Ok(StoredIn::Outbound(Enqueued::Repeated(FIRST)));
+        let leaves = || Ok(StoredIn::Outbound(Enqueued::Queued));
+        let has_left = || Ok(StoredIn::Outbound(Enqueued::Duplicate(FIRST)));
         for (outcomes, expected) in [
             (vec![placed(OWN), leaves()], Answer::Queued(OWN)),
             (vec![placed(FIRST), has_left()], Answer::DeliveredBefore(FIRST)),
             (vec![placed(OWN)], Answer::Delivered(OWN)),
             (vec![placed(OWN), queued(OWN)], Answer::Queued(OWN)),
-            (vec![queued(OWN), late()], Answer::Refused(Refusal::Later)),
+            (vec![queued(OWN), late()], Answer::Refused(Refusal::TryLater)),
             (vec![placed(FIRST), placed(OWN)], Answer::Delivered(OWN)),
             (vec![placed(FIRST), placed(FIRST)], Answer::DeliveredBefore(FIRST)),
             (vec![placed(OWN), full()], Answer::Refused(Refusal::Full)),
             (vec![over(), placed(OWN)], Answer::Refused(Refusal::Full)),
-            (vec![full(), late()], Answer::Refused(Refusal::Later)),
+            (vec![full(), late()], Answer::Refused(Refusal::TryLater)),
             (vec![small(), small()], Answer::Refused(Refusal::TooLarge)),
             (vec![small(), full()], Answer::Refused(Refusal::Full)),
             (vec![full(), small()], Answer::Refused(Refusal::Full)),
-            (vec![lost(), full()], Answer::Refused(Refusal::Later)),
+            (vec![lost(), full()], Answer::Refused(Refusal::TryLater)),
             (vec![placed(OWN), no_space()], Answer::Refused(Refusal::NoSpace)),
-            (vec![no_space(), lost()], Answer::Refused(Refusal::Later)),
-            (vec![], Answer::Refused(Refusal::Later)),
+            (vec![no_space(), lost()], Answer::Refused(Refusal::TryLater)),
+            (vec![], Answer::Refused(Refusal::TryLater)),
         ] {
             assert_eq!(Answer::of(OWN, outcomes.iter()), expected, "{outcomes:?}");
         }

@@ -20,7 +20,7 @@ pub struct DeliveryContext {
     /// Signs outgoing mail.
     pub dkim: Dkim,
     /// Decides who may send to other sites.
-    pub way_out: RelayPolicy,
+    pub relay_policy: RelayPolicy,
     /// Checks and filters incoming mail.
     pub screening: Screening,
     /// One line per accepted or refused recipient.

@@ -34,7 +34,6 @@
 //! Must not know: the protocol that a message came by, and its reply texts.
 
 mod answer;
-mod check;
 mod closer;
 mod context;
 pub mod limits;
@@ -45,7 +44,9 @@ mod outcome;
 mod outgoing;
 mod place;
 mod queue;
+mod quota;
 mod record;
+mod relay_policy;
 mod resolve;
 mod screen;
 mod sender;
@@ -55,7 +56,6 @@ mod success;
 mod trace;
 mod transaction;
 pub mod undeliverable;
-mod way_out;
 
 pub use self::closer::CloseWorker;
 pub use self::context::DeliveryContext;
@@ -63,9 +63,9 @@ pub use self::context::DeliveryContext;
 pub use answer::Answer;
 pub use mailstore::front::OpenDeliveries;
 pub use message::Message;
-pub use notifier::{NoticeRecipients, Notifier, NotifyError};
+pub use notifier::{DsnRecipients, Notifier, NotifyError};
 pub use outcome::Refusal;
-pub use queue::{QueueWorker, listed};
+pub use queue::{QueueWorker, queue_row};
+pub use relay_policy::{RelayPolicy, Relayer, is_site};
 pub use sender::{check_sender, is_send_as_host};
 pub use transaction::{Origin, Transaction};
-pub use way_out::{RelayPolicy, Relayer, is_site};

@@ -24,7 +24,7 @@ use limits::{FLUSH_WITHIN, RECORDS_QUEUED_MAX};
 use tokio::task::spawn_blocking;
 use writer::{Writer, WriterCommand};
 
-pub use reader::{Found, Query};
+pub use reader::{Query, SearchResult};
 pub use record::{AttemptResult, DeliveryRecord, LoggedOutcome};
 
 /// Below the state directory.
@@ -38,7 +38,7 @@ pub struct DeliveryLog {
 
 struct Inner {
     dir: PathBuf,
-    orders: SyncSender<WriterCommand>,
+    commands: SyncSender<WriterCommand>,
 }
 
 impl DeliveryLog {
@@ -50,20 +50,20 @@ impl DeliveryLog {
         let dir = state_dir.join(DIR);
         let writer = Writer::open(&dir, days)?;
         // Buffers records during a short disk stall. A full queue drops records instead of blocking.
-        let (orders, taken) = mpsc::sync_channel(RECORDS_QUEUED_MAX);
+        let (commands, receiver) = mpsc::sync_channel(RECORDS_QUEUED_MAX);
         std::thread::Builder::new()
             .name("delivery-log".to_owned())
-            .spawn(move || writer.run(&taken))?;
-        let inner = Arc::new(Inner { dir, orders });
+            .spawn(move || writer.run(&receiver))?;
+        let inner = Arc::new(Inner { dir, commands });
         Ok(Self { inner })
     }
 
     /// Queues a record for writing.
     pub fn record(&self, mut record: DeliveryRecord) {
-        record.clip();
+        record.truncate_fields();
         if self
             .inner
-            .orders
+            .commands
             .try_send(WriterCommand::Write(Box::new(record)))
             .is_err()
         {
@@ -82,7 +82,7 @@ impl DeliveryLog {
     ///
     /// # Errors
     /// When the directory cannot be read. An unreadable file is skipped, and the result says so.
-    pub async fn search(&self, query: Query) -> io::Result<Found> {
+    pub async fn search(&self, query: Query) -> io::Result<SearchResult> {
         let inner = self.inner.clone();
         let search = move || {
             inner.flush();
@@ -95,7 +95,7 @@ impl DeliveryLog {
 impl Inner {
     fn flush(&self) {
         let (done, is_done) = mpsc::sync_channel(1);
-        if self.orders.try_send(WriterCommand::Flush(done)).is_ok() {
+        if self.commands.try_send(WriterCommand::Flush(done)).is_ok() {
             // A timeout means that the disk is slow, or the writer has ended; what is in the files can be read anyway.
             let _ = is_done.recv_timeout(FLUSH_WITHIN);
         }

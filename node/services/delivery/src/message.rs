@@ -19,7 +19,7 @@ const FIELDS: &[&str] = &[MESSAGE_ID, "Delivered-To"];
 /// Removed from every message: only the final delivery writes it (RFC 5321 4.4).
 const REMOVED: &[&str] = &["Return-Path"];
 /// Removed from the messages of the site's own clients.
-const REMOVED_FROM_OURS: &[&str] = &["Return-Path", "Bcc", "Resent-Bcc"];
+const REMOVED_FROM_RELAYED: &[&str] = &["Return-Path", "Bcc", "Resent-Bcc"];
 
 /// A message that arrives.
 pub struct Message {
@@ -38,7 +38,7 @@ pub struct Message {
     /// Removes forged results if the site writes Authentication-Results. `None` once the message is complete.
     pub(super) forgeries: Option<Box<ForgedResultsFilter>>,
     /// Removes unwanted header fields. `None` once the body has begun.
-    removal: Option<Box<HeaderFilter>>,
+    header_filter: Option<Box<HeaderFilter>>,
     /// Completes a submitted message. `None` once the message is complete.
     submission: Option<Box<Submission>>,
 }
@@ -51,7 +51,7 @@ impl Message {
         is_from_relayer: bool,
         keeps_beginning: bool,
     ) -> Self {
-        let removed = if is_from_relayer { REMOVED_FROM_OURS } else { REMOVED };
+        let removed = if is_from_relayer { REMOVED_FROM_RELAYED } else { REMOVED };
         Self {
             body: Ok(writer),
             fields: Some(FieldReader::new(FIELDS, FIELDS_READ_BYTES)),
@@ -61,7 +61,7 @@ impl Message {
             signing: None,
             content: None,
             forgeries: None,
-            removal: Some(Box::new(HeaderFilter::removing(removed))),
+            header_filter: Some(Box::new(HeaderFilter::removing(removed))),
             submission,
         }
     }
@@ -100,25 +100,25 @@ impl Message {
         if self.is_submitted() {
             return;
         }
-        if let Some(removal) = self.removal.take() {
+        if let Some(removal) = self.header_filter.take() {
             let mut rest = Vec::new();
             removal.finish(&mut |kept| rest.extend_from_slice(kept));
             self.remove_forgeries(&rest).await;
         }
         if let Some(forgeries) = self.forgeries.take() {
-            self.keep(&forgeries.finish()).await;
+            self.write_body(&forgeries.finish()).await;
         }
     }
 
     async fn store(&mut self, bytes: &[u8]) {
-        let mut kept = Vec::new();
-        let bytes = match &mut self.removal {
+        let mut filtered = Vec::new();
+        let bytes = match &mut self.header_filter {
             Some(removal) => {
-                kept.reserve(bytes.len());
-                let body = removal.push_message(bytes, &mut |header| kept.extend_from_slice(header));
-                kept.extend_from_slice(body);
-                self.removal.take_if(|_| !body.is_empty());
-                &kept[..]
+                filtered.reserve(bytes.len());
+                let body = removal.push_message(bytes, &mut |header| filtered.extend_from_slice(header));
+                filtered.extend_from_slice(body);
+                self.header_filter.take_if(|_| !body.is_empty());
+                &filtered[..]
             }
             None => bytes,
         };
@@ -126,11 +126,11 @@ impl Message {
     }
 
     async fn remove_forgeries(&mut self, bytes: &[u8]) {
-        let kept = self.forgeries.as_mut().map(|forgeries| forgeries.push(bytes));
-        self.keep(kept.as_deref().unwrap_or(bytes)).await;
+        let filtered = self.forgeries.as_mut().map(|forgeries| forgeries.push(bytes));
+        self.write_body(filtered.as_deref().unwrap_or(bytes)).await;
     }
 
-    async fn keep(&mut self, bytes: &[u8]) {
+    async fn write_body(&mut self, bytes: &[u8]) {
         if let Some(beginning) = &mut self.beginning {
             beginning.extend(bytes.iter().take(NOTICE_HEADER_BYTES_MAX - beginning.len()));
         }
@@ -216,7 +216,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_message_id_is_what_stands_in_the_brackets() {
+    fn message_id_is_taken_from_the_angle_brackets() {
         for (value, expected) in [
             ("<a@b>", Some("a@b")),
             ("(comment) <a@b> more", Some("a@b")),

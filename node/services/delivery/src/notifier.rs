@@ -8,12 +8,12 @@
 //!
 //! Must not know: the content of a DSN, and when one is due.
 
-use cluster_directory::{Directory, Forward, Read, Recipient, Unavailable, Unresolved};
+use cluster_directory::{Directory, Forward, Read, Recipient, ResolveError, Unavailable};
 use dkim::{Dkim, NotReady};
 use mail_message::{delivered_to_field, return_path_field};
 use mail_model::{GroupId, Mailbox, MessageDsn, RecipientDsn, ReversePath};
-use mailstore::command::{OutgoingTo, SomeRecipients};
-use mailstore::front::{OwnMessage, OwnOutgoing, OwnRecipient};
+use mailstore::command::{OutgoingTo, RecipientSelection};
+use mailstore::front::{GeneratedMessage, GeneratedOutgoing, GeneratedRecipient};
 use mailstore::record::{DsnTarget, Forwarded, LocalCopy, Originator, OutboundEnvelope};
 use mailstore::{Mailstore, StoreError};
 
@@ -25,20 +25,20 @@ use crate::DeliveryContext;
 pub struct Notifier {
     pub store: Mailstore,
     pub directory: Directory,
-    pub way_out: RelayPolicy,
+    pub relay_policy: RelayPolicy,
     pub dkim: Dkim,
 }
 
 /// The recipients of one DSN.
-pub struct NoticeRecipients {
+pub struct DsnRecipients {
     accounts: Vec<Recipient>,
-    elsewhere: Vec<Mailbox>,
+    remote: Vec<Mailbox>,
 }
 
-impl NoticeRecipients {
+impl DsnRecipients {
     /// Drops the remote recipients. Returns `None` if no recipient is left.
-    pub fn here(mut self) -> Option<Self> {
-        self.elsewhere.clear();
+    pub fn local_only(mut self) -> Option<Self> {
+        self.remote.clear();
         (!self.accounts.is_empty()).then_some(self)
     }
 }
@@ -47,7 +47,7 @@ impl NoticeRecipients {
 #[derive(Debug, thiserror::Error)]
 pub enum NotifyError {
     #[error(transparent)]
-    Unresolved(#[from] Unresolved),
+    Unresolved(#[from] ResolveError),
     #[error(transparent)]
     Directory(#[from] Unavailable),
     #[error(transparent)]
@@ -55,7 +55,7 @@ pub enum NotifyError {
     #[error(transparent)]
     Dkim(#[from] NotReady),
     #[error("the recipients are at other sites, and the cluster file has no [outbound]")]
-    NoWayOut,
+    OutboundDisabled,
 }
 
 impl Notifier {
@@ -63,24 +63,26 @@ impl Notifier {
         Self {
             store: context.store.clone(),
             directory: context.directory.clone(),
-            way_out: context.way_out.clone(),
+            relay_policy: context.relay_policy.clone(),
             dkim: context.dkim.clone(),
         }
     }
 
     /// Resolves the recipients of a DSN to a sender; `None` if the sender cannot or must not be notified.
-    pub async fn sender(&self, to: &DsnTarget) -> Result<Option<NoticeRecipients>, NotifyError> {
-        let (DsnTarget::Known(sender) | DsnTarget::Unproven(sender)) = to else {
+    pub async fn resolve_sender(&self, to: &DsnTarget) -> Result<Option<DsnRecipients>, NotifyError> {
+        let (DsnTarget::Trusted(sender) | DsnTarget::Unverified(sender)) = to else {
             return Ok(None);
         };
         let Some(address) = sender.address() else {
             return Ok(None);
         };
         match self.directory.resolve(&address).await {
-            Ok(route) => self.readers(route).await.map(Some),
-            Err(Unresolved::NoSuchDomain) if matches!(to, DsnTarget::Known(_)) && self.may_leave().await? => {
-                let (accounts, elsewhere) = (Vec::new(), vec![sender.clone()]);
-                Ok(Some(NoticeRecipients { accounts, elsewhere }))
+            Ok(route) => self.recipients_of(route).await.map(Some),
+            Err(ResolveError::NoSuchDomain)
+                if matches!(to, DsnTarget::Trusted(_)) && self.is_outbound_enabled().await? =>
+            {
+                let (accounts, remote) = (Vec::new(), vec![sender.clone()]);
+                Ok(Some(DsnRecipients { accounts, remote }))
             }
             Err(error) if error.is_permanent() => Ok(None),
             Err(error) => Err(error.into()),
@@ -88,84 +90,84 @@ impl Notifier {
     }
 
     /// Resolves the recipients of the postmaster's mail.
-    pub async fn postmaster(&self) -> Result<NoticeRecipients, NotifyError> {
-        self.readers(self.directory.resolve_postmaster().await?).await
+    pub async fn resolve_postmaster(&self) -> Result<DsnRecipients, NotifyError> {
+        self.recipients_of(self.directory.resolve_postmaster().await?).await
     }
 
     /// Stores a DSN in the local mailboxes, ignoring their quota, and queues it in `group` for remote recipients.
     pub async fn send(
         &self,
-        readers: &NoticeRecipients,
-        notice: &OwnMessage<'_>,
+        recipients: &DsnRecipients,
+        dsn: &GeneratedMessage<'_>,
         group: GroupId,
     ) -> Result<(), NotifyError> {
-        self.send_bounce(readers, notice, group, None).await
+        self.send_bounce(recipients, dsn, group, None).await
     }
 
     /// The same for a bounce. `lost` are recipients in the outbound queue of `group` for whom no mailbox has the message. It is
     /// kept for them if the bounce reaches no mailbox here, and fails at another site.
     pub async fn send_bounce(
         &self,
-        readers: &NoticeRecipients,
-        notice: &OwnMessage<'_>,
+        dsn_recipients: &DsnRecipients,
+        bounce: &GeneratedMessage<'_>,
         group: GroupId,
-        lost: Option<SomeRecipients>,
+        lost: Option<RecipientSelection>,
     ) -> Result<(), NotifyError> {
         self.store
-            .place_own(notice, readers.accounts.iter().map(addressed))
+            .deliver_generated(bounce, dsn_recipients.accounts.iter().map(own_recipient))
             .await?;
-        if readers.elsewhere.is_empty() {
+        if dsn_recipients.remote.is_empty() {
             return Ok(());
         }
         let envelope = OutboundEnvelope {
             sender: ReversePath::Null,
             dsn: MessageDsn::default(),
-            is_utf8: readers.elsewhere.iter().any(|to| !to.local().is_ascii()),
-            prefix: self.dkim.sign_whole(notice.bytes).await?.into_bytes(),
+            is_utf8: dsn_recipients.remote.iter().any(|to| !to.local().is_ascii()),
+            prefix: self.dkim.sign_whole(bounce.bytes).await?.into_bytes(),
             originator: Originator::Cluster,
-            notices_to: DsnTarget::Nobody,
+            dsn_target: DsnTarget::Nobody,
         };
-        let bounces = lost.filter(|_| readers.accounts.is_empty());
+        let bounces = lost.filter(|_| dsn_recipients.accounts.is_empty());
         let to = |mailbox: &Mailbox| OutgoingTo {
             mailbox: mailbox.clone(),
             dsn: RecipientDsn::default(),
-            node: self.way_out.node_for(mailbox.host()),
+            node: self.relay_policy.node_for(mailbox.host()),
             forwarded: bounces.as_ref().map(|_| Forwarded {
                 copy: LocalCopy::Missing,
                 account: None,
             }),
         };
-        let recipients = readers.elsewhere.iter().map(to).collect();
-        let outgoing = OwnOutgoing {
+        let recipients = dsn_recipients.remote.iter().map(to).collect();
+        let outgoing = GeneratedOutgoing {
             envelope,
             recipients,
             bounces,
         };
-        Ok(self.store.send_own(group, notice, outgoing).await?)
+        Ok(self.store.send_generated(group, bounce, outgoing).await?)
     }
 
-    async fn readers(&self, route: cluster_directory::Route) -> Result<NoticeRecipients, NotifyError> {
-        let may_leave = !route.elsewhere.is_empty() && self.may_leave().await?;
-        let forwards = route.elsewhere.iter().filter(|_| may_leave);
-        let elsewhere = forwards.filter_map(Forward::mailbox);
-        if route.accounts.is_empty() && !may_leave {
-            return Err(NotifyError::NoWayOut);
+    async fn recipients_of(&self, route: cluster_directory::Route) -> Result<DsnRecipients, NotifyError> {
+        let is_outbound_enabled = !route.remote.is_empty() && self.is_outbound_enabled().await?;
+        let forwards = route.remote.iter().filter(|_| is_outbound_enabled);
+        let remote = forwards.filter_map(Forward::mailbox);
+        if route.accounts.is_empty() && !is_outbound_enabled {
+            return Err(NotifyError::OutboundDisabled);
         }
-        Ok(NoticeRecipients {
-            elsewhere: elsewhere.collect(),
+        Ok(DsnRecipients {
+            remote: remote.collect(),
             accounts: route.accounts,
         })
     }
 
-    async fn may_leave(&self) -> Result<bool, Unavailable> {
-        self.way_out.is_open(&self.directory, Read::Local).await
+    async fn is_outbound_enabled(&self) -> Result<bool, Unavailable> {
+        self.relay_policy.is_enabled(&self.directory, Read::Local).await
     }
 }
 
-fn addressed(to: &Recipient) -> OwnRecipient {
+fn own_recipient(to: &Recipient) -> GeneratedRecipient {
     let mut prefix = return_path_field(&ReversePath::Null);
     prefix.push_str(&delivered_to_field(&to.address));
-    OwnRecipient {
+    GeneratedRecipient {
         account: to.account,
         group: to.group,
         prefix: prefix.into_bytes(),

@@ -19,7 +19,7 @@ pub enum Refusal {
     /// The domain is not local, and the client may not relay. Permanent.
     NotOurDomain,
     /// The client may relay, but outbound mail is not enabled. Permanent.
-    NoWayOut,
+    OutboundDisabled,
     /// The client may relay, but the recipient has no domain name that another site could have. Permanent.
     NoSuchSite,
     /// The message was forwarded from here before. Permanent.
@@ -43,7 +43,7 @@ pub enum Refusal {
     /// The shelves have no free space.
     NoSpace,
     /// Nothing was committed, or the result was not known in time.
-    Later,
+    TryLater,
 }
 
 /// The outcome for one addressee.
@@ -53,18 +53,18 @@ pub(super) type Outcome = Result<StoredIn, Failure>;
 #[derive(Clone, Copy, Debug)]
 pub(super) enum StoredIn {
     /// In the mailbox of an account, or on its way there.
-    Here(Accepted),
+    Local(Accepted),
     /// In the queue for other sites.
     Outbound(Enqueued),
 }
 
 impl StoredIn {
     /// The transaction that brought it, if that is known to be another one than `own`.
-    pub(super) fn brought_before(&self, own: DeliveryId) -> Option<DeliveryId> {
+    pub(super) fn earlier_delivery(&self, own: DeliveryId) -> Option<DeliveryId> {
         match self {
-            Self::Here(accepted) => Some(accepted.delivery()).filter(|first| *first != own),
-            Self::Outbound(Enqueued::Repeated(first)) => Some(*first).filter(|first| *first != own),
-            Self::Outbound(Enqueued::Leaves | Enqueued::Held(_)) => None,
+            Self::Local(accepted) => Some(accepted.delivery()).filter(|first| *first != own),
+            Self::Outbound(Enqueued::Duplicate(first)) => Some(*first).filter(|first| *first != own),
+            Self::Outbound(Enqueued::Queued | Enqueued::Held(_)) => None,
         }
     }
 }
@@ -75,38 +75,38 @@ pub(super) enum Failure {
     /// The account is over quota.
     Full,
     /// The message exceeds the account's whole quota.
-    TooSmall,
+    ExceedsQuota,
     /// Too much mail of its originator is held.
     TooMuchHeld,
     /// The store returned an error.
     Store(StoreError),
     /// The store did not answer in time.
-    Late,
+    TimedOut,
 }
 
 impl Failure {
     pub(super) fn refusal(&self) -> Refusal {
         match self {
             Self::Full => Refusal::Full,
-            Self::TooSmall => Refusal::TooLarge,
+            Self::ExceedsQuota => Refusal::TooLarge,
             Self::TooMuchHeld => Refusal::TooMuchHeld,
             Self::Store(error) if error.rejection() == Some(Rejection::OverQuota) => Refusal::Full,
             // A submitted message can grow when it is re-encoded.
             Self::Store(error) if error.rejection() == Some(Rejection::Limit(LimitKind::Size)) => Refusal::TooLarge,
             Self::Store(StoreError::NoSpace(_)) => Refusal::NoSpace,
-            Self::Store(_) | Self::Late => Refusal::Later,
+            Self::Store(_) | Self::TimedOut => Refusal::TryLater,
         }
     }
 
     /// Logs the failure at a level that fits its cause.
-    pub(super) fn trace(&self, id: &str) {
+    pub(super) fn log(&self, id: &str) {
         match self {
             Self::Store(error) if error.class() == ErrorClass::Server => {
                 tracing::error!(id, %error, "failed to store a message");
             }
             Self::Store(error) => tracing::debug!(id, %error, "a message is deferred"),
-            Self::Full | Self::TooSmall | Self::TooMuchHeld => {}
-            Self::Late => tracing::debug!(id, "a message was not stored in time"),
+            Self::Full | Self::ExceedsQuota | Self::TooMuchHeld => {}
+            Self::TimedOut => tracing::debug!(id, "a message was not stored in time"),
         }
     }
 }

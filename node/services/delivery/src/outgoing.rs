@@ -23,8 +23,8 @@ use replication::PIECE_BYTES;
 use screening::JUNK_FIELD;
 use tokio::time::timeout;
 
-use super::check::QuotaCheck;
 use super::limits::QUOTA_WITHIN;
+use super::quota::QuotaCheck;
 use super::resolve::{Destination, RemoteReason};
 use super::screen::is_junk;
 use super::transaction::AcceptedRecipient;
@@ -32,16 +32,19 @@ use super::{Refusal, Relayer, Transaction};
 
 impl Transaction {
     /// The remote addressees, once for each recipient that resolves to them.
-    pub(super) fn elsewhere(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Mailbox, &RemoteReason)> {
-        self.addressees().filter_map(|(taken, destination)| match destination {
-            Destination::Account(_) => None,
-            Destination::Elsewhere(mailbox, way) => Some((taken, mailbox, way)),
-        })
+    pub(super) fn remote_addressees(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Mailbox, &RemoteReason)> {
+        self.addressees()
+            .filter_map(|(recipient, destination)| match destination {
+                Destination::Account(_) => None,
+                Destination::Remote(mailbox, reason) => Some((recipient, mailbox, reason)),
+            })
     }
 
     /// The client, if it has named a remote recipient.
     fn relayer(&self) -> Option<Relayer> {
-        let has_named = self.elsewhere().any(|(.., way)| *way == RemoteReason::Named);
+        let has_named = self
+            .remote_addressees()
+            .any(|(.., reason)| *reason == RemoteReason::Named);
         self.origin.relayer.filter(|_| has_named)
     }
 
@@ -54,13 +57,15 @@ impl Transaction {
     /// Returns `None` if the message will not be signed. Mail from unauthenticated clients is never signed, because its From
     /// field may be forged.
     pub(super) fn begin_signing(&self) -> Option<Box<Signing>> {
-        let may_sign = self.queueing.is_some() && self.is_own();
+        let may_sign = self.outbound_group.is_some() && self.is_own();
         may_sign.then(|| self.context.dkim.begin())?.map(Box::new)
     }
 
     /// The local addresses that forward the message.
     fn forwarders(&self) -> BTreeSet<&Address> {
-        self.elsewhere().filter_map(|(.., way)| way.by()).collect()
+        self.remote_addressees()
+            .filter_map(|(.., reason)| reason.local_address())
+            .collect()
     }
 
     /// Whom the outgoing part is charged to; `None` if nothing is outgoing.
@@ -104,67 +109,67 @@ impl Transaction {
         &self,
         date: InternalDate,
         signatures: &str,
-        rooms: &[QuotaCheck],
+        quotas: &[QuotaCheck],
     ) -> Result<Option<Outgoing>, Refusal> {
         let Some(originator) = self.originator() else {
             return Ok(None);
         };
-        let group = self.queueing.ok_or(Refusal::Later)?;
-        let knows_forwarding = self.context.store.outbound(group).knows_forwarding();
+        let group = self.outbound_group.ok_or(Refusal::TryLater)?;
+        let knows_forwarding = self.context.store.outbound(group).supports_forwarding();
         let (sender, stored_sender) = self.outgoing_sender(knows_forwarding).await?;
         let envelope = OutboundEnvelope {
             sender,
             dsn: self.dsn.clone(),
             is_utf8: self.origin.is_utf8(),
-            prefix: [signatures, self.junk_mark(), &self.outgoing_prefix(date)]
+            prefix: [signatures, self.junk_header(), &self.outgoing_prefix(date)]
                 .concat()
                 .into_bytes(),
             originator,
-            notices_to: self.notices_to(),
+            dsn_target: self.dsn_target(),
         };
         Ok(Some(Outgoing {
             group,
             envelope,
-            recipients: self.outgoing_recipients(rooms, knows_forwarding),
-            allowance: Some(self.allowance().await?),
+            recipients: self.outgoing_recipients(quotas, knows_forwarding),
+            allowance: Some(self.rate_limit().await?),
             stored_sender,
             has_alias_members: self.has_alias_members(),
         }))
     }
 
-    fn outgoing_recipients(&self, rooms: &[QuotaCheck], knows_forwarding: bool) -> Vec<OutgoingTo> {
+    fn outgoing_recipients(&self, quotas: &[QuotaCheck], knows_forwarding: bool) -> Vec<OutgoingTo> {
         // A copy that waits for quota may never arrive.
-        let with_room = self
+        let under_quota = self
             .accounts()
-            .zip(rooms)
-            .filter(|(_, room)| **room == QuotaCheck::Left);
-        let mut with_room = BTreeSet::from_iter(with_room.map(|((_, to), _)| to.account));
+            .zip(quotas)
+            .filter(|(_, quota)| **quota == QuotaCheck::Fits);
+        let mut under_quota = BTreeSet::from_iter(under_quota.map(|((_, to), _)| to.account));
         // Nobody reads a copy in Junk.
         let in_junk = self.screened().filter(|(.., verdict)| verdict.is_some_and(is_junk));
         for to in in_junk.filter_map(|(_, to, _)| to.account()) {
-            with_room.remove(&to.account);
+            under_quota.remove(&to.account);
         }
-        let has_copy = |to: &Destination| to.account().is_some_and(|to| with_room.contains(&to.account));
-        let to = |(taken, mailbox, way): (&AcceptedRecipient, &Mailbox, &RemoteReason)| {
-            let (dsn, forwarded) = match way {
-                RemoteReason::Named | RemoteReason::Returned(_) => (taken.passed_on(), None),
+        let has_copy = |to: &Destination| to.account().is_some_and(|to| under_quota.contains(&to.account));
+        let to = |(recipient, mailbox, reason): (&AcceptedRecipient, &Mailbox, &RemoteReason)| {
+            let (dsn, forwarded) = match reason {
+                RemoteReason::Named | RemoteReason::Returned(_) => (recipient.downstream_dsn(), None),
                 RemoteReason::Forwarded(_, through) => {
-                    let copy = match taken.destinations.iter().any(has_copy) {
+                    let copy = match recipient.destinations.iter().any(has_copy) {
                         true => LocalCopy::InMailbox,
                         false => LocalCopy::Missing,
                     };
                     let account = through.first().map(|by| by.account);
-                    (taken.forwarded_dsn(), Some(Forwarded { copy, account }))
+                    (recipient.forwarded_dsn(), Some(Forwarded { copy, account }))
                 }
             };
             OutgoingTo {
                 mailbox: mailbox.clone(),
                 dsn,
-                node: self.context.way_out.node_for(mailbox.host()),
+                node: self.context.relay_policy.node_for(mailbox.host()),
                 forwarded: forwarded.filter(|_| knows_forwarding),
             }
         };
-        let mut recipients = Vec::from_iter(self.elsewhere().map(to));
+        let mut recipients = Vec::from_iter(self.remote_addressees().map(to));
         // If an address is named twice the first entry counts, and that must not be the one with a copy.
         recipients.sort_by_key(|to| {
             to.forwarded
@@ -173,11 +178,11 @@ impl Transaction {
         recipients
     }
 
-    pub(super) fn notices_to(&self) -> DsnTarget {
+    pub(super) fn dsn_target(&self) -> DsnTarget {
         match (&self.sender, self.origin.relayer.is_some() || self.is_sender_confirmed) {
             (ReversePath::Null, _) => DsnTarget::Nobody,
-            (ReversePath::Mailbox(sender), true) => DsnTarget::Known(sender.clone()),
-            (ReversePath::Mailbox(sender), false) => DsnTarget::Unproven(sender.clone()),
+            (ReversePath::Mailbox(sender), true) => DsnTarget::Trusted(sender.clone()),
+            (ReversePath::Mailbox(sender), false) => DsnTarget::Unverified(sender.clone()),
         }
     }
 
@@ -189,14 +194,14 @@ impl Transaction {
         else {
             return Ok((self.sender.clone(), None));
         };
-        let rewritten = self.context.way_out.rewrite(sender, by.domain(), may_store);
-        rewritten.await.ok_or(Refusal::Later)
+        let rewritten = self.context.relay_policy.rewrite(sender, by.domain(), may_store);
+        rewritten.await.ok_or(Refusal::TryLater)
     }
 
     /// The header field that marks the message as Junk for the next site, if it is Junk for every remote addressee.
-    fn junk_mark(&self) -> &'static str {
-        let mut leaving = self.screened().filter(|(_, to, _)| to.account().is_none());
-        match leaving.all(|(.., verdict)| verdict.is_some_and(is_junk)) {
+    fn junk_header(&self) -> &'static str {
+        let mut remote = self.screened().filter(|(_, to, _)| to.account().is_none());
+        match remote.all(|(.., verdict)| verdict.is_some_and(is_junk)) {
             true => JUNK_FIELD,
             false => "",
         }
@@ -205,10 +210,10 @@ impl Transaction {
     /// The trace headers for remote recipients. Delivered-To detects loops. All remote recipients share one prefix and must not
     /// learn of each other, so the field is added only if one address forwards to all of them.
     fn outgoing_prefix(&self, date: InternalDate) -> String {
-        let mut ways = self.elsewhere().map(|(.., way)| way);
-        let delivered_to = match ways.next() {
+        let mut reasons = self.remote_addressees().map(|(.., reason)| reason);
+        let delivered_to = match reasons.next() {
             Some(RemoteReason::Forwarded(by, _))
-                if ways.all(|way| matches!(way, RemoteReason::Forwarded(other, _) if other == by)) =>
+                if reasons.all(|reason| matches!(reason, RemoteReason::Forwarded(other, _) if other == by)) =>
             {
                 delivered_to_field(by)
             }
@@ -221,18 +226,18 @@ impl Transaction {
         }
     }
 
-    async fn allowance(&self) -> Result<Allowance, Refusal> {
+    async fn rate_limit(&self) -> Result<Allowance, Refusal> {
         let own = match self.relayer() {
             Some(Relayer::Account(account, _)) => {
-                let outward = self.context.directory.outward(account, Read::Local).await;
-                outward.map_err(|_| Refusal::Later)?.allowance
+                let outward = self.context.directory.outbound_settings(account, Read::Local).await;
+                outward.map_err(|_| Refusal::TryLater)?.allowance
             }
             Some(Relayer::Host(_)) | None => None,
         };
-        let cluster_directory::Allowance { per_hour, per_day } = own.unwrap_or(self.context.way_out.allowance());
+        let cluster_directory::Allowance { per_hour, per_day } = own.unwrap_or(self.context.relay_policy.rate_limit());
         let named = self
-            .elsewhere()
-            .filter(|(.., way)| **way == RemoteReason::Named)
+            .remote_addressees()
+            .filter(|(.., reason)| **reason == RemoteReason::Named)
             .count();
         let cost = u32::try_from(named.max(1)).unwrap_or(u32::MAX);
         Ok(Allowance {
@@ -245,10 +250,10 @@ impl Transaction {
     /// Whether every recipient has forwarded this message before, as its Delivered-To fields say. If only some have, it goes on,
     /// since the others must get it: the count of Received fields ends that loop.
     pub(super) fn is_looping(&self, delivered_to: &[Address]) -> bool {
-        let has_forwarded = |destination: &Destination| matches!(destination, Destination::Elsewhere(_, RemoteReason::Forwarded(by, _)) if delivered_to.contains(by));
+        let has_forwarded = |destination: &Destination| matches!(destination, Destination::Remote(_, RemoteReason::Forwarded(by, _)) if delivered_to.contains(by));
         self.recipients
             .iter()
-            .all(|taken| taken.destinations.iter().any(has_forwarded))
+            .all(|recipient| recipient.destinations.iter().any(has_forwarded))
     }
 }
 

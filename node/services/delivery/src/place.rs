@@ -11,7 +11,7 @@ use super::outcome::{Failure, Outcome, StoredIn};
 /// The store's result for a message.
 pub(super) struct Placed {
     /// For the accounts, in their order; empty if the message has failed as a whole.
-    pub(super) here: Vec<Outcome>,
+    pub(super) local: Vec<Outcome>,
     /// For all other addressees.
     pub(super) others: Outcome,
     pub(super) open: Option<OpenDeliveries>,
@@ -32,27 +32,27 @@ pub(super) async fn place(
     let failure = match timeout_at(deadline, task).await {
         Ok(Ok(Ok(delivered))) => return placed(delivered),
         Ok(Ok(Err(error))) => Failure::Store(error),
-        Ok(Err(error)) => Failure::Store(StoreError::Broken(format!("the delivery ended: {error}"))),
-        Err(_) => Failure::Late,
+        Ok(Err(error)) => Failure::Store(StoreError::Inconsistent(format!("the delivery ended: {error}"))),
+        Err(_) => Failure::TimedOut,
     };
     Placed {
-        here: Vec::new(),
+        local: Vec::new(),
         others: Err(failure),
         open: None,
     }
 }
 
 fn placed(delivered: Deliveries) -> Placed {
-    let here = delivered.answers.into_iter();
+    let local = delivered.results.into_iter();
     Placed {
-        here: here
-            .map(|answer| answer.map(StoredIn::Here).map_err(Failure::Store))
+        local: local
+            .map(|answer| answer.map(StoredIn::Local).map_err(Failure::Store))
             .collect(),
         others: match delivered.outgoing {
             Some(Ok(enqueued)) => Ok(StoredIn::Outbound(enqueued)),
             Some(Err(error)) if error.rejection() == Some(Rejection::OverQuota) => Err(Failure::TooMuchHeld),
             Some(Err(error)) => Err(Failure::Store(error)),
-            None => Err(Failure::Late),
+            None => Err(Failure::TimedOut),
         },
         open: Some(delivered.open),
     }

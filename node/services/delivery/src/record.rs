@@ -27,20 +27,26 @@ pub(super) struct MessageInfo {
 
 impl Transaction {
     /// Logs the outcome for each addressee of a complete message, in order.
-    pub(super) fn record_settled(&self, facts: &MessageInfo, outcomes: &[Outcome]) {
-        for ((taken, destination, verdict), outcome) in self.screened().zip(outcomes) {
+    pub(super) fn record_settled(&self, info: &MessageInfo, outcomes: &[Outcome]) {
+        for ((recipient, destination, verdict), outcome) in self.screened().zip(outcomes) {
             let outcome = match outcome {
-                Ok(kept) => accepted_as(destination, kept, self.id),
-                Err(failure) => (self.origin.words)(failure.refusal()),
+                Ok(stored) => accepted_as(destination, stored, self.id),
+                Err(failure) => (self.origin.refusal_outcome)(failure.refusal()),
             };
-            self.record(facts, &taken.given, std::slice::from_ref(destination), outcome, verdict);
+            self.record(
+                info,
+                &recipient.given,
+                std::slice::from_ref(destination),
+                outcome,
+                verdict,
+            );
         }
     }
 
     /// Logs the outcome for one recipient at these destinations.
     pub(super) fn record(
         &self,
-        facts: &MessageInfo,
+        info: &MessageInfo,
         given: &ForwardPath,
         destinations: &[Destination],
         outcome: LoggedOutcome,
@@ -79,8 +85,8 @@ impl Transaction {
                     .filter_map(|to| Some(to.account()?.account.0))
                     .collect(),
             },
-            message_id: facts.message_id.clone(),
-            bytes: facts.bytes,
+            message_id: info.message_id.clone(),
+            bytes: info.bytes,
             screened: verdict.map(|verdict| verdict.summary.clone()),
             outcome,
         });
@@ -95,10 +101,10 @@ pub(super) fn text_of(sender: &ReversePath) -> String {
     }
 }
 
-fn accepted_as(destination: &Destination, kept: &StoredIn, own: DeliveryId) -> LoggedOutcome {
-    let first = kept.brought_before(own).map(|first| first.to_string());
-    match (destination, kept) {
-        (Destination::Account(to), StoredIn::Here(Accepted::Placed(placed))) => {
+fn accepted_as(destination: &Destination, stored: &StoredIn, own: DeliveryId) -> LoggedOutcome {
+    let first = stored.earlier_delivery(own).map(|first| first.to_string());
+    match (destination, stored) {
+        (Destination::Account(to), StoredIn::Local(Accepted::Placed(placed))) => {
             LoggedOutcome::placed(to.account, placed, first)
         }
         (Destination::Account(to), _) => LoggedOutcome::Accepted {
@@ -109,9 +115,9 @@ fn accepted_as(destination: &Destination, kept: &StoredIn, own: DeliveryId) -> L
             queued: true,
             first,
         },
-        (Destination::Elsewhere(to, _), _) => LoggedOutcome::Queued {
+        (Destination::Remote(to, _), _) => LoggedOutcome::Queued {
             to: to.to_string(),
-            held: matches!(kept, StoredIn::Outbound(Enqueued::Held(_))),
+            held: matches!(stored, StoredIn::Outbound(Enqueued::Held(_))),
             first,
         },
     }

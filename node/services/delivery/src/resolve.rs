@@ -9,7 +9,7 @@
 
 use std::collections::BTreeSet;
 
-use cluster_directory::{Forward, Forwarder, Read, Route, Unresolved};
+use cluster_directory::{Forward, Forwarder, Read, ResolveError, Route};
 use mail_model::{Address, ForwardPath, Host, Mailbox, ReversePath};
 use node_base::clock::now_ms;
 
@@ -21,7 +21,7 @@ pub(super) enum Destination {
     /// An account of this cluster.
     Account(cluster_directory::Recipient),
     /// An address at another site.
-    Elsewhere(Mailbox, RemoteReason),
+    Remote(Mailbox, RemoteReason),
 }
 
 /// Why a message goes to a remote address.
@@ -37,7 +37,7 @@ pub(super) enum RemoteReason {
 
 impl RemoteReason {
     /// The local address that forwards or returns the message.
-    pub(super) fn by(&self) -> Option<&Address> {
+    pub(super) fn local_address(&self) -> Option<&Address> {
         match self {
             Self::Named => None,
             Self::Forwarded(by, _) | Self::Returned(by) => Some(by),
@@ -49,33 +49,35 @@ impl Destination {
     pub(super) fn account(&self) -> Option<&cluster_directory::Recipient> {
         match self {
             Self::Account(account) => Some(account),
-            Self::Elsewhere(..) => None,
+            Self::Remote(..) => None,
         }
     }
 
     /// The local address that resolves to this destination.
-    pub(super) fn by(&self) -> Option<&Address> {
+    pub(super) fn local_address(&self) -> Option<&Address> {
         match self {
             Self::Account(account) => Some(&account.address),
-            Self::Elsewhere(_, way) => way.by(),
+            Self::Remote(_, reason) => reason.local_address(),
         }
     }
 
     /// The accounts that forward the message there.
-    pub(super) fn through(&self) -> &[Forwarder] {
+    pub(super) fn forwarders(&self) -> &[Forwarder] {
         match self {
-            Self::Account(cluster_directory::Recipient { through, .. })
-            | Self::Elsewhere(_, RemoteReason::Forwarded(_, through)) => through,
-            Self::Elsewhere(..) => &[],
+            Self::Account(cluster_directory::Recipient {
+                forwarders: through, ..
+            })
+            | Self::Remote(_, RemoteReason::Forwarded(_, through)) => through,
+            Self::Remote(..) => &[],
         }
     }
 }
 
 /// Whether one recipient's destinations include both accounts and a remote address that none of these accounts forwards to.
-pub(super) fn has_members_elsewhere(destinations: &[Destination]) -> bool {
+pub(super) fn has_remote_members(destinations: &[Destination]) -> bool {
     let accounts = BTreeSet::from_iter(destinations.iter().filter_map(|to| Some(to.account()?.account)));
     let is_member =
-        |to: &Destination| to.account().is_none() && !to.through().iter().any(|by| accounts.contains(&by.account));
+        |to: &Destination| to.account().is_none() && !to.forwarders().iter().any(|by| accounts.contains(&by.account));
     !accounts.is_empty() && destinations.iter().any(is_member)
 }
 
@@ -84,15 +86,17 @@ impl Transaction {
     pub(super) async fn resolve(&mut self, given: &ForwardPath) -> Result<Vec<Destination>, Refusal> {
         // One answer stands for all recipients, so a message that is going to be refused gets no others.
         let is_first = self.recipients.is_empty();
-        self.only_verifies &= !is_first;
-        if self.only_verifies {
+        self.is_verification_only &= !is_first;
+        if self.is_verification_only {
             return Err(Refusal::TooManyRecipients);
         }
         let ForwardPath::Mailbox(mailbox) = given else {
-            return self.along(self.context.directory.resolve_postmaster().await).await;
+            return self
+                .destinations_of(self.context.directory.resolve_postmaster().await)
+                .await;
         };
         let is_bounce = self.sender == ReversePath::Null;
-        if is_bounce && let Some(destinations) = self.way_back(mailbox).await? {
+        if is_bounce && let Some(destinations) = self.resolve_srs(mailbox).await? {
             return Ok(destinations);
         }
         let found = self
@@ -101,40 +105,43 @@ impl Transaction {
         if is_bounce || found != Err(Refusal::NoSuchRecipient) {
             return found;
         }
-        let destinations = self.way_back(mailbox).await?.ok_or(Refusal::NoSuchRecipient)?;
-        self.only_verifies = is_first;
+        let destinations = self.resolve_srs(mailbox).await?.ok_or(Refusal::NoSuchRecipient)?;
+        self.is_verification_only = is_first;
         is_first.then_some(destinations).ok_or(Refusal::TooManyRecipients)
     }
 
     /// Returns the destinations of `mailbox`. It may itself be remote only if `reason` is given.
-    async fn find(&self, mailbox: &Mailbox, way: Option<RemoteReason>) -> Result<Vec<Destination>, Refusal> {
+    async fn find(&self, mailbox: &Mailbox, reason: Option<RemoteReason>) -> Result<Vec<Destination>, Refusal> {
         let resolved = match mailbox.address() {
             Some(address) => self.context.directory.resolve(&address).await,
             // An address literal: the domain is none of ours.
-            None => Err(Unresolved::NoSuchDomain),
+            None => Err(ResolveError::NoSuchDomain),
         };
-        let (Err(Unresolved::NoSuchDomain), Some(way)) = (&resolved, way) else {
-            return self.along(resolved).await;
+        let (Err(ResolveError::NoSuchDomain), Some(reason)) = (&resolved, reason) else {
+            return self.destinations_of(resolved).await;
         };
-        if !self.is_way_out_open().await? {
-            return Err(Refusal::NoWayOut);
+        if !self.is_outbound_enabled().await? {
+            return Err(Refusal::OutboundDisabled);
         }
         match mailbox.host() {
-            Host::Domain(domain) if is_site(domain) => Ok(vec![Destination::Elsewhere(mailbox.clone(), way)]),
+            Host::Domain(domain) if is_site(domain) => Ok(vec![Destination::Remote(mailbox.clone(), reason)]),
             Host::Domain(_) | Host::Literal(_) => Err(Refusal::NoSuchSite),
         }
     }
 
-    async fn along(&self, route: Result<Route, Unresolved>) -> Result<Vec<Destination>, Refusal> {
-        let Route { accounts, elsewhere } = route.map_err(|error| refusal(&error))?;
-        if !elsewhere.is_empty() && !self.is_way_out_open().await? {
+    async fn destinations_of(&self, route: Result<Route, ResolveError>) -> Result<Vec<Destination>, Refusal> {
+        let Route {
+            accounts,
+            remote: elsewhere,
+        } = route.map_err(|error| refusal(&error))?;
+        if !elsewhere.is_empty() && !self.is_outbound_enabled().await? {
             tracing::warn!("a recipient is deferred: it leads to another site, and the cluster file has no [outbound]");
-            return Err(Refusal::Later);
+            return Err(Refusal::TryLater);
         }
         let forwarded = |to: Forward| {
-            Some(Destination::Elsewhere(
+            Some(Destination::Remote(
                 to.mailbox()?,
-                RemoteReason::Forwarded(to.by, to.through),
+                RemoteReason::Forwarded(to.local_address, to.forwarders),
             ))
         };
         let forwarded = elsewhere.into_iter().filter_map(forwarded);
@@ -146,18 +153,18 @@ impl Transaction {
     }
 
     /// Returns the destinations of the original sender of forwarded mail, if `recipient` is its SRS address.
-    async fn way_back(&self, recipient: &Mailbox) -> Result<Option<Vec<Destination>>, Refusal> {
-        if !srs::is_rewritten(recipient.local()) || !self.is_way_out_open().await? {
+    async fn resolve_srs(&self, recipient: &Mailbox) -> Result<Option<Vec<Destination>>, Refusal> {
+        if !srs::is_rewritten(recipient.local()) || !self.is_outbound_enabled().await? {
             return Ok(None);
         }
-        let keys = self.context.way_out.srs_keys().await.ok_or(Refusal::Later)?;
+        let keys = self.context.relay_policy.srs_keys().await.ok_or(Refusal::TryLater)?;
         let by = recipient
             .address()
             .and_then(|address| Address::of("srs", address.domain().clone()).ok());
-        let mut sender = keys.way_back(recipient, now_ms());
+        let mut sender = keys.reverse(recipient, now_ms());
         if let Some(token) = sender.as_ref().and_then(srs::token_in) {
             let stored = Box::pin(self.context.store.stored_sender(token)).await;
-            sender = stored.map_err(|_| Refusal::Later)?;
+            sender = stored.map_err(|_| Refusal::TryLater)?;
         }
         match sender.zip(by) {
             Some((sender, by)) => self.find(&sender, Some(RemoteReason::Returned(by))).await.map(Some),
@@ -165,21 +172,24 @@ impl Transaction {
         }
     }
 
-    async fn is_way_out_open(&self) -> Result<bool, Refusal> {
-        let is_open = self.context.way_out.is_open(&self.context.directory, Read::Fresh);
+    async fn is_outbound_enabled(&self) -> Result<bool, Refusal> {
+        let is_open = self
+            .context
+            .relay_policy
+            .is_enabled(&self.context.directory, Read::Fresh);
         is_open.await.map_err(|error| refusal(&error.into()))
     }
 }
 
-fn refusal(error: &Unresolved) -> Refusal {
+fn refusal(error: &ResolveError) -> Refusal {
     match error {
-        Unresolved::NoSuchUser => Refusal::NoSuchRecipient,
-        Unresolved::NoSuchDomain => Refusal::NotOurDomain,
-        Unresolved::Disabled => Refusal::RecipientDisabled,
-        Unresolved::NotReady => Refusal::Later,
-        Unresolved::TooMany | Unresolved::NoPostmaster | Unresolved::Unavailable(_) => {
+        ResolveError::NoSuchUser => Refusal::NoSuchRecipient,
+        ResolveError::NoSuchDomain => Refusal::NotOurDomain,
+        ResolveError::Disabled => Refusal::RecipientDisabled,
+        ResolveError::NotReady => Refusal::TryLater,
+        ResolveError::TooManyTargets | ResolveError::NoPostmaster | ResolveError::Unavailable(_) => {
             tracing::warn!(%error, "a recipient is deferred");
-            Refusal::Later
+            Refusal::TryLater
         }
     }
 }

@@ -5,11 +5,11 @@
 //! - Junk leaves for another site only if it can be neither kept here nor refused.
 //! - What a person's own list denies or calls Junk is never forwarded by that person's account.
 
-use net::peer::Peer;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
 use mail_model::GroupId;
+use net::peer::Peer;
 use screening::{ContentWriter, Disposition, Envelope, Finding, Recipient, Verdict, verdicts};
 
 use super::record::MessageInfo;
@@ -31,9 +31,9 @@ impl Transaction {
     /// The groups of the accounts that forward the message, and may get it in Junk instead.
     pub(super) fn groups_for_junk(&self) -> impl Iterator<Item = GroupId> {
         // Junk for a single address elsewhere is refused.
-        let is_single = self.accounts().next().is_none() && self.elsewhere().nth(1).is_none();
+        let is_single = self.accounts().next().is_none() && self.remote_addressees().nth(1).is_none();
         let may_get_junk = self.context.screening.has_steps() && !self.is_own() && !is_single;
-        let forwarders = self.addressees().flat_map(|(_, destination)| destination.through());
+        let forwarders = self.addressees().flat_map(|(_, destination)| destination.forwarders());
         forwarders.filter(move |_| may_get_junk).map(|by| by.group)
     }
 
@@ -43,19 +43,19 @@ impl Transaction {
             Peer::Ip(ip) => Some(ip.to_canonical()),
             Peer::Local => None,
         };
-        let is_strangers = |client| origin.relayer.is_none() && !self.context.screening.is_trusted_relay(client);
+        let is_untrusted = |client| origin.relayer.is_none() && !self.context.screening.is_trusted_relay(client);
         let recipient = |(_, destination): (_, &Destination)| {
             Some(Recipient {
                 // The message is the site's own if the client has named anybody elsewhere.
-                address: destination.by()?.clone(),
+                address: destination.local_address()?.clone(),
                 account: destination.account().map(|to| to.account),
-                through: destination.through().iter().map(|by| by.account).collect(),
+                through: destination.forwarders().iter().map(|by| by.account).collect(),
             })
         };
         Envelope {
             id: self.id_text.clone(),
             client,
-            is_direct: !origin.answers_each && client.is_some_and(is_strangers),
+            is_direct: !origin.answers_each && client.is_some_and(is_untrusted),
             client_name: None,
             hello: origin.hello.clone(),
             sender: self.sender.clone(),
@@ -66,7 +66,7 @@ impl Transaction {
     }
 
     /// Gives each addressee a verdict, and removes the refused recipients. Returns the refusal, if any, for each reply.
-    pub(super) async fn screen(&mut self, content: ContentWriter, facts: &MessageInfo) -> Vec<Option<Refusal>> {
+    pub(super) async fn screen(&mut self, content: ContentWriter, info: &MessageInfo) -> Vec<Option<Refusal>> {
         let findings = match self.findings(content).await {
             Ok(findings) => findings,
             Err(error) => {
@@ -74,28 +74,36 @@ impl Transaction {
                 vec![Finding::failure(&error)]
             }
         };
-        let shares = self.shares();
-        let mut all = shares.iter().flat_map(|share| verdicts(&findings, share.clone()));
+        let ranges = self.reply_ranges();
+        let mut all = ranges.iter().flat_map(|share| verdicts(&findings, share.clone()));
         let mut refusals = Vec::new();
-        for mut taken in std::mem::take(&mut self.recipients) {
-            taken.verdicts = all.by_ref().take(taken.destinations.len()).collect();
-            for verdict in &taken.verdicts {
-                metrics::counter!("holdfast_screened_total", "verdict" => verdict.fate.name()).increment(1);
+        for mut recipient in std::mem::take(&mut self.recipients) {
+            recipient.verdicts = all.by_ref().take(recipient.destinations.len()).collect();
+            for verdict in &recipient.verdicts {
+                metrics::counter!("holdfast_screened_total", "verdict" => verdict.disposition.name()).increment(1);
             }
             // Addressees who share an answer share their refusal.
-            let refusal = taken.verdicts.first().and_then(refusal);
+            let refusal = recipient.verdicts.first().and_then(refusal);
             refusals.push(refusal);
             let Some(refusal) = refusal else {
-                self.is_sender_confirmed &= !taken.verdicts.iter().any(is_junk);
-                taken.keep_junk_here();
-                self.recipients.push(taken);
+                self.is_sender_confirmed &= !recipient.verdicts.iter().any(is_junk);
+                recipient.keep_junk_here();
+                self.recipients.push(recipient);
                 continue;
             };
-            let words = (self.origin.words)(refusal);
-            self.record(facts, &taken.given, &taken.destinations, words, taken.verdicts.first());
+            let outcome = (self.origin.refusal_outcome)(refusal);
+            self.record(
+                info,
+                &recipient.given,
+                &recipient.destinations,
+                outcome,
+                recipient.verdicts.first(),
+            );
         }
-        refusals.truncate(shares.len());
-        self.queueing = self.queueing.filter(|_| self.elsewhere().next().is_some());
+        refusals.truncate(ranges.len());
+        self.outbound_group = self
+            .outbound_group
+            .filter(|_| self.remote_addressees().next().is_some());
         refusals
     }
 
@@ -115,8 +123,8 @@ impl Transaction {
     }
 
     /// Returns, for each reply, the index range of the addressees that it covers.
-    fn shares(&self) -> Vec<Range<usize>> {
-        let counts = self.recipients.iter().map(|taken| taken.destinations.len());
+    fn reply_ranges(&self) -> Vec<Range<usize>> {
+        let counts = self.recipients.iter().map(|recipient| recipient.destinations.len());
         let counts = match self.origin.answers_each {
             true => counts.collect(),
             false => vec![counts.sum()],
@@ -136,7 +144,7 @@ impl AcceptedRecipient {
             return;
         }
         for (destination, verdict) in self.destinations.iter_mut().zip(&self.verdicts) {
-            if let Some(forwarder) = unwilling_forwarder(destination, verdict) {
+            if let Some(forwarder) = rejecting_forwarder(destination, verdict) {
                 *destination = Destination::Account(forwarder);
             }
         }
@@ -152,25 +160,25 @@ impl AcceptedRecipient {
 }
 
 /// The account that would forward the message there, and whose own list does not want it.
-fn unwilling_forwarder(destination: &Destination, verdict: &Verdict) -> Option<cluster_directory::Recipient> {
-    let mut forwarders = destination.through().iter();
+fn rejecting_forwarder(destination: &Destination, verdict: &Verdict) -> Option<cluster_directory::Recipient> {
+    let mut forwarders = destination.forwarders().iter();
     let forwarder = forwarders.find(|by| Some(by.account) == verdict.unwanted_by)?;
     Some(cluster_directory::Recipient {
         account: forwarder.account,
         group: forwarder.group,
-        address: destination.by()?.clone(),
+        address: destination.local_address()?.clone(),
         detail: None,
         quota_bytes: None,
-        through: Vec::new(),
+        forwarders: Vec::new(),
     })
 }
 
 pub(super) fn is_junk(verdict: &Verdict) -> bool {
-    verdict.fate == Disposition::Junk
+    verdict.disposition == Disposition::Junk
 }
 
 fn refusal(verdict: &Verdict) -> Option<Refusal> {
-    match verdict.fate {
+    match verdict.disposition {
         Disposition::Inbox | Disposition::Junk => None,
         Disposition::Deferred => Some(Refusal::Unscreened),
         Disposition::Refused(ground) => Some(Refusal::Screened(ground)),

@@ -8,7 +8,7 @@ use std::net::IpAddr;
 
 use cluster_config::Network;
 use cluster_directory::limits::FOREIGN_FROM_BYTES_MAX;
-use cluster_directory::{Directory, NoteForeignFrom, Policy, Read, Unavailable};
+use cluster_directory::{Directory, Policy, Read, RecordForeignFrom, Unavailable};
 use mail_message::Author;
 use mail_model::{AccountId, Level, ReversePath};
 use node_base::clock::now_ms;
@@ -40,9 +40,9 @@ pub async fn check_sender(
         return Ok(());
     };
     let address = mailbox.address().ok_or(Refusal::SenderNotOwned)?;
-    let may = is_send_as_host(&directory.policy(Read::Local).await.map_err(later)?, peer)
-        || directory.may_send_as(account, &address).await.map_err(later)?
-        || is_send_as_host(&directory.policy(Read::Fresh).await.map_err(later)?, peer);
+    let may = is_send_as_host(&directory.policy(Read::Local).await.map_err(try_later)?, peer)
+        || directory.may_send_as(account, &address).await.map_err(try_later)?
+        || is_send_as_host(&directory.policy(Read::Fresh).await.map_err(try_later)?, peer);
     if may { Ok(()) } else { Err(Refusal::SenderNotOwned) }
 }
 
@@ -54,23 +54,23 @@ pub(super) async fn check_authors(
     peer: IpAddr,
     authors: Vec<Author>,
 ) -> Result<(), Refusal> {
-    let local = directory.policy(Read::Local).await.map_err(later)?;
+    let local = directory.policy(Read::Local).await.map_err(try_later)?;
     if is_send_as_host(&local, peer) {
         return Ok(());
     }
     let (mut from, policy) = match first_foreign(directory, account, authors).await {
         Ok(Some((from, policy))) if !is_send_as_host(&policy, peer) => (from, policy),
-        Err(error) if local.refuses_foreign_from => return Err(later(error)),
+        Err(error) if local.refuses_foreign_from => return Err(try_later(error)),
         Ok(_) | Err(_) => return Ok(()),
     };
     from.truncate(from.floor_char_boundary(FOREIGN_FROM_BYTES_MAX));
-    let command = NoteForeignFrom {
+    let command = RecordForeignFrom {
         account,
         from,
         peer: peer.to_string(),
     };
-    let noting = tokio::spawn(note(directory.clone(), command));
-    if let Ok(Ok(Err(error))) = timeout(FOREIGN_FROM_NOTED_WITHIN, noting).await {
+    let recording = tokio::spawn(record_foreign_from(directory.clone(), command));
+    if let Ok(Ok(Err(error))) = timeout(FOREIGN_FROM_NOTED_WITHIN, recording).await {
         tracing::debug!(%account, %error, "failed to record a foreign From field");
     }
     if policy.refuses_foreign_from {
@@ -97,19 +97,19 @@ async fn first_foreign(
     Ok(None)
 }
 
-async fn note(directory: Directory, command: NoteForeignFrom) -> anyhow::Result<()> {
+async fn record_foreign_from(directory: Directory, command: RecordForeignFrom) -> anyhow::Result<()> {
     if directory.level(Read::Local).await? >= Level::ACCOUNT_RULES {
-        let sending = directory.sending(command.account, Read::Local).await?;
-        if sending.takes_note(&command.from, now_ms()) {
+        let sending = directory.send_as_state(command.account, Read::Local).await?;
+        if sending.should_record(&command.from, now_ms()) {
             directory.change(command).await?;
         }
     }
     Ok(())
 }
 
-fn later(error: Unavailable) -> Refusal {
+fn try_later(error: Unavailable) -> Refusal {
     tracing::warn!(%error, "failed to check the sender address");
-    Refusal::Later
+    Refusal::TryLater
 }
 
 #[cfg(test)]
@@ -122,9 +122,9 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn without_a_leader_a_foreign_from_is_never_refused_for_good() {
+    async fn foreign_from_is_not_refused_permanently_without_a_leader() {
         for (refuses, peer, with_leader, without) in [
-            (true, [192, 0, 2, 7], Err(Refusal::FromNotOwned), Err(Refusal::Later)),
+            (true, [192, 0, 2, 7], Err(Refusal::FromNotOwned), Err(Refusal::TryLater)),
             (true, [10, 1, 2, 3], Ok(()), Ok(())),
             (false, [192, 0, 2, 7], Ok(()), Ok(())),
         ] {

@@ -3,10 +3,10 @@
 //!
 //! | sender | becomes |
 //! |---|---|
-//! | `ann@a.org` | `SRS0=HASH=DAY=a.org=ann@ours` |
+//! | `ann@a.org` | `SRS0=HASH_BYTES=DAY=a.org=ann@ours` |
 //! | `SRS0=rest@b.org` | `SRS1=HASHDAY=b.org==rest@ours`, which leads back to `b.org` |
 //! | `SRS1=hash=b.org==rest@c.org` | the same |
-//! | any for which that has over 64 octets before the `@` | `SRS0=HASH=DAY=short=TOKEN@ours`; a mail group stores the sender |
+//! | any for which that has over 64 octets before the `@` | `SRS0=HASH_BYTES=DAY=short=TOKEN@ours`; a mail group stores the sender |
 //!
 //! Invariants
 //! - Only an address that this cluster made in the last [`SRS_DAYS`] leads anywhere. The hash covers all of it, our domain too.
@@ -39,7 +39,7 @@ pub(super) struct SrsKeys {
 
 /// Whether a local part looks like a rewritten one.
 pub(super) fn is_rewritten(local: &str) -> bool {
-    behind("SRS0", local).or(behind("SRS1", local)).is_some()
+    strip_tag("SRS0", local).or(strip_tag("SRS1", local)).is_some()
 }
 
 /// Whether every server takes the local part of this address, with its quotes if it needs them.
@@ -51,14 +51,14 @@ pub(super) fn is_short_enough(address: &Mailbox) -> bool {
 }
 
 /// The token, if `original` was decoded from a short address.
-pub(super) fn token_in(way_back: &Mailbox) -> Option<SenderToken> {
-    let is_short = matches!(way_back.host(), Host::Domain(domain) if domain.as_str() == SHORT);
-    let number = u128::from_str_radix(way_back.local(), 16).ok().filter(|_| is_short)?;
+pub(super) fn token_in(original: &Mailbox) -> Option<SenderToken> {
+    let is_short = matches!(original.host(), Host::Domain(domain) if domain.as_str() == SHORT);
+    let number = u128::from_str_radix(original.local(), 16).ok().filter(|_| is_short)?;
     Some(SenderToken(number.to_be_bytes()))
 }
 
 /// Returns the text after a tag, including its separator.
-fn behind<'a>(tag: &str, local: &'a str) -> Option<&'a str> {
+fn strip_tag<'a>(tag: &str, local: &'a str) -> Option<&'a str> {
     let (found, rest) = local.split_at_checked(tag.len())?;
     (found.eq_ignore_ascii_case(tag) && rest.starts_with(['=', '+', '-'])).then_some(rest)
 }
@@ -75,18 +75,18 @@ impl SrsKeys {
         let Host::Domain(theirs) = sender.host() else {
             return None;
         };
-        let (day, local) = (stamp(now_ms / DAY_MS), sender.local());
-        let hash = |tag, way_back: &str| hash(&self.keys[0], tag, &day, way_back, ours);
-        let to_first_hop = match (behind("SRS0", local), behind("SRS1", local)) {
+        let (day, local) = (day_stamp(now_ms / DAY_MS), sender.local());
+        let hash = |tag, original: &str| hash(&self.keys[0], tag, &day, original, ours);
+        let to_first_hop = match (strip_tag("SRS0", local), strip_tag("SRS1", local)) {
             (Some(rest), _) => Some(format!("{theirs}={rest}")),
-            (_, Some(rest)) => rest[1..].split_once('=').map(|(_, way_back)| way_back.to_owned()),
+            (_, Some(rest)) => rest[1..].split_once('=').map(|(_, original)| original.to_owned()),
             _ => None,
         };
-        let local = match to_first_hop.filter(|way_back| target("SRS0", way_back).is_some()) {
-            Some(way_back) => format!("SRS1={}{day}={way_back}", hash("SRS1", &way_back)),
+        let local = match to_first_hop.filter(|original| target("SRS0", original).is_some()) {
+            Some(original) => format!("SRS1={}{day}={original}", hash("SRS1", &original)),
             None => {
-                let way_back = format!("{theirs}={local}");
-                format!("SRS0={}={day}={way_back}", hash("SRS0", &way_back))
+                let original = format!("{theirs}={local}");
+                format!("SRS0={}={day}={original}", hash("SRS0", &original))
             }
         };
         Mailbox::new(local, Host::Domain(ours.clone()))
@@ -105,25 +105,26 @@ impl SrsKeys {
     }
 
     /// Returns the address that a bounce to `address` goes to. `None` unless this cluster created `address` recently.
-    pub(super) fn way_back(&self, address: &Mailbox, now_ms: u64) -> Option<Mailbox> {
+    pub(super) fn reverse(&self, address: &Mailbox, now_ms: u64) -> Option<Mailbox> {
         let Host::Domain(ours) = address.host() else {
             return None;
         };
-        let (tag, signed, day, way_back, prefix) = match behind("SRS0", address.local()) {
+        let (tag, signed, day, original, prefix) = match strip_tag("SRS0", address.local()) {
             Some(rest) => {
                 let (signed, rest) = rest[1..].split_once('=')?;
-                let (day, way_back) = rest.split_once('=')?;
-                ("SRS0", signed, day, way_back, "")
+                let (day, original) = rest.split_once('=')?;
+                ("SRS0", signed, day, original, "")
             }
             None => {
-                let (both, way_back) = behind("SRS1", address.local())?[1..].split_once('=')?;
+                let (both, original) = strip_tag("SRS1", address.local())?[1..].split_once('=')?;
                 let (signed, day) = both.split_at_checked(HASH_LEN)?;
-                ("SRS1", signed, day, way_back, "SRS0")
+                ("SRS1", signed, day, original, "SRS0")
             }
         };
         let today = now_ms / DAY_MS;
         // The clock of another node may be past midnight already.
-        let made_on = (today.saturating_sub(SRS_DAYS)..=today + 1).find(|at| stamp(*at).eq_ignore_ascii_case(day))?;
+        let made_on =
+            (today.saturating_sub(SRS_DAYS)..=today + 1).find(|at| day_stamp(*at).eq_ignore_ascii_case(day))?;
         // A removed node knows the former keys.
         let usable = if made_on <= self.made_ms / DAY_MS {
             self.keys.len()
@@ -132,19 +133,19 @@ impl SrsKeys {
         };
         let signed = signed.to_ascii_lowercase();
         let fits =
-            |key| verify_slices_are_equal(hash(key, tag, day, way_back, ours).as_bytes(), signed.as_bytes()).is_ok();
-        self.keys[..usable].iter().any(fits).then(|| target(prefix, way_back))?
+            |key| verify_slices_are_equal(hash(key, tag, day, original, ours).as_bytes(), signed.as_bytes()).is_ok();
+        self.keys[..usable].iter().any(fits).then(|| target(prefix, original))?
     }
 }
 
 /// The mailbox that `domain=local` stands for, with a prefix before its local part.
-fn target(prefix: &str, way_back: &str) -> Option<Mailbox> {
-    let (domain, local) = way_back.split_once('=')?;
+fn target(prefix: &str, original: &str) -> Option<Mailbox> {
+    let (domain, local) = original.split_once('=')?;
     Mailbox::new(format!("{prefix}{local}"), Host::Domain(Domain::new(domain).ok()?))
 }
 
 /// A day since 1970 as two letters. They repeat after 1,024 days.
-fn stamp(day: u64) -> String {
+fn day_stamp(day: u64) -> String {
     [day >> 5, day].map(letter).iter().collect()
 }
 
@@ -152,9 +153,9 @@ fn letter(bits: u64) -> char {
     char::from(BASE32[(bits % 32) as usize])
 }
 
-fn hash(key: &[u8; KEY_LEN], tag: &str, day: &str, way_back: &str, ours: &Domain) -> String {
+fn hash(key: &[u8; KEY_LEN], tag: &str, day: &str, original: &str, ours: &Domain) -> String {
     // No part has a control character.
-    let text = [tag, day, way_back, ours.as_str()].join("\0").to_ascii_lowercase();
+    let text = [tag, day, original, ours.as_str()].join("\0").to_ascii_lowercase();
     let hash = blake3::keyed_hash(key, text.as_bytes());
     hash.as_bytes()[..HASH_LEN]
         .iter()
@@ -184,7 +185,7 @@ mod tests {
     }
 
     fn back(keys: &SrsKeys, address: &str, now_ms: u64) -> Option<String> {
-        keys.way_back(&mailbox(address), now_ms).map(|to| to.to_string())
+        keys.reverse(&mailbox(address), now_ms).map(|to| to.to_string())
     }
 
     #[test]
@@ -218,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_that_is_changed_or_old_leads_nowhere() {
+    fn modified_or_expired_address_is_rejected() {
         let keys = keys(&[1], 0);
         for sender in ["ann@a.org", "SRS0=h=t=a.org=ann@b.org"] {
             let address = rewritten(&keys, sender, NOW);
@@ -238,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn a_former_key_counts_only_for_addresses_of_its_time() {
+    fn former_key_is_valid_only_for_addresses_made_before_rotation() {
         let (former, present) = (keys(&[1], 0), keys(&[2, 1], NOW));
         let later = NOW + 2 * DAY_MS;
         assert!(back(&present, &rewritten(&former, "ann@a.org", NOW), later).is_some());

@@ -4,14 +4,14 @@
 //! Invariant: a duplicate is recognized by the bytes that the client sent (DESIGN M14), because our Date and Message-ID differ
 //! with each attempt.
 
-use mail_message::{Additions, Author, Completion, HeaderTooLarge};
+use mail_message::{Author, DefaultFields, HeaderTooLarge, MessageRewriter};
 use mail_model::ReversePath;
 
 use super::{Refusal, Transaction};
 
 /// A submitted message on its way.
 pub(super) struct Submission {
-    completion: Completion,
+    completion: MessageRewriter,
     sent: blake3::Hasher,
 }
 
@@ -31,15 +31,15 @@ impl Submission {
             id_text,
             ..
         } = transaction;
-        let additions = Additions {
+        let additions = DefaultFields {
             date: context.zone.now(),
             message_id: format!("<{id_text}@{}>", context.settings.host),
             from: matches!(sender, ReversePath::Mailbox(_)).then(|| sender.to_string()),
         };
         Self {
             completion: match may_be_signed {
-                true => Completion::for_signing(additions),
-                false => Completion::new(additions),
+                true => MessageRewriter::for_signing(additions),
+                false => MessageRewriter::new(additions),
             },
             sent: blake3::Hasher::new(),
         }
@@ -54,7 +54,7 @@ impl Submission {
     }
 
     pub(super) fn held_bytes(&self) -> u64 {
-        self.completion.held_bytes() as u64
+        self.completion.buffered_bytes() as u64
     }
 
     pub(super) fn finish(self) -> Result<Submitted, Refusal> {

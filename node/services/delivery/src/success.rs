@@ -8,9 +8,9 @@
 //!
 //! Invariant: the DSN is stored before the `250`. A resent message produces the same DSN, which is stored once.
 
-use mail_message::{Notice, NoticeAction, ReportedRecipient};
+use mail_message::{Dsn, DsnAction, ReportedRecipient};
 use mail_model::{MessageDsn, Notify, RecipientDsn, StatusCode, typed_address};
-use mailstore::front::{Accepted, OwnMessage};
+use mailstore::front::{Accepted, GeneratedMessage};
 use mailstore::record::RequestedDsn;
 use mailstore::{DeliveryId, DeliveryKey};
 use tokio::time::{Instant, timeout_at};
@@ -30,12 +30,12 @@ impl AcceptedRecipient {
     fn is_expanded(&self) -> bool {
         !matches!(
             self.destinations[..],
-            [Destination::Account(_) | Destination::Elsewhere(_, RemoteReason::Named)]
+            [Destination::Account(_) | Destination::Remote(_, RemoteReason::Named)]
         )
     }
 
     /// The parameters with which the message goes on to one of its destinations.
-    pub(super) fn passed_on(&self) -> RecipientDsn {
+    pub(super) fn downstream_dsn(&self) -> RecipientDsn {
         let mut dsn = self.dsn.clone();
         if self.is_expanded() {
             dsn.notify = dsn.notify.map(|notify| Notify {
@@ -51,7 +51,7 @@ impl AcceptedRecipient {
         let (kind, address) = typed_address(&self.given.to_string());
         let escaped = address.matches(['+', '=', ' ']).count();
         let own = Some(format!("{kind};{address}")).filter(|own| own.len() + 2 * escaped <= ORCPT_BYTES_MAX);
-        let dsn = self.passed_on();
+        let dsn = self.downstream_dsn();
         RecipientDsn {
             original: dsn.original.or(own),
             ..dsn
@@ -62,16 +62,22 @@ impl AcceptedRecipient {
 impl Transaction {
     /// Returns the DSN parameters that a queued delivery to an account of `recipient` must store, if any. The queue trusts the
     /// sender of a delivery that has them.
-    pub(super) fn asked(&self, taken: &AcceptedRecipient) -> Option<RequestedDsn> {
-        let has_any = self.dsn != MessageDsn::default() || taken.dsn != RecipientDsn::default();
+    pub(super) fn requested_dsn(&self, recipient: &AcceptedRecipient) -> Option<RequestedDsn> {
+        let has_any = self.dsn != MessageDsn::default() || recipient.dsn != RecipientDsn::default();
         (has_any || self.is_sender_confirmed).then(|| RequestedDsn {
             message: self.dsn.clone(),
-            recipient: taken.passed_on(),
+            recipient: recipient.downstream_dsn(),
         })
     }
 
     /// Sends the success DSNs that are due now. The message is accepted even if that fails.
-    pub(super) async fn confirm(&self, outcomes: &[Outcome], answers: &[Answer], beginning: &[u8], deadline: Instant) {
+    pub(super) async fn send_success_dsns(
+        &self,
+        outcomes: &[Outcome],
+        answers: &[Answer],
+        beginning: &[u8],
+        deadline: Instant,
+    ) {
         // Clients that are offered DSN get one answer for all.
         let id = match answers {
             [Answer::Delivered(id) | Answer::DeliveredBefore(id) | Answer::Queued(id)] => *id,
@@ -79,24 +85,24 @@ impl Transaction {
         };
         let (mut delivered, mut expanded) = (Vec::new(), Vec::new());
         let mut left = outcomes;
-        for taken in &self.recipients {
-            let Some((own, others)) = left.split_at_checked(taken.destinations.len()) else {
+        for recipient in &self.recipients {
+            let Some((own, others)) = left.split_at_checked(recipient.destinations.len()) else {
                 break;
             };
             left = others;
             match own {
-                _ if !taken.dsn.wanted().success => {}
-                _ if taken.is_expanded() => expanded.push(taken),
-                [Ok(StoredIn::Here(Accepted::Placed(_)))] => delivered.push(taken),
+                _ if !recipient.dsn.effective_notify().success => {}
+                _ if recipient.is_expanded() => expanded.push(recipient),
+                [Ok(StoredIn::Local(Accepted::Placed(_)))] => delivered.push(recipient),
                 _ => {}
             }
         }
-        let notices = [(NoticeAction::Delivered, delivered), (NoticeAction::Expanded, expanded)];
-        for (action, recipients) in notices {
+        let dsns = [(DsnAction::Delivered, delivered), (DsnAction::Expanded, expanded)];
+        for (action, recipients) in dsns {
             if recipients.is_empty() {
                 continue;
             }
-            match timeout_at(deadline, self.send_success_notice(id, action, &recipients, beginning)).await {
+            match timeout_at(deadline, self.send_success_dsn(id, action, &recipients, beginning)).await {
                 Ok(Ok(())) => {}
                 Ok(Err(error)) => {
                     tracing::warn!(id = self.id_text, %error, "failed to send the success DSN, it is dropped")
@@ -106,41 +112,44 @@ impl Transaction {
         }
     }
 
-    async fn send_success_notice(
+    async fn send_success_dsn(
         &self,
         id: DeliveryId,
-        action: NoticeAction,
+        action: DsnAction,
         recipients: &[&AcceptedRecipient],
         beginning: &[u8],
     ) -> Result<(), NotifyError> {
         let notifier = Notifier::new(&self.context);
         let here = self.accounts().map(|(_, account)| account.group).next();
-        let (Some(readers), Some(group)) = (notifier.sender(&self.notices_to()).await?, self.queueing.or(here)) else {
+        let (Some(dsn_recipients), Some(group)) = (
+            notifier.resolve_sender(&self.dsn_target()).await?,
+            self.outbound_group.or(here),
+        ) else {
             return Ok(());
         };
-        let addresses: Vec<_> = recipients.iter().map(|taken| taken.given.to_string()).collect();
+        let addresses: Vec<_> = recipients.iter().map(|recipient| recipient.given.to_string()).collect();
         let reported = recipients
             .iter()
             .zip(&addresses)
-            .map(|(taken, address)| ReportedRecipient {
+            .map(|(recipient, address)| ReportedRecipient {
                 address,
-                original: taken.dsn.original.as_deref(),
+                original: recipient.dsn.original.as_deref(),
                 has_copy: false,
                 status: SUCCESS,
-                words: "",
+                reason: "",
                 is_reply: false,
                 remote: None,
             });
-        let mark = if action == NoticeAction::Delivered {
+        let mark = if action == DsnAction::Delivered {
             "delivered"
         } else {
             "expanded"
         };
         let date = self.context.zone.now();
-        let notice = Notice {
+        let notice = Dsn {
             host: self.context.settings.host.as_str(),
             id: &id.to_string(),
-            mark,
+            id_suffix: mark,
             to: &text_of(&self.sender),
             dsn: &self.dsn,
             arrived: date,
@@ -152,6 +161,8 @@ impl Transaction {
         let bytes = &notice.message(beginning);
         let hash = blake3::derive_key(mark, &id.0);
         let key = DeliveryKey(std::array::from_fn(|at| hash[at]));
-        notifier.send(&readers, &OwnMessage { bytes, date, key }, group).await
+        notifier
+            .send(&dsn_recipients, &GeneratedMessage { bytes, date, key }, group)
+            .await
     }
 }

@@ -1,6 +1,5 @@
 //! A mail transaction: the steps for one message, from an accepted sender to the last reply.
 
-use net::peer::Peer;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -9,16 +8,17 @@ use mail_model::{AccountId, ForwardPath, GroupId, Level, MessageDsn, RecipientDs
 use mailstore::DeliveryId;
 use mailstore::front::{BodyWriter, DeliverRecipient, Delivery};
 use mailstore::limits::OUTBOUND_RECIPIENTS_MAX;
+use net::peer::Peer;
 use node_base::clock::now_ms;
 use screening::{Disposition, Pending, Verdict};
 use tokio::time::{Instant, timeout_at};
 
-use super::check::{QuotaCheck, rooms};
 use super::limits::{ACCOUNTS_MAX, STORED_WITHIN};
 use super::outcome::{Failure, Outcome};
 use super::place::place;
+use super::quota::{QuotaCheck, check_quotas};
 use super::record::{MessageInfo, text_of};
-use super::resolve::{Destination, has_members_elsewhere};
+use super::resolve::{Destination, has_remote_members};
 use super::sender::check_authors;
 use super::submission::Submission;
 use super::{Answer, Message, OpenDeliveries, Refusal, Relayer};
@@ -44,7 +44,7 @@ pub struct Origin {
     /// groups may be queued.
     pub answers_each: bool,
     /// Maps a refusal to the protocol's reply, in the form of the delivery log.
-    pub words: fn(Refusal) -> delivery_log::LoggedOutcome,
+    pub refusal_outcome: fn(Refusal) -> delivery_log::LoggedOutcome,
 }
 
 impl Origin {
@@ -68,7 +68,7 @@ pub struct Transaction {
     pub(super) declared_bytes: Option<u64>,
     pub(super) recipients: Vec<AcceptedRecipient>,
     /// The group that queues the message for other sites, once that has begun.
-    pub(super) queueing: Option<GroupId>,
+    pub(super) outbound_group: Option<GroupId>,
     /// The checks of an unauthenticated client, which run while the message arrives.
     pub(super) checks: Pending,
     /// The name that these checks have confirmed for the host.
@@ -81,9 +81,9 @@ pub struct Transaction {
     /// quota.
     knows_forwarders: bool,
     /// Its one recipient is an SRS address, and it is no bounce.
-    pub(super) only_verifies: bool,
+    pub(super) is_verification_only: bool,
     /// Groups that did not report their accounts' quotas in time.
-    mute: BTreeSet<GroupId>,
+    unresponsive_groups: BTreeSet<GroupId>,
 }
 
 /// A recipient that was accepted.
@@ -138,14 +138,14 @@ impl Transaction {
             dsn,
             declared_bytes,
             recipients: Vec::new(),
-            queueing: None,
+            outbound_group: None,
             checks: Pending::default(),
             client_name: None,
             is_sender_confirmed: false,
             has_full_members: false,
             knows_forwarders: false,
-            only_verifies: false,
-            mute: BTreeSet::new(),
+            is_verification_only: false,
+            unresponsive_groups: BTreeSet::new(),
         }
     }
 
@@ -153,7 +153,7 @@ impl Transaction {
     ///
     /// # Errors
     /// Why the recipient is refused. The other recipients are unaffected.
-    pub async fn take(&mut self, given: ForwardPath, dsn: RecipientDsn) -> Result<(), Refusal> {
+    pub async fn add_recipient(&mut self, given: ForwardPath, dsn: RecipientDsn) -> Result<(), Refusal> {
         let (admitted, destinations) = match self.resolve(&given).await {
             Ok(destinations) => (self.admit(&destinations).await, destinations),
             Err(refusal) => (Err(refusal), Vec::new()),
@@ -169,7 +169,7 @@ impl Transaction {
                 &MessageInfo::default(),
                 &given,
                 &destinations,
-                (self.origin.words)(refusal),
+                (self.origin.refusal_outcome)(refusal),
                 None,
             ),
         }
@@ -179,27 +179,27 @@ impl Transaction {
     async fn admit(&mut self, destinations: &[Destination]) -> Result<(), Refusal> {
         let accounts: Vec<_> = destinations.iter().filter_map(Destination::account).cloned().collect();
         if self.accounts().count() + accounts.len() > ACCOUNTS_MAX
-            || self.elsewhere().count() + destinations.len() - accounts.len() > OUTBOUND_RECIPIENTS_MAX
+            || self.remote_addressees().count() + destinations.len() - accounts.len() > OUTBOUND_RECIPIENTS_MAX
         {
             return Err(Refusal::TooManyRecipients);
         }
         // Without a declared size, assume one byte.
         let bytes = self.declared_bytes.unwrap_or(1);
-        let rooms = rooms(&self.context.store, &accounts, bytes, &mut self.mute).await;
-        let has_others = has_members_elsewhere(destinations);
+        let quotas = check_quotas(&self.context.store, &accounts, bytes, &mut self.unresponsive_groups).await;
+        let has_others = has_remote_members(destinations);
         // Screening may turn an account that only forwards into one that gets the message in Junk.
-        self.knows_forwarders |= destinations.iter().any(|to| !to.through().is_empty());
+        self.knows_forwarders |= destinations.iter().any(|to| !to.forwarders().is_empty());
         if has_others && !self.knows_forwarders {
             let level = self.context.directory.level(Read::Local).await;
             self.knows_forwarders = level.is_ok_and(|level| level >= Level::FORWARDING);
         }
         // Remote members of an alias and those under quota get the mail at once. For the others it is queued until they have
         // space.
-        if rooms.is_empty() || rooms.contains(&QuotaCheck::Left) || has_others && self.knows_forwarders {
-            self.has_full_members |= rooms.iter().any(|room| *room != QuotaCheck::Left);
+        if quotas.is_empty() || quotas.contains(&QuotaCheck::Fits) || has_others && self.knows_forwarders {
+            self.has_full_members |= quotas.iter().any(|quota| *quota != QuotaCheck::Fits);
             return Ok(());
         }
-        Err(match rooms.contains(&QuotaCheck::Full) {
+        Err(match quotas.contains(&QuotaCheck::Full) {
             true => Refusal::Full,
             false => Refusal::TooLarge,
         })
@@ -211,40 +211,51 @@ impl Transaction {
             && self
                 .recipients
                 .iter()
-                .any(|taken| has_members_elsewhere(&taken.destinations))
+                .any(|recipient| has_remote_members(&recipient.destinations))
     }
 
     /// Everybody who gets the message, once for each recipient that leads there.
     pub(super) fn addressees(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Destination)> {
-        let taken = self.recipients.iter();
-        taken.flat_map(|taken| taken.destinations.iter().map(move |destination| (taken, destination)))
+        let recipient = self.recipients.iter();
+        recipient.flat_map(|recipient| {
+            recipient
+                .destinations
+                .iter()
+                .map(move |destination| (recipient, destination))
+        })
     }
 
     /// The same, each with the verdict of screening if there is one.
     pub(super) fn screened(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Destination, Option<&Verdict>)> {
-        self.recipients.iter().flat_map(|taken| {
-            let destinations = taken.destinations.iter().enumerate();
-            destinations.map(move |(at, destination)| (taken, destination, taken.verdicts.get(at)))
+        self.recipients.iter().flat_map(|recipient| {
+            let destinations = recipient.destinations.iter().enumerate();
+            destinations.map(move |(at, destination)| (recipient, destination, recipient.verdicts.get(at)))
         })
     }
 
     /// The addressees that are local accounts.
     pub(super) fn accounts(&self) -> impl Iterator<Item = (&AcceptedRecipient, &cluster_directory::Recipient)> {
         self.addressees()
-            .filter_map(|(taken, destination)| Some((taken, destination.account()?)))
+            .filter_map(|(recipient, destination)| Some((recipient, destination.account()?)))
     }
 
     /// Starts receiving the message. No further recipients can be added.
     pub async fn start_message(&mut self) -> Message {
-        self.queueing = self.queueing_group().await;
-        let groups = self.accounts().map(|(_, account)| account.group).chain(self.queueing);
+        self.outbound_group = self.queueing_group().await;
+        let groups = self
+            .accounts()
+            .map(|(_, account)| account.group)
+            .chain(self.outbound_group);
         let groups = groups.chain(self.groups_for_junk());
         let writer = self.context.store.body_writer(groups).with_utf8(self.origin.is_utf8());
         let signing = self.begin_signing();
         let submission = self
             .is_own()
             .then(|| Box::new(Submission::new(self, signing.is_some())));
-        let wants_success = self.recipients.iter().any(|taken| taken.dsn.wanted().success);
+        let wants_success = self
+            .recipients
+            .iter()
+            .any(|recipient| recipient.dsn.effective_notify().success);
         let mut message = Message::new(writer, submission, self.origin.relayer.is_some(), wants_success);
         message.signing = signing;
         message.content = self.begin_screening();
@@ -253,11 +264,11 @@ impl Transaction {
     }
 
     /// Logs that the message was refused for its format with the reply `outcome`, and aborts it.
-    pub fn refuse(self, mut message: Option<Message>, words: &delivery_log::LoggedOutcome) {
+    pub fn refuse(self, mut message: Option<Message>, outcome: &delivery_log::LoggedOutcome) {
         let message_id = message.as_mut().and_then(Message::message_id);
-        let facts = MessageInfo { message_id, bytes: 0 };
-        for taken in &self.recipients {
-            self.record(&facts, &taken.given, &taken.destinations, words.clone(), None);
+        let info = MessageInfo { message_id, bytes: 0 };
+        for recipient in &self.recipients {
+            self.record(&info, &recipient.given, &recipient.destinations, outcome.clone(), None);
         }
         if let Some(message) = message {
             message.abort();
@@ -266,7 +277,7 @@ impl Transaction {
 
     /// Delivers the complete message of `bytes` bytes.
     pub async fn deliver(mut self, mut message: Message, bytes: u64) -> Delivered {
-        if self.only_verifies {
+        if self.is_verification_only {
             return self.refuse_message(message, Refusal::OnlyBounces);
         }
         Box::pin(message.flush()).await;
@@ -290,7 +301,7 @@ impl Transaction {
         let deadline = Instant::now() + STORED_WITHIN;
         if message.is_submitted() {
             let checked = Box::pin(timeout_at(deadline, self.end_submission(&mut message)));
-            if let Err(refusal) = checked.await.unwrap_or(Err(Refusal::Later)) {
+            if let Err(refusal) = checked.await.unwrap_or(Err(Refusal::TryLater)) {
                 return self.refuse_message(message, refusal);
             }
         }
@@ -302,32 +313,32 @@ impl Transaction {
             None => Ok(String::new()),
         };
         let Ok(signatures) = signatures else {
-            return self.refuse_message(message, Refusal::Later);
+            return self.refuse_message(message, Refusal::TryLater);
         };
         // Completing changes the size.
         let bytes = message.body.as_ref().map_or(bytes, BodyWriter::size);
         let message_id = message.message_id();
-        let facts = MessageInfo { message_id, bytes };
+        let info = MessageInfo { message_id, bytes };
         let (outcomes, open) = match message.body {
-            Ok(body) => self.settle(body, &facts, &signatures, deadline).await,
+            Ok(body) => self.store_message(body, &info, &signatures, deadline).await,
             Err(error) => (self.outcomes([], &Err(Failure::Store(error))), None),
         };
         if let Some(failure) = outcomes.iter().find_map(|outcome| outcome.as_ref().err()) {
-            failure.trace(&self.id_text);
+            failure.log(&self.id_text);
         }
-        self.record_settled(&facts, &outcomes);
+        self.record_settled(&info, &outcomes);
         let answers = self.answers(&outcomes);
-        Box::pin(self.confirm(&outcomes, &answers, &message.beginning.unwrap_or_default(), deadline)).await;
+        Box::pin(self.send_success_dsns(&outcomes, &answers, &message.beginning.unwrap_or_default(), deadline)).await;
         let open = open.map(|mut open| {
-            let told = self.told(&answers);
-            open.retain(|account| told.contains(&account));
+            let acknowledged = self.acknowledged_accounts(&answers);
+            open.retain(|account| acknowledged.contains(&account));
             open
         });
         Delivered {
             answers,
             open,
             // One that submission has added begins with the id of the transaction.
-            has_message_id: facts.message_id.is_some_and(|id| !id.starts_with(&*self.id_text)),
+            has_message_id: info.message_id.is_some_and(|id| !id.starts_with(&*self.id_text)),
         }
     }
 
@@ -341,45 +352,45 @@ impl Transaction {
     }
 
     fn refuse_message(self, message: Message, refusal: Refusal) -> Delivered {
-        let words = (self.origin.words)(refusal);
+        let outcome = (self.origin.refusal_outcome)(refusal);
         let count = if self.origin.answers_each {
             self.recipients.len()
         } else {
             1
         };
-        self.refuse(Some(message), &words);
+        self.refuse(Some(message), &outcome);
         Delivered::refused(vec![Answer::Refused(refusal); count])
     }
 
     /// Stores or queues a complete message. Returns the outcomes of the addressees, in order.
-    async fn settle(
+    async fn store_message(
         &mut self,
         body: BodyWriter,
-        facts: &MessageInfo,
+        info: &MessageInfo,
         signatures: &str,
         deadline: Instant,
     ) -> (Vec<Outcome>, Option<OpenDeliveries>) {
-        let rooms = self.rooms_for(facts.bytes).await;
+        let quotas = self.check_quotas_for(info.bytes).await;
         // With one reply for all recipients, nothing goes to other sites unless the local accounts get the message, or it can be
         // queued for them.
-        let may_leave =
-            self.queueing.is_some() && (rooms.is_empty() || self.origin.answers_each || self.has_alias_members());
-        if !rooms.contains(&QuotaCheck::Left) && !may_leave {
+        let may_leave = self.outbound_group.is_some()
+            && (quotas.is_empty() || self.origin.answers_each || self.has_alias_members());
+        if !quotas.contains(&QuotaCheck::Fits) && !may_leave {
             tokio::spawn(body.abort());
-            let failure = |room| match room {
-                QuotaCheck::TooSmall => Failure::TooSmall,
-                QuotaCheck::Left | QuotaCheck::Full => Failure::Full,
+            let failure = |quota| match quota {
+                QuotaCheck::ExceedsQuota => Failure::ExceedsQuota,
+                QuotaCheck::Fits | QuotaCheck::Full => Failure::Full,
             };
-            let first = rooms.first().copied().map_or(Failure::Late, failure);
-            let here = rooms.into_iter().map(|room| Err(failure(room)));
+            let first = quotas.first().copied().map_or(Failure::TimedOut, failure);
+            let here = quotas.into_iter().map(|quota| Err(failure(quota)));
             return (self.outcomes(here, &Err(first)), None);
         }
-        let Ok((delivery, recipients)) = self.delivery(&rooms, facts, signatures).await else {
+        let Ok((delivery, recipients)) = self.delivery(&quotas, info, signatures).await else {
             tokio::spawn(body.abort());
-            return (self.outcomes([], &Err(Failure::Late)), None);
+            return (self.outcomes([], &Err(Failure::TimedOut)), None);
         };
         let placed = place(self.context.store.clone(), body, delivery, recipients, deadline).await;
-        (self.outcomes(placed.here, &placed.others), placed.open)
+        (self.outcomes(placed.local, &placed.others), placed.open)
     }
 
     /// The outcomes of the addressees: those of the accounts in their order, and one for all others.
@@ -393,20 +404,20 @@ impl Transaction {
     }
 
     /// Checks each account's quota against the real size. The earlier check is reused if the client declared at least that size.
-    async fn rooms_for(&mut self, bytes: u64) -> Vec<QuotaCheck> {
+    async fn check_quotas_for(&mut self, bytes: u64) -> Vec<QuotaCheck> {
         let accounts: Vec<_> = self.accounts().map(|(_, account)| account.clone()).collect();
-        let was_asked = self.declared_bytes.is_some_and(|declared| declared >= bytes);
-        if was_asked && !self.has_full_members {
-            return vec![QuotaCheck::Left; accounts.len()];
+        let was_checked = self.declared_bytes.is_some_and(|declared| declared >= bytes);
+        if was_checked && !self.has_full_members {
+            return vec![QuotaCheck::Fits; accounts.len()];
         }
-        rooms(&self.context.store, &accounts, bytes, &mut self.mute).await
+        check_quotas(&self.context.store, &accounts, bytes, &mut self.unresponsive_groups).await
     }
 
     /// Builds the delivery to all addressees, with each account's quota result.
     async fn delivery(
         &self,
-        rooms: &[QuotaCheck],
-        facts: &MessageInfo,
+        quotas: &[QuotaCheck],
+        info: &MessageInfo,
         signatures: &str,
     ) -> Result<(Delivery, Vec<DeliverRecipient>), Refusal> {
         let date = self.context.zone.now();
@@ -415,23 +426,23 @@ impl Transaction {
             date,
             received_ms: self.began_ms,
             sender: Some(text_of(&self.sender)),
-            message_id: facts.message_id.clone(),
+            message_id: info.message_id.clone(),
             may_queue: !self.origin.answers_each,
-            outgoing: self.outgoing(date, signatures, rooms).await?,
+            outgoing: self.outgoing(date, signatures, quotas).await?,
         };
         let received = self.received(date).field();
         let recipients = self
             .screened()
-            .filter_map(|(taken, destination, verdict)| Some((taken, destination.account()?, verdict)))
-            .zip(rooms)
-            .map(|((taken, account, verdict), room)| DeliverRecipient {
+            .filter_map(|(recipient, destination, verdict)| Some((recipient, destination.account()?, verdict)))
+            .zip(quotas)
+            .map(|((recipient, account, verdict), quota)| DeliverRecipient {
                 account: account.account,
                 group: account.group,
                 prefix: self.prefix(&received, account, verdict),
-                path: taken.given.to_string(),
-                has_room: *room == QuotaCheck::Left,
-                asked: self.asked(taken),
-                is_junk: verdict.is_some_and(|verdict| verdict.fate == Disposition::Junk),
+                path: recipient.given.to_string(),
+                has_free_quota: *quota == QuotaCheck::Fits,
+                requested_dsn: self.requested_dsn(recipient),
+                is_junk: verdict.is_some_and(|verdict| verdict.disposition == Disposition::Junk),
             });
         Ok((delivery, recipients.collect()))
     }

@@ -7,7 +7,7 @@ use cluster_config::sending::Algorithm;
 use cluster_directory::{Directory, DkimDomain, DkimKeys, Read, SecretName};
 use mail_model::{Domain, GroupId, Level};
 use membership::context::NodeContext;
-use membership::keys::Wrappers;
+use membership::keys::WrappingKeys;
 use node_base::worker::Worker;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
@@ -23,14 +23,14 @@ impl Worker for DkimFollower {
     const NAME: &'static str = "dkim";
 
     async fn work(&self) {
-        self.0.machines.reached(Level::MAIL_OUT).await;
+        self.0.machines.wait_for_level(Level::MAIL_OUT).await;
         let replicator = &self.0.replicator;
         loop {
             let applied = replicator.applied(GroupId::SYSTEM);
             if let Err(error) = self.round().await {
                 tracing::debug!(%error, "failed to read the DKIM keys from the directory, will retry");
             }
-            let _ = timeout(DKIM_EVERY, replicator.applied_beyond(GroupId::SYSTEM, applied)).await;
+            let _ = timeout(DKIM_EVERY, replicator.wait_applied_beyond(GroupId::SYSTEM, applied)).await;
         }
     }
 }
@@ -42,23 +42,23 @@ impl DkimFollower {
         let Self(local, directory, dkim) = self;
         let keys = directory.dkim_keys(Read::Local).await?;
         let keyring = directory.keyring(SecretName::CertificateKeys, Read::Local).await?;
-        let open = |secret| Wrappers::open(&secret, local.plan.cluster, &local.key);
+        let open = |secret| WrappingKeys::open(&secret, local.plan.cluster, &local.key);
         let wrappers = keyring.secret.and_then(open);
-        let is_known = |old: &KeyState| old.keys == keys && old.wrappers == wrappers;
+        let is_unchanged = |old: &KeyState| old.keys == keys && old.wrappers == wrappers;
         // A node that has just joined holds mail until it has the secret, instead of sending it unsigned.
-        if (wrappers.is_none() && !keys.pairs.is_empty()) || dkim.0.borrow().as_deref().is_some_and(is_known) {
+        if (wrappers.is_none() && !keys.pairs.is_empty()) || dkim.0.borrow().as_deref().is_some_and(is_unchanged) {
             return Ok(());
         }
         let domains = directory.dkim_domains(Read::Local).await?;
-        let known = spawn_blocking(move || KeyState::open(keys, domains, wrappers)).await?;
-        dkim.0.send_replace(Some(Arc::new(known)));
+        let state = spawn_blocking(move || KeyState::open(keys, domains, wrappers)).await?;
+        dkim.0.send_replace(Some(Arc::new(state)));
         Ok(())
     }
 }
 
 impl KeyState {
     /// Blocks while it checks the RSA keys.
-    pub(super) fn open(keys: DkimKeys, domains: BTreeMap<Domain, DkimDomain>, wrappers: Option<Wrappers>) -> Self {
+    pub(super) fn open(keys: DkimKeys, domains: BTreeMap<Domain, DkimDomain>, wrappers: Option<WrappingKeys>) -> Self {
         let signers = keys.pairs.iter().flat_map(|pair| {
             let open = |algorithm| {
                 Some((

@@ -10,13 +10,13 @@ use cluster_directory::{DkimKey, DkimKeys, DkimPair};
 use mail_auth::common::crypto::{DkimKey as PrivateKey, Ed25519Key, RsaKey, SigningKey};
 use mail_auth::dkim::{Canonicalization, Signature};
 use mail_model::Domain;
-use membership::keys::Wrappers;
+use membership::keys::WrappingKeys;
 use rustls::pki_types::PrivateKeyDer;
 
 use super::signing::Digest;
 
 /// Generates a key pair. Blocks for up to a second.
-pub(super) fn make(wrappers: &Wrappers) -> anyhow::Result<[DkimKey; 2]> {
+pub(super) fn generate(wrappers: &WrappingKeys) -> anyhow::Result<[DkimKey; 2]> {
     // Not every receiver verifies a longer key (RFC 8301 section 3.2).
     let (rsa, ed25519) = (rsa::KeyPair::generate(KeySize::Rsa2048)?, Ed25519KeyPair::generate()?);
     let (rsa_public, rsa_private): (PublicKeyX509Der<'_>, Pkcs8V1Der<'_>) = (rsa.public_key().as_der()?, rsa.as_der()?);
@@ -58,8 +58,8 @@ pub(super) struct Signer {
 
 impl Signer {
     /// `None` if no wrapper opens it.
-    pub(super) fn open(pair: &DkimPair, algorithm: Algorithm, wrappers: &Wrappers) -> Option<Self> {
-        let private = wrappers.open_key(&pair.keys[algorithm as usize].wrapped)?;
+    pub(super) fn open(pair: &DkimPair, algorithm: Algorithm, wrappers: &WrappingKeys) -> Option<Self> {
+        let private = wrappers.unwrap_key(&pair.keys[algorithm as usize].wrapped)?;
         let key = match algorithm {
             Algorithm::Rsa => RsaKey::from_key_der(PrivateKeyDer::Pkcs8(private.into())).ok()?.into(),
             Algorithm::Ed25519 => Ed25519Key::from_pkcs8_der(&private).ok()?.into(),

@@ -13,13 +13,13 @@
 
 pub mod canonical;
 mod follower;
-mod keeper;
 mod key;
 pub mod limits;
 mod plan;
 mod prefix;
 mod published;
 mod report;
+mod rotator;
 mod signing;
 #[cfg(any(test, feature = "testing"))]
 mod testing;
@@ -32,19 +32,19 @@ use std::sync::Arc;
 use cluster_config::sending::{Algorithm, with_parents};
 use cluster_directory::{DkimDomain, DkimKeys};
 use mail_model::Domain;
-use membership::keys::Wrappers;
+use membership::keys::WrappingKeys;
 use node_base::clock::now_ms;
 use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 pub use self::follower::DkimFollower;
-pub use self::keeper::DkimKeeper;
 use self::key::Signer;
 pub use self::key::records;
 use self::limits::DKIM_READY_WITHIN;
 pub use self::prefix::Prefix;
 pub use self::report::report;
+pub use self::rotator::DkimRotator;
 pub use self::signing::Signing;
 
 /// What this node signs with. Cheap to clone. The default signs nothing, and waits for nothing.
@@ -57,7 +57,7 @@ struct KeyState {
     keys: DkimKeys,
     domains: BTreeMap<Domain, DkimDomain>,
     /// `None` until the secret is sealed to this node.
-    wrappers: Option<Wrappers>,
+    wrappers: Option<WrappingKeys>,
     /// The keys that these open, by the number of their pair.
     signers: BTreeMap<(u64, Algorithm), Signer>,
 }
@@ -75,13 +75,13 @@ impl Default for Dkim {
 
 impl Dkim {
     /// For a node whose [`DkimFollower`] will read the keys.
-    pub fn awaited() -> Self {
+    pub fn pending() -> Self {
         Self(watch::Sender::new(None))
     }
 
     /// Begins to digest a message. `None` if no domain signs.
     pub fn begin(&self) -> Option<Signing> {
-        let is_in_use = |known: &KeyState| known.keys.pairs.iter().any(|pair| pair.domains != [0; 2]);
+        let is_in_use = |state: &KeyState| state.keys.pairs.iter().any(|pair| pair.domains != [0; 2]);
         self.0.borrow().as_deref().is_none_or(is_in_use).then(Signing::new)
     }
 
@@ -91,9 +91,11 @@ impl Dkim {
     /// # Errors
     /// If the keys have not come within [`DKIM_READY_WITHIN`].
     pub async fn sign(&self, signing: Signing) -> Result<String, NotReady> {
-        let known = timeout(DKIM_READY_WITHIN, self.known()).await.map_err(|_| NotReady)?;
+        let state = timeout(DKIM_READY_WITHIN, self.wait_for_state())
+            .await
+            .map_err(|_| NotReady)?;
         // An RSA signature takes about a millisecond.
-        let signed = spawn_blocking(move || known.sign(signing, now_ms() / 1_000));
+        let signed = spawn_blocking(move || state.sign(signing, now_ms() / 1_000));
         signed.await.map_err(|_| NotReady)
     }
 
@@ -106,11 +108,11 @@ impl Dkim {
         self.sign(signing).await
     }
 
-    async fn known(&self) -> Arc<KeyState> {
-        let mut news = self.0.subscribe();
+    async fn wait_for_state(&self) -> Arc<KeyState> {
+        let mut updates = self.0.subscribe();
         // This value holds the sender.
-        let known = news.wait_for(Option::is_some).await;
-        known.ok().and_then(|known| known.clone()).unwrap_or_default()
+        let state = updates.wait_for(Option::is_some).await;
+        state.ok().and_then(|state| state.clone()).unwrap_or_default()
     }
 }
 

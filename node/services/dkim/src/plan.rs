@@ -9,8 +9,8 @@ use super::limits::{DKIM_LACK_BYTES_MAX, DKIM_ROTATED_AFTER};
 
 /// The next change to the key pairs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Next {
-    Make,
+pub(super) enum KeyAction {
+    Generate,
     Withdraw(u64),
 }
 
@@ -21,14 +21,14 @@ pub(super) fn next(
     is_secret: impl Fn(&DkimPair) -> bool,
     has_zone: bool,
     now_ms: u64,
-) -> Option<Next> {
-    let is_old = |pair: &DkimPair| now_ms.saturating_sub(pair.made_ms) / 1_000 >= DKIM_ROTATED_AFTER.as_secs();
-    let is_due = |pair| keys.is_asked || !is_secret(pair) || has_zone && is_old(pair);
+) -> Option<KeyAction> {
+    let is_old = |pair: &DkimPair| now_ms.saturating_sub(pair.created_ms) / 1_000 >= DKIM_ROTATED_AFTER.as_secs();
+    let is_due = |pair| keys.is_rotation_requested || !is_secret(pair) || has_zone && is_old(pair);
     match &keys.pairs[..] {
-        [] => Some(Next::Make),
-        [only] if is_due(only) => Some(Next::Make),
-        [former, _] if former.is_free(now_ms) => Some(Next::Withdraw(former.number)),
-        [_, newest] if is_due(newest) && newest.is_free(now_ms) => Some(Next::Withdraw(newest.number)),
+        [] => Some(KeyAction::Generate),
+        [only] if is_due(only) => Some(KeyAction::Generate),
+        [former, _] if former.is_withdrawable(now_ms) => Some(KeyAction::Withdraw(former.number)),
+        [_, newest] if is_due(newest) && newest.is_withdrawable(now_ms) => Some(KeyAction::Withdraw(newest.number)),
         _ => None,
     }
 }
@@ -45,14 +45,17 @@ pub(super) enum Presence {
 
 /// Selects the signing keys of a domain. For each `wanted` algorithm it takes the newest key whose record is on all servers. A
 /// key in use stays until a newer one replaces it, or no server has its record. `presence` has one entry per pair.
-pub(super) fn signing(
+pub(super) fn select_keys(
     wanted: Signatures,
     pairs: &[DkimPair],
     old: &DkimDomain,
     presence: &[[Presence; 2]],
 ) -> DkimDomain {
     let mut new = DkimDomain::default();
-    for algorithm in Algorithm::ALL.into_iter().filter(|algorithm| wanted.has(*algorithm)) {
+    for algorithm in Algorithm::ALL
+        .into_iter()
+        .filter(|algorithm| wanted.includes(*algorithm))
+    {
         let at = algorithm as usize;
         for (pair, presence) in pairs.iter().zip(presence).rev() {
             match &presence[at] {
@@ -60,7 +63,7 @@ pub(super) fn signing(
                 Presence::Unsure(_) if old.pairs[at] == Some(pair.number) => {}
                 Presence::Unsure(why) | Presence::Nowhere(why) => {
                     let cut = || why[..why.floor_char_boundary(DKIM_LACK_BYTES_MAX)].to_owned();
-                    new.lack.get_or_insert_with(cut);
+                    new.unused_key_reason.get_or_insert_with(cut);
                     continue;
                 }
             }
@@ -83,17 +86,17 @@ mod tests {
         let key = DkimKey { public, wrapped };
         DkimPair {
             number,
-            made_ms: 0,
+            created_ms: 0,
             keys: [key.clone(), key],
             domains: [domains; 2],
-            left_ms,
+            last_unused_ms: left_ms,
         }
     }
 
     fn keys(pairs: &[DkimPair], is_asked: bool) -> DkimKeys {
         DkimKeys {
             pairs: pairs.to_vec(),
-            is_asked,
+            is_rotation_requested: is_asked,
             ..DkimKeys::default()
         }
     }
@@ -101,35 +104,38 @@ mod tests {
     #[test]
     fn a_pair_is_replaced_on_request_after_a_removal_and_by_age_only_with_a_zone() {
         let (one, old_ms) = ([pair(1, 1, None)], DKIM_ROTATED_AFTER.as_secs() * 1_000);
-        assert_eq!(next(&keys(&[], false), |_| true, false, 0), Some(Next::Make));
-        assert_eq!(next(&keys(&one, true), |_| true, false, 0), Some(Next::Make));
-        assert_eq!(next(&keys(&one, false), |_| false, false, 0), Some(Next::Make));
-        assert_eq!(next(&keys(&one, false), |_| true, true, old_ms), Some(Next::Make));
+        assert_eq!(next(&keys(&[], false), |_| true, false, 0), Some(KeyAction::Generate));
+        assert_eq!(next(&keys(&one, true), |_| true, false, 0), Some(KeyAction::Generate));
+        assert_eq!(next(&keys(&one, false), |_| false, false, 0), Some(KeyAction::Generate));
+        assert_eq!(
+            next(&keys(&one, false), |_| true, true, old_ms),
+            Some(KeyAction::Generate)
+        );
         assert_eq!(next(&keys(&one, false), |_| true, true, old_ms - 1), None);
         assert_eq!(next(&keys(&one, false), |_| true, false, old_ms), None);
     }
 
     #[test]
-    fn a_third_pair_waits_until_mail_needs_one_of_the_two_no_more() {
+    fn third_pair_waits_until_an_older_one_is_unused() {
         let next = |pairs: [DkimPair; 2], is_asked, now_ms| next(&keys(&pairs, is_asked), |_| true, false, now_ms);
         let switched = || [pair(1, 0, Some(5)), pair(2, 1, None)];
         assert_eq!(next(switched(), true, DKIM_KEPT_MS + 4), None);
-        assert_eq!(next(switched(), false, DKIM_KEPT_MS + 5), Some(Next::Withdraw(1)));
+        assert_eq!(next(switched(), false, DKIM_KEPT_MS + 5), Some(KeyAction::Withdraw(1)));
         let unpublished = || [pair(1, 1, None), pair(2, 0, None)];
         assert_eq!(next(unpublished(), false, 0), None);
-        assert_eq!(next(unpublished(), true, 0), Some(Next::Withdraw(2)));
+        assert_eq!(next(unpublished(), true, 0), Some(KeyAction::Withdraw(2)));
     }
 
     #[test]
-    fn a_key_that_is_not_wanted_neither_signs_nor_lacks() {
+    fn unwanted_key_neither_signs_nor_is_reported_missing() {
         let before = DkimDomain {
             pairs: [Some(1); 2],
-            lack: None,
+            unused_key_reason: None,
         };
         let found = [[Presence::Everywhere, Presence::Unsure("unsure".to_owned())]];
         for (wanted, pairs) in [(Signatures::Rsa, [Some(1), None]), (Signatures::None, [None; 2])] {
-            let after = signing(wanted, &[pair(1, 1, None)], &before, &found);
-            assert_eq!((after.pairs, after.lack), (pairs, None));
+            let after = select_keys(wanted, &[pair(1, 1, None)], &before, &found);
+            assert_eq!((after.pairs, after.unused_key_reason), (pairs, None));
         }
     }
 
@@ -156,12 +162,12 @@ mod tests {
         ] {
             let before = DkimDomain {
                 pairs: [old, None],
-                lack: None,
+                unused_key_reason: None,
             };
             let found = Vec::from_iter(found.chars().map(|letter| [presence(letter), Presence::Everywhere]));
-            let after = signing(Signatures::Both, &[pair(1, 0, None), pair(2, 0, None)], &before, &found);
+            let after = select_keys(Signatures::Both, &[pair(1, 0, None), pair(2, 0, None)], &before, &found);
             assert_eq!(
-                (after.pairs, after.lack.as_deref()),
+                (after.pairs, after.unused_key_reason.as_deref()),
                 ([new, Some(2)], lack),
                 "{old:?} {found:?}"
             );

@@ -31,10 +31,10 @@ impl<'a> Prefix<'a> {
     pub fn with(&self, wanted: Signatures) -> Vec<u8> {
         let is_wanted = |field: &&[u8]| {
             let used = tag(&String::from_utf8_lossy(&field[FIELD_START.len()..]), "a").unwrap_or_default();
-            let is_it = |algorithm: Algorithm| wanted.has(algorithm) && used.starts_with(algorithm.name());
+            let is_it = |algorithm: Algorithm| wanted.includes(algorithm) && used.starts_with(algorithm.name());
             Algorithm::ALL.into_iter().any(is_it)
         };
-        let kept = self.signatures.iter().copied().filter(is_wanted);
-        Vec::from_iter(kept.chain([self.rest])).concat()
+        let retained = self.signatures.iter().copied().filter(is_wanted);
+        Vec::from_iter(retained.chain([self.rest])).concat()
     }
 }

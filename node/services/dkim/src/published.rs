@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use cluster_config::Listener;
-use cluster_config::dns::is_inside;
+use cluster_config::dns::is_within_zone;
 use cluster_config::sending::{dkim_name, has_key, with_parents};
 use futures::future::{join_all, select_ok};
 use hickory_proto::rr::{RData, RecordType};
@@ -28,9 +28,9 @@ pub(super) enum NameRecords {
 /// The DNS queries that this check needs. An error explains why the answer is unknown.
 pub(super) trait Servers: Sync {
     /// The names of the authoritative servers for `name`.
-    fn of(&self, name: &str) -> impl Future<Output = Result<BTreeSet<String>, String>> + Send;
+    fn name_servers(&self, name: &str) -> impl Future<Output = Result<BTreeSet<String>, String>> + Send;
     /// What one of them has there.
-    fn ask(&self, server: &str, name: &str) -> impl Future<Output = Result<NameRecords, String>> + Send;
+    fn query_server(&self, server: &str, name: &str) -> impl Future<Output = Result<NameRecords, String>> + Send;
 }
 
 /// Where the record of `selector` is for `domain`. The cluster's own `zone` is not asked: it serves what the directory has. Nor
@@ -44,12 +44,12 @@ pub(super) async fn presence(
 ) -> Presence {
     let first = dkim_name(selector, domain);
     let (mut left, mut asked) = (vec![first.clone()], 0);
-    let (mut is_somewhere, mut lacks, mut doubts) = (false, Vec::new(), Vec::new());
+    let (mut is_somewhere, mut missing, mut errors) = (false, Vec::new(), Vec::new());
     while let Some(name) = left.pop() {
-        if let Some(zone) = zone.filter(|zone| is_inside(&name, zone)) {
+        if let Some(zone) = zone.filter(|zone| is_within_zone(&name, zone)) {
             match dkim_name(selector, zone) {
                 own if name == own || name == first => is_somewhere = true,
-                own => lacks.push(format!("{first} leads to {name}, and not to {own}")),
+                own => missing.push(format!("{first} leads to {name}, and not to {own}")),
             }
             continue;
         }
@@ -57,7 +57,7 @@ pub(super) async fn presence(
             return Presence::Nowhere(format!("{first} leads through too many aliases"));
         }
         asked += 1;
-        let mut of_name = match servers.of(&name).await {
+        let mut of_name = match servers.name_servers(&name).await {
             Ok(of_name) => of_name,
             Err(why) => return Presence::Unsure(why),
         };
@@ -65,21 +65,21 @@ pub(super) async fn presence(
         if of_name.is_empty() {
             return Presence::Unsure(format!("dkim_skip_name_servers lists every name server of {name}"));
         }
-        let answers = join_all(of_name.iter().map(|server| servers.ask(server, &name))).await;
+        let answers = join_all(of_name.iter().map(|server| servers.query_server(server, &name))).await;
         for (server, answer) in of_name.iter().zip(answers) {
             match answer {
                 Ok(NameRecords::Alias(target)) if left.contains(&target) => {}
                 Ok(NameRecords::Alias(target)) => left.push(target),
                 Ok(NameRecords::Texts(texts)) if has_key(&texts, record) => is_somewhere = true,
                 Ok(NameRecords::Texts(texts)) if texts.is_empty() => {
-                    lacks.push(format!("{server} has no record {name}"))
+                    missing.push(format!("{server} has no record {name}"))
                 }
-                Ok(NameRecords::Texts(_)) => lacks.push(format!("{server} has another text at {name}")),
-                Err(why) => doubts.push(format!("{server} cannot be asked: {why}")),
+                Ok(NameRecords::Texts(_)) => missing.push(format!("{server} has another text at {name}")),
+                Err(why) => errors.push(format!("{server} cannot be asked: {why}")),
             }
         }
     }
-    match (lacks.into_iter().next(), doubts.into_iter().next()) {
+    match (missing.into_iter().next(), errors.into_iter().next()) {
         (None, None) => Presence::Everywhere,
         (Some(why), None) if !is_somewhere => Presence::Nowhere(why),
         (Some(why), _) | (None, Some(why)) => Presence::Unsure(why),
@@ -87,9 +87,12 @@ pub(super) async fn presence(
 }
 
 impl Servers for Resolver {
-    async fn of(&self, name: &str) -> Result<BTreeSet<String>, String> {
+    async fn name_servers(&self, name: &str) -> Result<BTreeSet<String>, String> {
         for above in with_parents(name).skip(1) {
-            let answer = self.ask(above, RecordType::NS).await.map_err(|why| why.to_string())?;
+            let answer = self
+                .lookup(above, RecordType::NS)
+                .await
+                .map_err(|why| why.to_string())?;
             let servers = answer.records.iter().filter_map(|record| match record {
                 RData::NS(server) => Some(text_of(server)),
                 _ => None,
@@ -104,8 +107,8 @@ impl Servers for Resolver {
     }
 
     /// One answering address is enough per server, because this machine may lack a route to the others.
-    async fn ask(&self, server: &str, name: &str) -> Result<NameRecords, String> {
-        let kinds = [RecordType::A, RecordType::AAAA].map(|kind| Self::ask(self, server, kind));
+    async fn query_server(&self, server: &str, name: &str) -> Result<NameRecords, String> {
+        let kinds = [RecordType::A, RecordType::AAAA].map(|kind| Self::lookup(self, server, kind));
         let found = join_all(kinds).await.into_iter().flatten();
         let addresses = Vec::from_iter(found.flat_map(|answer| Vec::from_iter(answer.addresses())));
         if addresses.is_empty() {
@@ -113,7 +116,7 @@ impl Servers for Resolver {
         }
         let at = |address: IpAddr| {
             let server = Self::authoritative((address, Listener::Dns.standard_port()).into());
-            Box::pin(async move { Self::ask(&server, name, RecordType::TXT).await })
+            Box::pin(async move { Self::lookup(&server, name, RecordType::TXT).await })
         };
         let first = select_ok(addresses.into_iter().take(DKIM_SERVERS_MAX).map(at)).await;
         let (answer, _) = first.map_err(|why| why.to_string())?;
@@ -137,12 +140,12 @@ mod tests {
     struct Table([&'static str; 3]);
 
     impl Servers for Table {
-        async fn of(&self, name: &str) -> Result<BTreeSet<String>, String> {
+        async fn name_servers(&self, name: &str) -> Result<BTreeSet<String>, String> {
             let servers = if name.ends_with(".example.org") { "ab" } else { "c" };
             Ok(servers.chars().map(String::from).collect())
         }
 
-        async fn ask(&self, server: &str, _: &str) -> Result<NameRecords, String> {
+        async fn query_server(&self, server: &str, _: &str) -> Result<NameRecords, String> {
             match self.0["abc".find(server).unwrap()] {
                 "silent" => Err("no answer".to_owned()),
                 "" => Ok(NameRecords::Texts(Vec::new())),
@@ -153,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn a_skipped_server_does_not_count_but_another_one_has_to_show_the_record() {
+    fn skipped_server_is_ignored_but_another_must_have_the_record() {
         for (table, skipped, expected) in [
             ([RECORD, "silent", ""], &["b"][..], "Everywhere"),
             ([RECORD, "p=old", ""], &["b"], "Everywhere"),

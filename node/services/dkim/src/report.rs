@@ -24,26 +24,26 @@ pub fn report(
             algorithm,
             record: key::record(pair, algorithm),
             is_newest,
-            made_ms: pair.made_ms,
+            made_ms: pair.created_ms,
             domains: pair.domains[algorithm as usize],
-            end_ms: pair.free_ms().filter(|_| !is_newest),
+            end_ms: pair.withdrawable_at_ms().filter(|_| !is_newest),
         })
     });
     let domain_row = |domain: &Domain| {
         let record = records.get(domain).cloned().unwrap_or_default();
-        let is_behind = Algorithm::ALL
-            .into_iter()
-            .any(|algorithm| wanted.has(algorithm) && (newest.is_none() || record.pairs[algorithm as usize] != newest));
+        let is_behind = Algorithm::ALL.into_iter().any(|algorithm| {
+            wanted.includes(algorithm) && (newest.is_none() || record.pairs[algorithm as usize] != newest)
+        });
         let unseen = || "the cluster has not seen the records of the newest keys yet".to_owned();
         DkimDomainRow {
             domain: domain.to_string(),
             selectors: selectors(keys, &record),
-            lack: is_behind.then(|| record.lack.unwrap_or_else(unseen)),
+            lack: is_behind.then(|| record.unused_key_reason.unwrap_or_else(unseen)),
         }
     };
     DkimReport {
         keys: key_rows.collect(),
-        is_asked: keys.is_asked,
+        is_asked: keys.is_rotation_requested,
         domains: domains.iter().map(domain_row).collect(),
     }
 }
@@ -59,14 +59,14 @@ pub(super) fn selectors(keys: &DkimKeys, domain: &DkimDomain) -> Vec<String> {
 impl Dkim {
     /// Returns a problem that needs an administrator, as far as this node knows. A domain without records is no problem: it may
     /// send no mail.
-    pub fn trouble(&self) -> Option<String> {
-        let known = self.0.borrow().clone()?;
-        let mut in_use = known.keys.pairs.iter().filter(|pair| pair.domains != [0; 2]);
-        let is_lost = |pair: &DkimPair| !known.signers.contains_key(&(pair.number, Algorithm::Rsa));
+    pub fn problem(&self) -> Option<String> {
+        let state = self.0.borrow().clone()?;
+        let mut in_use = state.keys.pairs.iter().filter(|pair| pair.domains != [0; 2]);
+        let is_lost = |pair: &DkimPair| !state.signers.contains_key(&(pair.number, Algorithm::Rsa));
         if in_use.clone().any(is_lost) {
             return Some("a DKIM key cannot be opened, so mail leaves unsigned: see holdfast dkim show".to_owned());
         }
-        let is_exposed = in_use.any(|pair| !known.is_secret(pair));
+        let is_exposed = in_use.any(|pair| !state.is_secret(pair));
         is_exposed.then(|| "a removed node knows a DKIM key that still signs: see holdfast dkim show".to_owned())
     }
 }
@@ -75,6 +75,6 @@ impl KeyState {
     /// Whether the pair opens, and no removed node knows it.
     pub(super) fn is_secret(&self, pair: &DkimPair) -> bool {
         let wrappers = self.wrappers.as_ref();
-        wrappers.is_some_and(|wrappers| wrappers.is_present(&pair.keys[0].wrapped))
+        wrappers.is_some_and(|wrappers| wrappers.is_wrapped_by_current(&pair.keys[0].wrapped))
     }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use cluster_directory::testing::domain;
 use cluster_directory::{DkimDomain, DkimKeys, DkimPair};
-use membership::keys::Wrappers;
+use membership::keys::WrappingKeys;
 use tokio::sync::watch;
 
 use crate::{Dkim, KeyState, key};
@@ -12,20 +12,23 @@ use crate::{Dkim, KeyState, key};
 impl Dkim {
     /// With new keys that sign for these domains.
     pub fn signing_for(names: &[&str]) -> Self {
-        let wrappers = Wrappers::fresh();
+        let wrappers = WrappingKeys::fresh();
         let pair = DkimPair {
             number: 1,
-            made_ms: 0,
-            keys: key::make(&wrappers).unwrap(),
+            created_ms: 0,
+            keys: key::generate(&wrappers).unwrap(),
             domains: [names.len() as u64; 2],
-            left_ms: None,
+            last_unused_ms: None,
         };
         let keys = DkimKeys {
             pairs: vec![pair],
             ..DkimKeys::default()
         };
         let (pairs, lack) = ([Some(1); 2], None);
-        let record = DkimDomain { pairs, lack };
+        let record = DkimDomain {
+            pairs,
+            unused_key_reason: lack,
+        };
         let domains = names.iter().map(|name| (domain(name), record.clone())).collect();
         Self(watch::Sender::new(Some(Arc::new(KeyState::open(
             keys,

@@ -122,7 +122,7 @@ fn fields_are_signed_from_the_bottom_up_and_once_more_than_they_are_there() {
 async fn both_keys_sign_what_their_records_verify() {
     let dkim = Dkim::signing_for(&["example.com"]);
     let text = dkim.sign(signing(DINNER.as_bytes(), 99)).await.unwrap();
-    let (pair, fields) = (&dkim.known().await.keys.pairs[0], digested(DINNER).fields);
+    let (pair, fields) = (&dkim.wait_for_state().await.keys.pairs[0], digested(DINNER).fields);
     let signatures = Vec::from_iter(text.split("DKIM-Signature:").skip(1));
     assert!(
         signatures.len() == 2 && text.lines().all(|line| line.len() < 130),
@@ -183,15 +183,15 @@ async fn only_one_plain_author_of_a_domain_that_signs_gets_a_signature() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_node_without_the_keys_puts_mail_off_and_one_without_domains_digests_none() {
-    let dkim = Dkim::awaited();
+async fn node_without_keys_defers_mail_and_without_domains_skips_digests() {
+    let dkim = Dkim::pending();
     assert_eq!(dkim.sign(dkim.begin().unwrap()).await, Err(NotReady));
     assert!(Dkim::default().begin().is_none());
 }
 
 proptest! {
     #[test]
-    fn a_body_is_hashed_as_the_rfc_words_it_however_it_is_cut(body in "([a \t]|\r\n){0,24}", piece_len in 1..9usize) {
+    fn body_hash_follows_the_rfc_for_any_chunking(body in "([a \t]|\r\n){0,24}", piece_len in 1..9usize) {
         let lines = body.replace("\r\n", "\n").replace('\t', " ");
         let mut canonical = format!("{lines}\n");
         for (long, short) in [("  ", " "), (" \n", "\n")] {

@@ -13,7 +13,7 @@ use super::session::{InProgress, Session};
 impl Session {
     /// Starts a SASL exchange. Returns `None` if the exchange continues.
     pub(super) async fn authenticate(&mut self, tag: &Tag, command: Authenticate) -> Result<Option<Done>, Failure> {
-        let mut offered = self.applicant().mechanisms().iter().copied();
+        let mut offered = self.login_client().mechanisms().iter().copied();
         let mechanism = offered.find(|name| *name == command.mechanism);
         let mechanism = mechanism.ok_or_else(|| Failure::no(Code::Cannot, "this mechanism is not offered here"))?;
         self.check_privacy()?;
@@ -23,7 +23,7 @@ impl Session {
 
     /// Handles the client's response to a challenge.
     pub(super) async fn auth_line(&mut self, line: AuthResponse) -> Result<(), End> {
-        match std::mem::replace(&mut self.doing, InProgress::Nothing) {
+        match std::mem::replace(&mut self.in_progress, InProgress::Nothing) {
             InProgress::Exchange(tag, exchange) => {
                 let step = SaslStep::Response(Response(line.expose().to_vec()));
                 match self.sasl_step(&tag, Some(exchange), step).await.transpose() {
@@ -32,7 +32,7 @@ impl Session {
                 }
             }
             other => {
-                self.doing = other;
+                self.in_progress = other;
                 Ok(())
             }
         }
@@ -44,14 +44,14 @@ impl Session {
         exchange: Option<Exchange>,
         step: SaslStep,
     ) -> Result<Option<Done>, Failure> {
-        match self.applicant().step(exchange, step).await {
+        match self.login_client().step(exchange, step).await {
             Outcome::Challenge(challenge, exchange) => {
                 write_challenge(&mut self.channel.out, &challenge);
                 self.machine.expect_auth_line(tag.clone());
-                self.doing = InProgress::Exchange(tag.clone(), exchange);
+                self.in_progress = InProgress::Exchange(tag.clone(), exchange);
                 Ok(None)
             }
-            Outcome::Ended(checked) => self.end_log_in(checked).map(Some),
+            Outcome::Ended(checked) => self.finish_login(checked).map(Some),
             Outcome::Malformed(error) => Err(Failure::no(Code::AuthenticationFailed, error.to_string())),
         }
     }

@@ -14,8 +14,8 @@ impl Session {
         Capabilities {
             authenticated: self.account.is_some(),
             starttls: self.channel.connection.can_start_tls(),
-            mechanisms: if self.takes_passwords() {
-                self.applicant().mechanisms()
+            mechanisms: if self.accepts_passwords() {
+                self.login_client().mechanisms()
             } else {
                 &[]
             },
@@ -27,8 +27,8 @@ impl Session {
     }
 
     /// Whether a password may be sent on this connection.
-    pub(super) fn takes_passwords(&self) -> bool {
-        login::takes_passwords(&self.channel.connection, &self.context.session)
+    pub(super) fn accepts_passwords(&self) -> bool {
+        login::accepts_passwords(&self.channel.connection, &self.context.session)
     }
 
     pub(super) fn capability(&mut self) -> CommandResult {

@@ -3,7 +3,7 @@
 use mailstore::front::{Expunges, Freshness};
 
 use super::error::Failure;
-use super::expunge::deleted;
+use super::expunge::deleted_uids;
 use super::outcome::{CommandResult, Done};
 use super::selected::UpdateMode;
 use super::session::Session;
@@ -14,20 +14,20 @@ impl Session {
             // The updates are sent only if CLOSE fails and the mailbox stays selected.
             let updates = selected.sync(Freshness::Latest, Expunges::HoldBack).await?;
             let view = &selected.view;
-            let uids = deleted(selected, None);
+            let uids = deleted_uids(selected, None);
             if let Err(error) = view.account().expunge(view.mailbox(), &uids).await {
                 selected
                     .send(&mut self.channel, &updates, UpdateMode::NO_EXPUNGES)
                     .await?;
-                return Err(Failure::of_selected(error));
+                return Err(Failure::from_selected_error(error));
             }
         }
-        self.leave();
+        self.deselect();
         Ok(Done::new("closed"))
     }
 
     pub(super) fn unselect(&mut self) -> CommandResult {
-        self.leave();
+        self.deselect();
         Ok(Done::new("no longer selected"))
     }
 }

@@ -3,7 +3,7 @@
 use imap_wire::Tag;
 use imap_wire::response::Code;
 use mail_session::deflate::Deflate;
-use net::budget::Reached;
+use net::budget::ReachedLimit;
 
 use super::error::Failure;
 use super::outcome::Done;
@@ -18,12 +18,15 @@ impl Session {
                 "the connection is compressed already",
             ));
         }
-        let Some(place) = self.context.mail.budgets.compressed.take() else {
-            return Err(self.refusal(Reached::CompressedConnections, "too many connections are compressed"));
+        let Some(permit) = self.context.mail.budgets.compressed.try_acquire() else {
+            return Err(self.limit_failure(
+                ReachedLimit::CompressedConnections,
+                "too many connections are compressed",
+            ));
         };
         self.complete(tag, Ok(Done::new("begin to compress")))?;
         self.channel.flush().await?;
-        self.channel.deflate = Some(Box::new(Deflate::new(&self.machine.take_input(), place)));
+        self.channel.deflate = Some(Box::new(Deflate::new(&self.machine.take_input(), permit)));
         Ok(())
     }
 }

@@ -3,18 +3,15 @@
 //! Invariant: a client may store the highest MODSEQ in a command's response, unless the response has a HIGHESTMODSEQ. Every
 //! change up to the stored value has been reported, so the client can resume from it on any node.
 
-use super::selected::Tracking;
-use imap_wire::Command;
-use imap_wire::Numbering;
 use imap_wire::command::{FetchItem, Qresync};
 use imap_wire::response::{Code, Status, write_untagged};
-use mail_model::ModSeq;
-use mail_model::NumberRanges;
+use imap_wire::{Command, Numbering};
+use mail_model::{ModSeq, NumberRanges};
 use mailstore::{Account, UidSet};
 
 use super::error::Failure;
 use super::outcome::{CommandResult, Done, DoneCode};
-use super::selected::{Selected, send_vanished};
+use super::selected::{Selected, Tracking, send_vanished};
 use super::selection::positions_in;
 use super::session::Session;
 
@@ -24,7 +21,7 @@ impl Session {
     }
 
     /// Enables CONDSTORE for a command that uses it. Rejects a command that needs an extension that is not enabled.
-    pub(super) fn track_for(&mut self, command: &Command) -> Result<(), Failure> {
+    pub(super) fn enable_tracking_for(&mut self, command: &Command) -> Result<(), Failure> {
         if self.tracking < Tracking::Qresync && command.uses_qresync() {
             return Err(Failure::Bad("this needs ENABLE QRESYNC first"));
         }
@@ -36,18 +33,18 @@ impl Session {
                 // The client would take the HIGHESTMODSEQ of the old mailbox for that of the new one.
                 self.tracking = Tracking::Condstore;
             } else {
-                self.track(Tracking::Condstore);
+                self.enable_tracking(Tracking::Condstore);
             }
         }
         Ok(())
     }
 
     /// Enables change tracking, including for the selected mailbox (section 3.1).
-    pub(super) fn track(&mut self, tracking: Tracking) {
+    pub(super) fn enable_tracking(&mut self, tracking: Tracking) {
         let was_off = self.tracking == Tracking::Off;
         self.tracking = self.tracking.max(tracking);
         if let Some(selected) = &mut self.selected {
-            selected.track(self.tracking);
+            selected.set_tracking(self.tracking);
         }
         if was_off {
             self.write_highest_modseq();
@@ -67,7 +64,8 @@ impl Session {
             .selected
             .as_deref()
             .filter(|selected| selected.tracking != Tracking::Off);
-        let Some(Selected { view, .. }) = tracked.filter(|it| it.view.highest_modseq() < it.view.known()) else {
+        let Some(Selected { view, .. }) = tracked.filter(|it| it.view.highest_modseq() < it.view.synced_modseq())
+        else {
             return;
         };
         match outcome {
@@ -86,19 +84,19 @@ impl Session {
         if self.selected()?.view.selected().info.uid_validity != known.uid_validity {
             return Ok(());
         }
-        let asked = match &known.uids {
+        let requested = match &known.uids {
             Some(uids) => uids.resolve(u32::MAX),
             None => NumberRanges::from_iter([1..=u32::MAX]),
         };
-        let changed = self.changed_since(known.modseq, Some(&asked)).await?;
+        let changed = self.changed_since(known.modseq, Some(&requested)).await?;
         let positions = positions_in(
             self.selected()?.view.entries(),
             Numbering::Uid,
-            &changed.intersection(&asked),
+            &changed.intersection(&requested),
         );
         let items = [FetchItem::Uid, FetchItem::Flags, FetchItem::ModSeq];
         // The next command reports messages that were expunged in the meantime.
-        self.send_answers(&items, &positions).await.map(drop)
+        self.send_fetch_responses(&items, &positions).await.map(drop)
     }
 
     /// Returns the UIDs that have changed, and sends those of `vanished_among` that are gone (section 3.2.6).
@@ -112,12 +110,12 @@ impl Session {
             .view
             .resync(since)
             .await
-            .map_err(Failure::of_selected)?;
-        if let Some(asked) = vanished_among {
+            .map_err(Failure::from_selected_error)?;
+        if let Some(requested) = vanished_among {
             send_vanished(
                 &mut self.channel,
                 true,
-                &numbers_of(&resync.vanished).intersection(asked),
+                &numbers_of(&resync.vanished).intersection(requested),
             )
             .await?;
         }
@@ -132,7 +130,7 @@ fn numbers_of(uids: &UidSet) -> NumberRanges {
 
 impl Selected {
     /// Completes EXPUNGE and MOVE. VANISHED has no MODSEQ, so the tagged reply carries it (section 3.2.7; RFC 6851, section 4.4).
-    pub(super) fn expunged(&self, text: &'static str) -> Done {
+    pub(super) fn expunge_done(&self, text: &'static str) -> Done {
         match self.tracking {
             Tracking::Qresync => Done::with(DoneCode::HighestModSeq(self.view.highest_modseq()), text),
             Tracking::Off | Tracking::Condstore => Done::new(text),

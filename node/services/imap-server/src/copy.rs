@@ -1,6 +1,5 @@
 //! COPY (RFC 3501, section 6.4.7; COPYUID, RFC 4315): all messages or none.
 
-use super::progress::ProgressLines;
 use imap_wire::Numbering;
 use imap_wire::command::CopyCommand;
 use imap_wire::response::Code;
@@ -13,6 +12,7 @@ use mailstore::{Account, Rejection};
 
 use super::error::Failure;
 use super::outcome::{CommandResult, CopyUid, Done, DoneCode};
+use super::progress::ProgressLines;
 use super::selected::{Selected, UpdateMode};
 use super::session::Session;
 
@@ -21,8 +21,8 @@ impl Session {
         let account = self.account()?.clone();
         let selected = self.selected.as_mut().ok_or(Failure::NOT_SELECTED)?;
         let channel = &mut self.channel;
-        let telling = UpdateMode::during(command.numbering);
-        let (uids, target) = named(selected, channel, command).await?;
+        let update_mode = UpdateMode::during(command.numbering);
+        let (uids, target) = resolve_transfer(selected, channel, command).await?;
         let transfer = Transfer {
             account: &account,
             source: selected.view.mailbox(),
@@ -32,14 +32,14 @@ impl Session {
         let mut progress = ProgressLines::new(channel, &selected.view, &self.context);
         match self.context.mail.copy(transfer, &mut progress).await {
             Ok(copied) => {
-                selected.changed(target);
+                selected.mark_changed(target);
                 let code = CopyUid::new(&copied).map_or(DoneCode::None, DoneCode::CopyUid);
                 Ok(Done::with(code, "copied"))
             }
             Err(error) => {
-                let failure = progress.failure(error, Failure::of_target);
+                let failure = progress.failure(error, Failure::from_target_error);
                 // The mailbox that is missing may be the selected one.
-                selected.try_report_updates(channel, telling).await?;
+                selected.try_report_updates(channel, update_mode).await?;
                 Err(failure)
             }
         }
@@ -48,15 +48,17 @@ impl Session {
 
 /// Resolves the messages and the target of COPY or MOVE. With sequence numbers, an expunged message fails the command, because a
 /// copy is atomic. Expunged UIDs are skipped, like UIDs that never existed.
-pub(super) async fn named(
+pub(super) async fn resolve_transfer(
     selected: &mut Selected,
     channel: &mut Channel,
     command: CopyCommand,
 ) -> Result<(Vec<Uid>, MailboxId), Failure> {
-    let target = target(selected.view.account(), command.mailbox).await?;
+    let target = resolve_target(selected.view.account(), command.mailbox).await?;
     if command.numbering == Numbering::Sequence {
         // Looking up the target fetched the group's latest position. The feed may lag behind it.
-        selected.tell(channel, Freshness::Seen, UpdateMode::NO_EXPUNGES).await?;
+        selected
+            .report_updates(channel, Freshness::Seen, UpdateMode::NO_EXPUNGES)
+            .await?;
     }
     let view = &selected.view;
     let uids = uids(view, &selected.positions(command.numbering, &command.set)?);
@@ -67,11 +69,11 @@ pub(super) async fn named(
 }
 
 /// Looks up the target mailbox.
-async fn target(account: &Account, name: MailboxName) -> Result<MailboxId, Failure> {
+async fn resolve_target(account: &Account, name: MailboxName) -> Result<MailboxId, Failure> {
     let found = account.mailbox(name, Freshness::Latest).await;
-    let info = found.map_err(Failure::of_target)?.info;
+    let info = found.map_err(Failure::from_target_error)?.info;
     if info.no_select {
-        return Err(Failure::of_target(Rejection::NotSelectable.into()));
+        return Err(Failure::from_target_error(Rejection::NotSelectable.into()));
     }
     Ok(info.id)
 }

@@ -49,7 +49,7 @@ impl Checkpoints {
 pub(super) struct Decoder<'a> {
     chunks: Chunks,
     /// Bytes that have been read but not yet decoded.
-    waiting: Bytes,
+    undecoded: Bytes,
     /// `None` after the end of the part.
     state: Option<Checkpoint>,
     /// `None` if the part is not encoded.
@@ -74,7 +74,7 @@ impl<'a> Decoder<'a> {
         });
         Self {
             chunks: octets.open(part.range.start + state.encoded..part.range.end),
-            waiting: Bytes::new(),
+            undecoded: Bytes::new(),
             state: Some(state),
             checkpoints,
         }
@@ -85,17 +85,17 @@ impl<'a> Decoder<'a> {
         let Some(mut state) = self.state.take().filter(|state| state.decoded < end) else {
             return Ok(None);
         };
-        self.remember(&state);
+        self.save_checkpoint(&state);
         let (at, mut decoded) = (state.decoded, Vec::new());
-        if self.waiting.is_empty() {
+        if self.undecoded.is_empty() {
             let Some(chunk) = self.chunks.next().await? else {
                 state.reader.finish(&mut decoded);
                 return Ok(Some((at, decoded)));
             };
-            self.waiting = chunk;
+            self.undecoded = chunk;
             yield_now().await;
         }
-        let step = self.waiting.split_to(self.waiting.len().min(BINARY_STEP_BYTES));
+        let step = self.undecoded.split_to(self.undecoded.len().min(BINARY_STEP_BYTES));
         state.reader.push(&step, &mut decoded);
         state.encoded += step.len() as u64;
         state.decoded += decoded.len() as u64;
@@ -104,7 +104,7 @@ impl<'a> Decoder<'a> {
     }
 
     /// Keeps the furthest state, and one before it for every [`BINARY_CHECKPOINT_BYTES`].
-    fn remember(&mut self, state: &Checkpoint) {
+    fn save_checkpoint(&mut self, state: &Checkpoint) {
         let Some(all) = &mut self.checkpoints else { return };
         match &mut all[..] {
             [.., last] if state.encoded <= last.encoded => {}

@@ -19,7 +19,7 @@ impl Session {
         };
         account.delete(name.clone()).await?;
         if is_selected {
-            self.leave();
+            self.deselect();
         }
         self.report_normal_name(&name, spelling.as_deref()).await;
         Ok(Done::new("deleted"))

@@ -2,36 +2,30 @@
 //!
 //! Invariant: a command is answered before the next one is read, so pipelined commands take effect in order.
 
-use mail_model::NumberRanges;
 use std::future::pending;
 
 use bytes::BytesMut;
-use imap_wire::Command;
-use imap_wire::Event;
-use imap_wire::Numbering;
-use imap_wire::Rejected;
-use imap_wire::Tag;
 use imap_wire::command::Tagged;
 use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN};
 use imap_wire::response::{self, Code};
+use imap_wire::{Command, Event, Numbering, Rejected, Tag};
+use mail_model::NumberRanges;
 use mail_session::channel::ChannelEvent;
 use mailstore::front::Freshness;
-use net::budget::Reached;
+use net::budget::ReachedLimit;
 use tokio::time::{Instant, sleep_until};
 
 use super::error::{End, Failure};
 use super::limits::READ_BYTES_IDLE;
 use super::outcome::{CommandResult, Done};
-use super::selected::Tracking;
-use super::selected::UpdateMode;
-use super::subscription::Notifying;
-
+use super::selected::{Tracking, UpdateMode};
 use super::session::{InProgress, Session};
+use super::subscription::NotifyState;
 
 /// The reason why a session woke up.
 enum Action {
     ChannelEvent(ChannelEvent),
-    News,
+    Update,
     KeepAlive,
     Timeout,
 }
@@ -49,7 +43,7 @@ impl Session {
             response::write_bye(&mut self.channel.out, code.as_ref(), text);
             self.channel.close().await;
         }
-        self.abandon().await;
+        self.abort_in_progress().await;
     }
 
     fn greet(&mut self) {
@@ -74,8 +68,8 @@ impl Session {
             }
             Action::ChannelEvent(ChannelEvent::Halt(halt)) => Err(halt.into()),
             // Some clients stay in IDLE indefinitely. A dead client is detected when writes to it fail.
-            Action::News => {
-                if matches!(self.doing, InProgress::Idle { .. }) {
+            Action::Update => {
+                if matches!(self.in_progress, InProgress::Idle { .. }) {
                     self.renew_deadline();
                 }
                 Box::pin(self.on_update()).await
@@ -85,9 +79,9 @@ impl Session {
                 self.keep_alive();
                 Ok(())
             }
-            Action::Timeout if matches!(self.doing, InProgress::Append(_)) => {
+            Action::Timeout if matches!(self.in_progress, InProgress::Append(_)) => {
                 let client = self.channel.connection.peer().ip();
-                self.context.session.refusals.report(Reached::UploadTime, client);
+                self.context.session.refusals.report(ReachedLimit::UploadTime, client);
                 Err(End::Bye(None, "the message arrives too slowly".into()))
             }
             Action::Timeout => Err(End::Bye(None, "no command for too long".into())),
@@ -96,7 +90,7 @@ impl Session {
 
     /// Waits for the next wake-up. The caller must flush first. Every branch is cancel safe.
     async fn wait(&mut self) -> Result<Action, End> {
-        let keep_alive_at = match self.doing {
+        let keep_alive_at = match self.in_progress {
             InProgress::Idle { keep_alive } => Some(keep_alive),
             _ => None,
         };
@@ -106,8 +100,8 @@ impl Session {
             self.channel.out = BytesMut::new();
             bytes_max = READ_BYTES_IDLE;
         }
-        let wake = self.wake();
-        let watch = self.notifying.as_deref_mut().and_then(Notifying::watch);
+        let wake = self.wake_condition();
+        let watch = self.notify_state.as_deref_mut().and_then(NotifyState::watch);
         let selected = self.selected.as_deref_mut();
         let keep_alive = async {
             match keep_alive_at {
@@ -118,8 +112,8 @@ impl Session {
         tokio::select! {
             // A client that sends continuously must not delay the end of the session.
             biased;
-            heard = self.channel.next_input(bytes_max) => Ok(Action::ChannelEvent(heard?)),
-            () = wake.wait(selected, watch) => Ok(Action::News),
+            event = self.channel.next_input(bytes_max) => Ok(Action::ChannelEvent(event?)),
+            () = wake.wait(selected, watch) => Ok(Action::Update),
             () = sleep_until(self.deadline) => Ok(Action::Timeout),
             () = keep_alive => Ok(Action::KeepAlive),
         }
@@ -128,10 +122,10 @@ impl Session {
     fn renew_deadline(&mut self) {
         let deadline = match self.account {
             Some(_) => Instant::now() + AUTOLOGOUT,
-            None => self.login_by.min(Instant::now() + AUTOLOGOUT_BEFORE_LOGIN),
+            None => self.login_deadline.min(Instant::now() + AUTOLOGOUT_BEFORE_LOGIN),
         };
-        self.deadline = match &self.doing {
-            InProgress::Append(incoming) => deadline.min(incoming.ends_at()),
+        self.deadline = match &self.in_progress {
+            InProgress::Append(incoming) => deadline.min(incoming.deadline()),
             _ => deadline,
         };
     }
@@ -144,7 +138,7 @@ impl Session {
                 response::write_continuation(&mut self.channel.out, "go on");
                 Ok(self.channel.flush().await?)
             }
-            Event::Append(append) => Box::pin(self.append_offered(*append)).await,
+            Event::Append(append) => Box::pin(self.append_begin(*append)).await,
             Event::AppendNext { tag, message } => Box::pin(self.append_next(&tag, message)).await,
             Event::AppendChunk(octets) => {
                 self.append_octets(&octets).await;
@@ -160,7 +154,7 @@ impl Session {
             }
             Event::AuthLine(line) => Box::pin(self.auth_line(line)).await,
             Event::IdleDone { tag } => {
-                self.doing = InProgress::Nothing;
+                self.in_progress = InProgress::Nothing;
                 self.complete(&tag, Ok(Done::new("no longer idle")))
             }
             Event::Fatal { text } => Err(End::Bye(None, text.into())),
@@ -170,31 +164,31 @@ impl Session {
     /// Answers a command that the machine rejected, and aborts the work in progress under its tag.
     async fn on_rejected(&mut self, rejected: &Rejected) {
         if rejected.refusal.closes_mailbox {
-            self.leave_for_next();
+            self.close_before_select();
         }
         response::write_rejected(&mut self.channel.out, rejected);
         if let Some(selected) = self.selected.as_mut().filter(|_| rejected.refusal.empties_saved) {
             selected.saved = NumberRanges::default();
         }
-        self.abandon().await;
+        self.abort_in_progress().await;
     }
 
     /// Aborts the command in progress, and frees the bytes of messages that were not appended.
-    async fn abandon(&mut self) {
-        if let InProgress::Append(incoming) = std::mem::replace(&mut self.doing, InProgress::Nothing) {
+    async fn abort_in_progress(&mut self) {
+        if let InProgress::Append(incoming) = std::mem::replace(&mut self.in_progress, InProgress::Nothing) {
             Box::pin(incoming.abort()).await;
         }
     }
 
     async fn on_command(&mut self, Tagged { tag, command }: Tagged) -> Result<(), End> {
-        let telling = update_mode_after(&command, self.tracking);
-        let own = self.expected_change(&command);
+        let update_mode = update_mode_after(&command, self.tracking);
+        let own_change = self.expected_change(&command);
         let outcome = self.execute(&tag, command).await;
-        if let (Some(own), Ok(_)) = (own, &outcome) {
-            self.note_own(own);
+        if let (Some(own_change), Ok(_)) = (own_change, &outcome) {
+            self.record_own_change(own_change);
         }
         match outcome.transpose() {
-            Some(outcome) => self.end_command(&tag, outcome, telling).await,
+            Some(outcome) => self.end_command(&tag, outcome, update_mode).await,
             // IDLE and AUTHENTICATE go on with the next line.
             None => Ok(()),
         }
@@ -202,7 +196,7 @@ impl Session {
 
     /// Runs a command. Returns `None` if its reply is sent after a later event.
     async fn execute(&mut self, tag: &Tag, command: Command) -> Result<Option<Done>, Failure> {
-        self.track_for(&command)?;
+        self.enable_tracking_for(&command)?;
         let done = match command {
             Command::Authenticate(command) => return self.authenticate(tag, command).await,
             Command::Idle => return self.idle(tag).await.map(|()| None),
@@ -249,26 +243,26 @@ impl Session {
         &mut self,
         tag: &Tag,
         mut outcome: CommandResult,
-        telling: Option<UpdateMode>,
+        update_mode: Option<UpdateMode>,
     ) -> Result<(), End> {
-        let told = match (&outcome, telling) {
+        let reported = match (&outcome, update_mode) {
             (Err(Failure::End(_)), _) | (_, None) => Ok(()),
-            (_, Some(telling)) => self.report_pending(telling, outcome.as_ref().ok()).await,
+            (_, Some(update_mode)) => self.report_pending(update_mode, outcome.as_ref().ok()).await,
         };
         self.lower_highest_modseq(&mut outcome);
         self.complete(tag, outcome)?;
-        told
+        reported
     }
 
     /// Reports other sessions' changes to the selected mailbox. Updates that cannot be read now are sent later.
-    async fn report_pending(&mut self, telling: UpdateMode, done: Option<&Done>) -> Result<(), End> {
+    async fn report_pending(&mut self, update_mode: UpdateMode, done: Option<&Done>) -> Result<(), End> {
         let Some(selected) = &self.selected else {
             return Ok(());
         };
         let validity = selected.view.selected().info.uid_validity;
         let own = done.map_or(&[][..], |done| done.code.added_to(validity));
-        let told = self.report_selected(Freshness::Seen, telling, own).await;
-        told.or_else(Failure::ignore_unless_fatal)
+        let reported = self.report_selected(Freshness::Seen, update_mode, own).await;
+        reported.or_else(Failure::ignore_unless_fatal)
     }
 }
 

@@ -21,9 +21,9 @@ impl Session {
             self.machine.enable_utf8();
         }
         if command.qresync {
-            self.track(Tracking::Qresync);
+            self.enable_tracking(Tracking::Qresync);
         } else if command.condstore {
-            self.track(Tracking::Condstore);
+            self.enable_tracking(Tracking::Condstore);
         }
         Ok(Done::new("that is all"))
     }

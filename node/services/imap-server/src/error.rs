@@ -12,7 +12,7 @@
 use std::borrow::Cow;
 
 use imap_wire::response::{Code, Status};
-use mail_session::channel::{Gone, Halt};
+use mail_session::channel::{Disconnected, Halt};
 use mailstore::front::ErrorClass;
 use mailstore::{Rejection, StoreError};
 
@@ -65,7 +65,7 @@ impl Failure {
     }
 
     /// Maps an error from accessing the selected mailbox. If the mailbox is gone, the session ends.
-    pub(super) fn of_selected(error: StoreError) -> Self {
+    pub(super) fn from_selected_error(error: StoreError) -> Self {
         match error.rejection() {
             Some(Rejection::NoSuchMailbox | Rejection::NotSelectable) => Self::End(End::DELETED),
             _ => Self::Store(error),
@@ -73,7 +73,7 @@ impl Failure {
     }
 
     /// Maps an error from adding messages to a mailbox. A missing mailbox gets TRYCREATE (RFC 3501, section 7.1).
-    pub(super) fn of_target(error: StoreError) -> Self {
+    pub(super) fn from_target_error(error: StoreError) -> Self {
         match error.rejection() {
             Some(rejection @ (Rejection::NoSuchMailbox | Rejection::NotSelectable)) => {
                 Self::no(Code::TryCreate, rejection.to_string())
@@ -97,12 +97,12 @@ impl Failure {
             Self::No(code, text) => Ok((Status::No, code, text)),
             Self::Bad(text) => Ok((Status::Bad, None, text.into())),
             Self::End(end) => Err(end),
-            Self::Store(error) => of_store(&error),
+            Self::Store(error) => store_error_reply(&error),
         }
     }
 }
 
-fn of_store(error: &StoreError) -> Result<(Status, Option<Code<'static>>, Cow<'static, str>), End> {
+fn store_error_reply(error: &StoreError) -> Result<(Status, Option<Code<'static>>, Cow<'static, str>), End> {
     match error.class() {
         ErrorClass::User => Ok((Status::No, Some(user_code(error)), error.to_string().into())),
         ErrorClass::Temporary if matches!(error, StoreError::NoSpace(_)) => {
@@ -159,8 +159,8 @@ impl From<End> for Failure {
     }
 }
 
-impl From<Gone> for End {
-    fn from(_: Gone) -> Self {
+impl From<Disconnected> for End {
+    fn from(_: Disconnected) -> Self {
         Self::Silent
     }
 }
@@ -180,8 +180,8 @@ impl From<Halt> for Failure {
     }
 }
 
-impl From<Gone> for Failure {
-    fn from(gone: Gone) -> Self {
+impl From<Disconnected> for Failure {
+    fn from(gone: Disconnected) -> Self {
         Self::End(gone.into())
     }
 }
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn each_class_has_its_reply() {
+    fn each_error_class_maps_to_its_reply() {
         let cases = [
             (Rejection::NoSuchMailbox.into(), Code::NonExistent),
             (Rejection::MailboxExists.into(), Code::AlreadyExists),
@@ -211,7 +211,7 @@ mod tests {
             (Rejection::Malformed.into(), Code::ServerBug),
             (StoreError::Expunged, Code::ExpungeIssued),
             (StoreError::Unavailable("cause".to_owned()), Code::Unavailable),
-            (StoreError::Broken("cause".to_owned()), Code::ServerBug),
+            (StoreError::Inconsistent("cause".to_owned()), Code::ServerBug),
             (StoreError::Damaged("cause".to_owned()), Code::Corruption),
         ];
         for (error, code) in cases {
@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_uncertain_gets_no_tagged_reply() {
+    fn uncertain_outcome_gets_no_tagged_reply() {
         let Err(End::Bye(code, text)) = reply(StoreError::Uncertain("cause".to_owned())) else {
             panic!("a tagged reply")
         };
@@ -229,17 +229,17 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_mailbox_means_what_it_was_needed_for() {
+    fn missing_mailbox_reply_depends_on_its_role() {
         let missing = || StoreError::from(Rejection::NoSuchMailbox);
         assert!(matches!(
-            Failure::of_target(missing()),
+            Failure::from_target_error(missing()),
             Failure::No(Some(Code::TryCreate), _)
         ));
         assert!(matches!(
-            Failure::of_selected(missing()),
+            Failure::from_selected_error(missing()),
             Failure::End(End::Bye(None, _))
         ));
-        let quota = Failure::of_target(Rejection::OverQuota.into());
+        let quota = Failure::from_target_error(Rejection::OverQuota.into());
         assert!(matches!(quota, Failure::Store(_)));
     }
 }

@@ -16,23 +16,23 @@ impl Session {
         if !selected.is_writable() {
             return Err(Failure::read_only());
         }
-        let telling = match set {
+        let update_mode = match set {
             Some(_) => UpdateMode::ALL_BY_UID,
             None => UpdateMode::ALL,
         };
         let channel = &mut self.channel;
-        selected.tell(channel, Freshness::Latest, telling).await?;
+        selected.report_updates(channel, Freshness::Latest, update_mode).await?;
         let view = &selected.view;
-        let uids = deleted(selected, set);
+        let uids = deleted_uids(selected, set);
         let expunged = view.account().expunge(view.mailbox(), &uids).await;
-        expunged.map_err(Failure::of_selected)?;
-        selected.try_report_updates(channel, telling).await?;
-        Ok(selected.expunged("expunged"))
+        expunged.map_err(Failure::from_selected_error)?;
+        selected.try_report_updates(channel, update_mode).await?;
+        Ok(selected.expunge_done("expunged"))
     }
 }
 
 /// The UIDs in the view that have `\Deleted`.
-pub(super) fn deleted(selected: &Selected, set: Option<&SequenceSet>) -> Vec<Uid> {
+pub(super) fn deleted_uids(selected: &Selected, set: Option<&SequenceSet>) -> Vec<Uid> {
     let wanted = set.map(|set| selected.ranges(Numbering::Uid, set));
     let entries = selected.view.entries().iter().filter(|entry| {
         let is_wanted = wanted.as_ref().is_none_or(|wanted| wanted.contains(entry.uid.get()));

@@ -15,7 +15,7 @@ impl Session {
         write_continuation(&mut self.channel.out, "idling");
         self.machine.begin_idle(tag.clone());
         let keep_alive = Instant::now() + IDLE_KEEPALIVE;
-        self.doing = InProgress::Idle { keep_alive };
+        self.in_progress = InProgress::Idle { keep_alive };
         Ok(self.push_updates(Freshness::Latest).await?)
     }
 
@@ -27,7 +27,7 @@ impl Session {
 
     /// Restarts the keep-alive timer after output.
     pub(super) fn reset_keep_alive(&mut self) {
-        if let InProgress::Idle { keep_alive } = &mut self.doing {
+        if let InProgress::Idle { keep_alive } = &mut self.in_progress {
             *keep_alive = Instant::now() + IDLE_KEEPALIVE;
         }
     }

@@ -2,11 +2,11 @@
 
 use imap_wire::AppendMessage;
 use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
-use mailstore::front::{Appending, BodyWriter, Footprint, MailboxView, NewMessage};
+use mailstore::StoreError;
+use mailstore::front::{BodyWriter, Footprint, MailboxView, NewMessage, PendingAppend};
 use mailstore::query::Quota;
 use mailstore::record::Amount;
-use mailstore::StoreError;
-use net::budget::{Reached, Upload};
+use net::budget::{ReachedLimit, Upload};
 use node_base::time_zone::ClusterZone;
 use tokio::time::Instant;
 
@@ -15,21 +15,21 @@ use super::limits::MULTIAPPEND_WITHIN;
 use super::outcome::{CommandResult, Done, DoneCode};
 
 /// The state of an APPEND in progress.
-pub(super) struct Incoming {
+pub(super) struct AppendState {
     pub(super) mailbox: MailboxId,
     /// The name of that mailbox and the client's text for it, if they differ.
     pub(super) spelling: Option<(MailboxName, Box<str>)>,
     /// The time zone for messages that are appended without a date.
     pub(super) zone: ClusterZone,
     /// The messages that have arrived completely.
-    pub(super) appending: Appending,
+    pub(super) appending: PendingAppend,
     /// The account's quota before the first message.
     pub(super) quota: Quota,
     /// The mailbox's message count before the first message.
-    pub(super) in_mailbox: u32,
+    pub(super) initial_message_count: u32,
     /// Count and size of all announced messages.
     pub(super) announced: Amount,
-    pub(super) coming: CurrentMessage,
+    pub(super) current: CurrentMessage,
     /// The command's share of the budgets, and its deadline.
     pub(super) upload: Upload,
 }
@@ -42,9 +42,9 @@ pub(super) struct CurrentMessage {
     pub(super) writer: Result<BodyWriter, Failure>,
 }
 
-impl Incoming {
+impl AppendState {
     /// Returns the time at which the session ends unless more data arrives.
-    pub(super) fn ends_at(&self) -> Instant {
+    pub(super) fn deadline(&self) -> Instant {
         self.upload.deadline()
     }
 
@@ -52,10 +52,10 @@ impl Incoming {
     pub(super) async fn next(
         mut self: Box<Self>,
         message: AppendMessage,
-        refusal: impl FnOnce(Reached) -> Failure,
+        refusal: impl FnOnce(ReachedLimit) -> Failure,
     ) -> Result<Box<Self>, Failure> {
-        let taken = self.take_next(message).await;
-        match taken.and_then(|kept| self.upload.next_message(kept).map_err(refusal)) {
+        let started = self.start_next(message).await;
+        match started.and_then(|footprint| self.upload.next_message(footprint).map_err(refusal)) {
             Ok(()) => Ok(self),
             Err(error) => {
                 self.abort().await;
@@ -65,25 +65,25 @@ impl Incoming {
     }
 
     /// Finishes the current message and starts the next. Returns the resources that the previous message still holds.
-    pub(super) async fn take_next(&mut self, message: AppendMessage) -> Result<Footprint, Failure> {
+    pub(super) async fn start_next(&mut self, message: AppendMessage) -> Result<Footprint, Failure> {
         self.announced.messages += 1;
         self.announced.bytes = self.announced.bytes.saturating_add(message.size);
         self.appending
-            .check_room(self.quota, self.in_mailbox, self.announced)
+            .check_capacity(self.quota, self.initial_message_count, self.announced)
             .await?;
         let next = CurrentMessage::new(&self.appending, message, &self.zone);
-        let whole = std::mem::replace(&mut self.coming, next).finish().await?;
-        let kept = Footprint {
+        let whole = std::mem::replace(&mut self.current, next).finish().await?;
+        let footprint = Footprint {
             memory_bytes: whole.body.structure().bytes.len() as u64,
             disk_bytes: whole.body.facts().size,
         };
         self.appending.push(whole).await?;
-        self.upload.end_within(MULTIAPPEND_WITHIN);
-        Ok(kept)
+        self.upload.shorten_deadline(MULTIAPPEND_WITHIN);
+        Ok(footprint)
     }
 
     pub(super) async fn finish(self, view: Option<&mut MailboxView>) -> CommandResult {
-        let last = match self.coming.finish().await {
+        let last = match self.current.finish().await {
             Ok(last) => last,
             Err(error) => {
                 self.appending.abort().await;
@@ -94,7 +94,7 @@ impl Incoming {
             Some(view) => self.appending.finish_in(view, last).await,
             None => self.appending.finish(last).await,
         };
-        let appended = appended.map_err(Failure::of_target)?;
+        let appended = appended.map_err(Failure::from_target_error)?;
         let numbers = appended.uids.first.get()..=appended.uids.last.get();
         let uids = numbers.filter_map(Uid::new).collect();
         Ok(Done::with(DoneCode::AppendUid(appended.uid_validity, uids), "appended"))
@@ -102,7 +102,7 @@ impl Incoming {
 
     /// Discards all messages.
     pub(super) async fn abort(self) {
-        if let Ok(writer) = self.coming.writer {
+        if let Ok(writer) = self.current.writer {
             writer.abort().await;
         }
         self.appending.abort().await;
@@ -110,7 +110,7 @@ impl Incoming {
 }
 
 impl CurrentMessage {
-    pub(super) fn new(appending: &Appending, message: AppendMessage, zone: &ClusterZone) -> Self {
+    pub(super) fn new(appending: &PendingAppend, message: AppendMessage, zone: &ClusterZone) -> Self {
         Self {
             flags: message.flags.unwrap_or_default(),
             date: message.date.unwrap_or_else(|| zone.now()),
@@ -121,7 +121,7 @@ impl CurrentMessage {
     pub(super) async fn push(&mut self, octets: &[u8]) {
         let Ok(writer) = &mut self.writer else { return };
         if let Err(error) = writer.push(octets).await {
-            Box::pin(self.fail(error.of_upload().into())).await;
+            Box::pin(self.fail(error.into_upload_error().into())).await;
         }
     }
 
@@ -133,7 +133,7 @@ impl CurrentMessage {
 
     pub(super) async fn finish(self) -> Result<NewMessage, Failure> {
         Ok(NewMessage {
-            body: self.writer?.finish().await.map_err(StoreError::of_upload)?,
+            body: self.writer?.finish().await.map_err(StoreError::into_upload_error)?,
             flags: self.flags,
             date: self.date,
             pop3: None,

@@ -24,11 +24,11 @@ use super::session::Session;
 
 /// One name in the response.
 #[derive(Default)]
-struct Listed<'a> {
+struct ListEntry<'a> {
     /// A subscription outlives its mailbox.
     info: Option<&'a MailboxInfo>,
     /// The name itself meets the selection options.
-    is_chosen: bool,
+    is_selected: bool,
     /// A descendant meets the selection options.
     has_childinfo: bool,
 }
@@ -65,16 +65,16 @@ impl Session {
                 write_list
             };
             write(&mut self.channel.out, &attributes, &name, self.machine.encoding());
-            let has_status = |info: &&MailboxInfo| !options.status.is_empty() && listed.is_chosen && !info.no_select;
+            let has_status = |info: &&MailboxInfo| !options.status.is_empty() && listed.is_selected && !info.no_select;
             if let Some(info) = listed.info.filter(has_status) {
                 self.channel.check()?;
                 match self.report_status(&name, info, &options.status).await {
                     // It was deleted meanwhile (RFC 5819, section 2).
                     Err(Failure::Store(error)) if error.rejection() == Some(Rejection::NoSuchMailbox) => {}
-                    told => told?,
+                    reported => reported?,
                 }
             }
-            if let Some(info) = listed.info.filter(|_| listed.is_chosen && !entries.names.is_empty()) {
+            if let Some(info) = listed.info.filter(|_| listed.is_selected && !entries.names.is_empty()) {
                 self.channel.check()?;
                 self.report_entries(Some((&name, info.id)), &entries, &[]).await?;
             }
@@ -88,7 +88,7 @@ async fn mailboxes<'a>(
     all: &'a MailboxList,
     patterns: &[ListPattern],
     options: &ListOptions,
-) -> Vec<(MailboxName, Listed<'a>)> {
+) -> Vec<(MailboxName, ListEntry<'a>)> {
     let mut matcher = Matcher { patterns, tries: 0 };
     let mut listed = Vec::new();
     for info in &all.mailboxes {
@@ -99,9 +99,9 @@ async fn mailboxes<'a>(
             let (info, is_chosen, has_childinfo) = (Some(info), true, false);
             listed.push((
                 name,
-                Listed {
+                ListEntry {
                     info,
-                    is_chosen,
+                    is_selected: is_chosen,
                     has_childinfo,
                 },
             ));
@@ -115,9 +115,9 @@ async fn subscriptions<'a>(
     all: &'a MailboxList,
     patterns: &[ListPattern],
     options: &ListOptions,
-) -> Vec<(MailboxName, Listed<'a>)> {
-    let known: HashMap<&str, &MailboxInfo> = all.mailboxes.iter().map(|info| (info.name.as_str(), info)).collect();
-    let info_of = |name: &MailboxName| known.get(name.as_str()).copied();
+) -> Vec<(MailboxName, ListEntry<'a>)> {
+    let by_name: HashMap<&str, &MailboxInfo> = all.mailboxes.iter().map(|info| (info.name.as_str(), info)).collect();
+    let info_of = |name: &MailboxName| by_name.get(name.as_str()).copied();
     let names = all.subscriptions.iter().filter_map(|name| MailboxName::new(name).ok());
     let chosen: Vec<_> = names
         .filter(|name| has_wanted_use(all, info_of(name), options))
@@ -125,10 +125,10 @@ async fn subscriptions<'a>(
     let above =
         |name: &MailboxName| std::iter::successors(name.parent().filter(|_| options.recursive), MailboxName::parent);
     let mut matcher = Matcher { patterns, tries: 0 };
-    let mut listed: BTreeMap<MailboxName, Listed<'_>> = BTreeMap::new();
+    let mut listed: BTreeMap<MailboxName, ListEntry<'_>> = BTreeMap::new();
     for name in &chosen {
         if matcher.matches(name.as_str()).await {
-            listed.entry(name.clone()).or_default().is_chosen = true;
+            listed.entry(name.clone()).or_default().is_selected = true;
             continue;
         }
         for parent in above(name) {

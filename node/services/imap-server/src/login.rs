@@ -20,11 +20,11 @@ impl Session {
             authcid: command.name,
             password: command.password,
         };
-        let checked = self.applicant().log_in(&credentials).await;
-        self.end_log_in(checked)
+        let checked = self.login_client().log_in(&credentials).await;
+        self.finish_login(checked)
     }
 
-    pub(super) fn applicant(&self) -> LoginClient<'_> {
+    pub(super) fn login_client(&self) -> LoginClient<'_> {
         LoginClient {
             context: &self.context.session,
             protocol: IMAP,
@@ -34,7 +34,7 @@ impl Session {
 
     /// Refuses passwords on a connection that could be eavesdropped.
     pub(super) fn check_privacy(&self) -> Result<(), Failure> {
-        if self.takes_passwords() {
+        if self.accepts_passwords() {
             return Ok(());
         }
         let text = "passwords are taken over TLS only";
@@ -42,7 +42,7 @@ impl Session {
     }
 
     /// Enters the authenticated state, or returns the reason for the refusal.
-    pub(super) fn end_log_in(&mut self, checked: Result<Admitted, LoginError>) -> CommandResult {
+    pub(super) fn finish_login(&mut self, checked: Result<Admitted, LoginError>) -> CommandResult {
         let (user, pass) = checked.map_err(|error| self.login_failed(&error))?;
         self.channel.admit(pass);
         self.account = Some(self.context.store.account(user.account, user.group));

@@ -32,7 +32,7 @@ impl Session {
 
 /// The names to show, each once, in order.
 async fn matching(all: &MailboxList, pattern: &ListPattern) -> BTreeMap<MailboxName, Vec<ListAttribute>> {
-    let known: HashMap<&str, &MailboxInfo> = all.mailboxes.iter().map(|info| (info.name.as_str(), info)).collect();
+    let by_name: HashMap<&str, &MailboxInfo> = all.mailboxes.iter().map(|info| (info.name.as_str(), info)).collect();
     let mut shown = BTreeMap::new();
     let names = all.subscriptions.iter().filter_map(|name| MailboxName::new(name).ok());
     for (at, name) in names.enumerate() {
@@ -41,7 +41,7 @@ async fn matching(all: &MailboxList, pattern: &ListPattern) -> BTreeMap<MailboxN
         }
         if pattern.matches(name.as_str()) {
             // A subscription outlives its mailbox, and the name is then not selectable.
-            let mailbox = known.get(name.as_str());
+            let mailbox = by_name.get(name.as_str());
             let attributes = mailbox.map_or_else(|| vec![ListAttribute::NoSelect], |info| attributes(all, info));
             shown.insert(name, attributes);
         } else if pattern.has_percent() {
@@ -70,7 +70,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn percent_shows_the_level_above_a_subscribed_name() {
+    async fn percent_lists_the_parent_of_a_subscribed_name() {
         let names = ["foo/bar", "foo/baz/deep", "other"];
         assert_eq!(shown(&names, "%").await, ["foo", "other"]);
         assert_eq!(shown(&names, "foo/%").await, ["foo/bar", "foo/baz"]);

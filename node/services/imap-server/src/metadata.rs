@@ -78,7 +78,7 @@ impl Session {
     ) -> Result<Option<usize>, Failure> {
         let (mailbox, id) = owner.unzip();
         let computed = mailbox.map_or_else(EntryName::admin, |_| EntryName::special_use());
-        let names = wanted(request, stored.iter().chain([&computed]));
+        let names = expand_names(request, stored.iter().chain([&computed]));
         let (mut rest, mut longest) = (names.as_slice(), None);
         while !rest.is_empty() {
             let values = self.account()?.entry_values(id, rest).await?;
@@ -105,10 +105,10 @@ impl Session {
 }
 
 /// Returns the requested names, followed by those of `known` that are within the request's DEPTH.
-fn wanted<'a>(request: &EntryRequest, known: impl Iterator<Item = &'a EntryName>) -> Vec<EntryName> {
+fn expand_names<'a>(request: &EntryRequest, known: impl Iterator<Item = &'a EntryName>) -> Vec<EntryName> {
     let named: HashSet<&str> = request.names.iter().map(EntryName::as_str).collect();
     let below = known.filter(|name| {
-        !named.contains(name.as_str()) && name.above().take(request.depth).any(|above| named.contains(above))
+        !named.contains(name.as_str()) && name.ancestors().take(request.depth).any(|above| named.contains(above))
     });
     let mut names = request.names.clone();
     names.extend(below.cloned());

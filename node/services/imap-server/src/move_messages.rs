@@ -1,14 +1,14 @@
 //! MOVE (RFC 6851) sends COPYUID, then the expunges, then OK. Each message is in one of the two mailboxes at all times.
 
-use super::progress::ProgressLines;
 use imap_wire::Numbering;
 use imap_wire::command::CopyCommand;
 use imap_wire::response::{Status, write_untagged};
 use mailbox::Transfer;
 
-use super::copy::named;
+use super::copy::resolve_transfer;
 use super::error::Failure;
 use super::outcome::{CommandResult, CopyUid};
+use super::progress::ProgressLines;
 use super::selected::UpdateMode;
 use super::session::Session;
 
@@ -19,12 +19,12 @@ impl Session {
         if !selected.is_writable() {
             return Err(Failure::read_only());
         }
-        let telling = match command.numbering {
+        let update_mode = match command.numbering {
             Numbering::Sequence => UpdateMode::ALL,
             Numbering::Uid => UpdateMode::ALL_BY_UID,
         };
         let channel = &mut self.channel;
-        let (uids, target) = named(selected, channel, command).await?;
+        let (uids, target) = resolve_transfer(selected, channel, command).await?;
         let transfer = Transfer {
             account: &account,
             source: selected.view.mailbox(),
@@ -34,16 +34,16 @@ impl Session {
         let mut progress = ProgressLines::new(channel, &selected.view, &self.context);
         // Batches before a failed one have moved their messages, so report those too.
         let (moved, error) = self.context.mail.move_messages(transfer, &mut progress).await;
-        let failure = error.map(|error| progress.failure(error, Failure::of_target));
+        let failure = error.map(|error| progress.failure(error, Failure::from_target_error));
         if let Some(copy) = CopyUid::new(&moved) {
             let text = "they are there now";
             write_untagged(&mut channel.out, Status::Ok, Some(&copy.code()), text);
         }
         // The mailbox that is missing may be the selected one: then this ends the session.
-        selected.try_report_updates(channel, telling).await?;
+        selected.try_report_updates(channel, update_mode).await?;
         if let Some(failure) = failure {
             return Err(failure);
         }
-        Ok(selected.expunged("moved"))
+        Ok(selected.expunge_done("moved"))
     }
 }

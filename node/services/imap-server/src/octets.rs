@@ -23,7 +23,7 @@ pub(super) struct Octets {
 /// A stream over a range of a message.
 pub(super) enum Chunks {
     /// In memory: the slices of prefix and body.
-    Here([Bytes; 2]),
+    InMemory([Bytes; 2]),
     Read(BodyReader),
 }
 
@@ -41,7 +41,7 @@ impl Octets {
         let mut reader = self.account.read(&self.details, self.prefix_len()..u64::MAX);
         let mut body = BytesMut::new();
         while let Some(chunk) = reader.next().await? {
-            if body.is_empty() && reader.left() == 0 {
+            if body.is_empty() && reader.remaining() == 0 {
                 return Ok(chunk);
             }
             body.extend_from_slice(&chunk);
@@ -76,7 +76,7 @@ impl Octets {
         };
         let of_prefix = slice(&self.details.cold.prefix, 0, &range);
         let of_body = slice(body, self.prefix_len(), &range);
-        Chunks::Here([Bytes::copy_from_slice(of_prefix), body.slice_ref(of_body)])
+        Chunks::InMemory([Bytes::copy_from_slice(of_prefix), body.slice_ref(of_body)])
     }
 
     /// Like [`Self::open`], but first reads the whole range once, to detect an unreadable message before its length is sent.
@@ -90,17 +90,17 @@ impl Octets {
 
 impl Chunks {
     /// How many octets are still to come.
-    pub(super) fn left(&self) -> u64 {
+    pub(super) fn remaining(&self) -> u64 {
         match self {
-            Self::Here(parts) => parts.iter().map(|part| part.len() as u64).sum(),
-            Self::Read(reader) => reader.left(),
+            Self::InMemory(parts) => parts.iter().map(|part| part.len() as u64).sum(),
+            Self::Read(reader) => reader.remaining(),
         }
     }
 
     /// The next octets; `None` at the end.
     pub(super) async fn next(&mut self) -> Result<Option<Bytes>, StoreError> {
         match self {
-            Self::Here(parts) => Ok(parts.iter_mut().map(std::mem::take).find(|part| !part.is_empty())),
+            Self::InMemory(parts) => Ok(parts.iter_mut().map(std::mem::take).find(|part| !part.is_empty())),
             Self::Read(reader) => reader.next().await,
         }
     }
@@ -120,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slice_is_taken_where_the_octets_stand() {
+    fn slice_accounts_for_the_start_offset() {
         assert_eq!(slice(b"abcd", 10, &(0..100)), b"abcd");
         assert_eq!(slice(b"abcd", 10, &(11..13)), b"bc");
         assert_eq!(slice(b"abcd", 10, &(0..10)), b"");

@@ -6,11 +6,10 @@ use mail_session::channel::Channel;
 use mailbox::{Cancelled, Observer, Progress};
 use mailstore::StoreError;
 use mailstore::front::MailboxView;
-use net::budget::Reached;
+use net::budget::ReachedLimit;
 
-use crate::ImapContext;
 use crate::error::{End, Failure};
-use crate::unreadable;
+use crate::{ImapContext, unreadable};
 
 /// The [`Observer`] of one command.
 pub(super) struct ProgressLines<'a> {
@@ -38,7 +37,10 @@ impl<'a> ProgressLines<'a> {
             mailbox::Error::Limit(limit) => Failure::no(Code::Limit, limit.to_string()),
             mailbox::Error::Busy => {
                 let client = self.channel.connection.peer().ip();
-                self.context.session.refusals.report(Reached::HeavyCommands, client);
+                self.context
+                    .session
+                    .refusals
+                    .report(ReachedLimit::HeavyCommands, client);
                 Failure::no(Code::Unavailable, error.to_string())
             }
             mailbox::Error::Cancelled => self.end.into(),

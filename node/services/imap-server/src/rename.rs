@@ -11,7 +11,7 @@ impl Session {
         self.account()?.rename(from.name.clone(), to.name.clone()).await?;
         if let Some(selected) = &mut self.selected {
             // Renaming INBOX has emptied it.
-            selected.changed(selected.view.mailbox());
+            selected.mark_changed(selected.view.mailbox());
         }
         if from.spelling.is_some() || to.spelling.is_some() {
             let old_name = from.spelling.as_deref().unwrap_or(from.name.as_str());

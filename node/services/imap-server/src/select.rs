@@ -9,8 +9,7 @@ use mailstore::front::SelectMode;
 use super::error::Failure;
 use super::list::write_listing;
 use super::outcome::{CommandResult, Done, DoneCode};
-use super::selected::Selected;
-use super::selected::Tracking;
+use super::selected::{Selected, Tracking};
 use super::session::Session;
 
 impl Session {
@@ -25,7 +24,7 @@ impl Session {
     }
 
     /// Closes the selected mailbox before another is opened, even if that one then fails to open.
-    pub(super) fn leave_for_next(&mut self) {
+    pub(super) fn close_before_select(&mut self) {
         if self.selected.is_some() && (self.is_rev2 || self.tracking != Tracking::Off) {
             response::write_untagged(
                 &mut self.channel.out,
@@ -34,11 +33,11 @@ impl Session {
                 "the last mailbox is closed",
             );
         }
-        self.leave();
+        self.deselect();
     }
 
     async fn open(&mut self, command: Select, mode: SelectMode) -> Result<(), Failure> {
-        self.leave_for_next();
+        self.close_before_select();
         let GivenName { name, spelling } = command.mailbox;
         let (account, zone) = (self.account()?, self.context.mail.zone.clone());
         let mut selected = Selected::open(account, name.clone(), mode, zone, self.is_rev2).await?;
@@ -46,8 +45,8 @@ impl Session {
             true => Some(account.listing(&name).await?),
             false => None,
         };
-        selected.track(self.tracking);
-        selected.names_uids |= self.notifying.is_some();
+        selected.set_tracking(self.tracking);
+        selected.always_sends_uid |= self.notify_state.is_some();
         let out = &mut self.channel.out;
         let view = &selected.view;
         selected.write_flags(out);
@@ -71,7 +70,7 @@ impl Session {
         self.selected = Some(Box::new(selected));
         self.machine.set_state(SessionState::Selected);
         if let Some(known) = &command.qresync {
-            Box::pin(self.resync(known)).await.inspect_err(|_| self.leave())?;
+            Box::pin(self.resync(known)).await.inspect_err(|_| self.deselect())?;
         }
         // Sent last, so that a client that disconnects earlier does not store a wrong value. Clients that have not asked get it
         // too: Thunderbird uses CONDSTORE only after it has seen this code.

@@ -4,14 +4,12 @@
 //! - The feed starts before the view is opened, so no change is missed.
 //! - A failed sync is retried: `stale` stays set until one succeeds.
 
-use super::selection::numbers;
 use bytes::BytesMut;
-use imap_wire::Numbering;
-use imap_wire::SequenceSet;
 use imap_wire::response::{self, Code, FetchReply, Status};
-use mail_model::NumberRanges;
-use mail_model::{FlagSet, MailboxId, MailboxName, ModSeq, SeqNum, SystemFlags, Uid};
+use imap_wire::{Numbering, SequenceSet};
+use mail_model::{FlagSet, MailboxId, MailboxName, ModSeq, NumberRanges, SeqNum, SystemFlags, Uid};
 use mail_session::channel::Channel;
+use mailbox::rows::modseqs;
 use mailstore::Account;
 use mailstore::front::{
     AccountFeed, Expunges, FeedNotification, Freshness, MailboxView, SelectMode, Update, Updates, ViewEntry,
@@ -20,8 +18,7 @@ use mailstore::limits::KEYWORDS_PER_MAILBOX;
 use node_base::time_zone::ClusterZone;
 
 use super::error::{End, Failure};
-use super::selection::{positions_in, ranges_of, seq_at};
-use mailbox::rows::modseqs;
+use super::selection::{numbers, positions_in, ranges_of, seq_at};
 
 /// The extension that the client has enabled. It never decreases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,7 +39,7 @@ pub(super) struct Selected {
     /// Whether the client has enabled IMAP4rev2.
     pub(super) is_rev2: bool,
     /// Whether every FETCH of changed flags has the UID.
-    pub(super) names_uids: bool,
+    pub(super) always_sends_uid: bool,
     /// Messages from this UID on are new for NOTIFY.
     pub(super) unfetched_from: u64,
     /// The UIDs of `$`. Those that are no longer in the view are ignored.
@@ -53,9 +50,9 @@ pub(super) struct Selected {
     /// The view may be out of date.
     stale: bool,
     /// Expunges may be held back.
-    owes_expunges: bool,
+    has_pending_expunges: bool,
     /// UIDs whose flags the client may have wrong since its STORE.
-    owed_flags: NumberRanges,
+    pending_flags: NumberRanges,
 }
 
 /// Which updates may be sent, and in what form.
@@ -71,7 +68,7 @@ pub(super) struct UpdateMode {
 impl UpdateMode {
     /// Everything.
     pub(super) const ALL: Self = Self {
-        expunges: Expunges::Tell,
+        expunges: Expunges::Report,
         uids: false,
         flags: true,
     };
@@ -83,7 +80,7 @@ impl UpdateMode {
     };
     /// Everything, under UIDs.
     pub(super) const ALL_BY_UID: Self = Self {
-        expunges: Expunges::Tell,
+        expunges: Expunges::Report,
         uids: true,
         flags: true,
     };
@@ -141,22 +138,22 @@ impl Selected {
             view,
             tracking: Tracking::Off,
             is_rev2,
-            names_uids: is_rev2,
+            always_sends_uid: is_rev2,
             saved: NumberRanges::default(),
             zone,
             feed,
             stale: false,
-            owes_expunges: false,
-            owed_flags: NumberRanges::default(),
+            has_pending_expunges: false,
+            pending_flags: NumberRanges::default(),
         })
     }
 
     pub(super) fn enable_rev2(&mut self) {
-        (self.is_rev2, self.names_uids) = (true, true);
+        (self.is_rev2, self.always_sends_uid) = (true, true);
         self.view.forget_recent();
     }
 
-    pub(super) fn track(&mut self, tracking: Tracking) {
+    pub(super) fn set_tracking(&mut self, tracking: Tracking) {
         self.tracking = tracking;
         if tracking != Tracking::Off {
             self.view.report_modseqs();
@@ -169,41 +166,43 @@ impl Selected {
     }
 
     /// Whether updates may be pending.
-    pub(super) fn has_updates(&mut self, telling: UpdateMode) -> bool {
-        while let Some(news) = self.feed.try_next() {
-            self.stale |= self.concerns(&news);
+    pub(super) fn has_updates(&mut self, update_mode: UpdateMode) -> bool {
+        while let Some(notification) = self.feed.try_next() {
+            self.stale |= self.is_affected_by(&notification);
         }
-        self.stale || !self.owed_flags.is_empty() || (self.owes_expunges && telling.expunges == Expunges::Tell)
+        self.stale
+            || !self.pending_flags.is_empty()
+            || (self.has_pending_expunges && update_mode.expunges == Expunges::Report)
     }
 
     /// Records that this session changed a mailbox. If it is the selected one, the view is stale, even before the feed reports
     /// it.
-    pub(super) fn changed(&mut self, mailbox: MailboxId) {
+    pub(super) fn mark_changed(&mut self, mailbox: MailboxId) {
         self.stale |= mailbox == self.view.mailbox();
     }
 
     /// Sends the flags of these messages with the next updates, even if the view finds no change in them.
-    pub(super) fn owe_flags(&mut self, uids: impl Iterator<Item = Uid>) {
+    pub(super) fn queue_flags(&mut self, uids: impl Iterator<Item = Uid>) {
         let more = uids.map(|uid| uid.get()..=uid.get());
-        self.owed_flags = self.owed_flags.iter().chain(more).collect();
+        self.pending_flags = self.pending_flags.iter().chain(more).collect();
     }
 
     /// Waits until updates may be pending. Cancel safe.
-    pub(super) async fn news(&mut self, telling: UpdateMode) {
-        while !self.has_updates(telling) {
+    pub(super) async fn wait_for_updates(&mut self, update_mode: UpdateMode) {
+        while !self.has_updates(update_mode) {
             match self.feed.next().await {
-                Some(news) => self.stale |= self.concerns(&news),
+                Some(notification) => self.stale |= self.is_affected_by(&notification),
                 // The node is shutting down; the session learns that from its channel.
                 None => std::future::pending().await,
             }
         }
     }
 
-    fn concerns(&self, news: &FeedNotification) -> bool {
-        match news {
-            FeedNotification::Anything => true,
+    fn is_affected_by(&self, notification: &FeedNotification) -> bool {
+        match notification {
+            FeedNotification::Lagged => true,
             FeedNotification::Changed(event) => {
-                event.mailboxes.contains(&self.view.mailbox()) && event.modseq > self.view.known()
+                event.mailboxes.contains(&self.view.mailbox()) && event.modseq > self.view.synced_modseq()
             }
         }
     }
@@ -215,30 +214,30 @@ impl Selected {
             .view
             .sync(freshness, expunges)
             .await
-            .map_err(Failure::of_selected)?;
+            .map_err(Failure::from_selected_error)?;
         self.stale = false;
-        self.owes_expunges = expunges == Expunges::HoldBack;
+        self.has_pending_expunges = expunges == Expunges::HoldBack;
         Ok(updates)
     }
 
     /// Syncs the view and sends the updates.
-    pub(super) async fn tell(
+    pub(super) async fn report_updates(
         &mut self,
         channel: &mut Channel,
         freshness: Freshness,
-        telling: UpdateMode,
+        update_mode: UpdateMode,
     ) -> Result<(), Failure> {
-        let updates = self.sync(freshness, telling.expunges).await?;
+        let updates = self.sync(freshness, update_mode.expunges).await?;
         // Boxed to keep an idle session's future small.
-        Box::pin(self.send(channel, &updates, telling)).await?;
-        if !self.owed_flags.is_empty() {
-            Box::pin(self.send_owed_flags(channel, telling.uids)).await?;
+        Box::pin(self.send(channel, &updates, update_mode)).await?;
+        if !self.pending_flags.is_empty() {
+            Box::pin(self.send_pending_flags(channel, update_mode.uids)).await?;
         }
         Ok(())
     }
 
-    async fn send_owed_flags(&mut self, channel: &mut Channel, uids: bool) -> Result<(), Failure> {
-        let positions = positions_in(self.view.entries(), Numbering::Uid, &self.owed_flags);
+    async fn send_pending_flags(&mut self, channel: &mut Channel, uids: bool) -> Result<(), Failure> {
+        let positions = positions_in(self.view.entries(), Numbering::Uid, &self.pending_flags);
         if self.tracking == Tracking::Off {
             for at in positions {
                 self.write_flags_of(&mut channel.out, seq_at(at), uids, None);
@@ -247,7 +246,7 @@ impl Selected {
         } else {
             self.send_flags_with_modseqs(channel, &positions).await?;
         }
-        self.owed_flags = NumberRanges::default();
+        self.pending_flags = NumberRanges::default();
         Ok(())
     }
 
@@ -269,7 +268,7 @@ impl Selected {
         &self,
         channel: &mut Channel,
         updates: &Updates,
-        telling: UpdateMode,
+        update_mode: UpdateMode,
     ) -> Result<(), Failure> {
         if self.tracking == Tracking::Qresync {
             send_vanished(channel, false, &ranges_of(updates.vanished().map(Uid::get))).await?;
@@ -277,12 +276,12 @@ impl Selected {
         for update in updates.iter() {
             match update {
                 Update::Expunged(_) if self.tracking == Tracking::Qresync => {}
-                Update::Flags(_) if !telling.flags => {}
+                Update::Flags(_) if !update_mode.flags => {}
                 Update::Flags(seq) if self.tracking != Tracking::Off => {
                     let modseq = self.view.entry(seq).and_then(|entry| updates.modseq_of(entry.uid));
                     self.write_flags_of(&mut channel.out, seq, true, modseq);
                 }
-                _ => self.write(&mut channel.out, &update, telling.uids),
+                _ => self.write(&mut channel.out, &update, update_mode.uids),
             }
             channel.flush_if_full().await?;
         }
@@ -290,8 +289,12 @@ impl Selected {
     }
 
     /// Syncs and sends updates after a command has taken effect. Updates that cannot be read now are sent later.
-    pub(super) async fn try_report_updates(&mut self, channel: &mut Channel, telling: UpdateMode) -> Result<(), End> {
-        self.tell(channel, Freshness::Seen, telling)
+    pub(super) async fn try_report_updates(
+        &mut self,
+        channel: &mut Channel,
+        update_mode: UpdateMode,
+    ) -> Result<(), End> {
+        self.report_updates(channel, Freshness::Seen, update_mode)
             .await
             .or_else(Failure::ignore_unless_fatal)
     }
@@ -311,7 +314,7 @@ impl Selected {
     pub(super) fn write_flags_of(&self, out: &mut BytesMut, seq: SeqNum, uids: bool, modseq: Option<ModSeq>) {
         let Some(entry) = self.view.entry(seq) else { return };
         let mut reply = FetchReply::begin(out, seq);
-        if uids || self.names_uids {
+        if uids || self.always_sends_uid {
             reply.uid(out, entry.uid);
         }
         reply.flags(out, &self.flags_of(entry), self.view.is_recent(entry.uid));

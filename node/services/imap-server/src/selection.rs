@@ -2,12 +2,11 @@
 //!
 //! A sequence number that the client cannot have seen is an error. A missing UID is not.
 
-use mail_model::NumberRanges;
 use std::num::NonZeroU32;
 use std::ops::RangeInclusive;
 
 use imap_wire::Numbering;
-use mail_model::SeqNum;
+use mail_model::{NumberRanges, SeqNum};
 use mailstore::front::{MailboxView, MessageList};
 
 /// Single numbers as ranges.

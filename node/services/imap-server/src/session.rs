@@ -6,37 +6,32 @@
 
 use std::sync::Arc;
 
-use imap_wire::ImapServer;
-use imap_wire::SessionState;
-use imap_wire::Tag;
 use imap_wire::limits::{AUTOLOGOUT_BEFORE_LOGIN, AppendLimit};
 use imap_wire::response::{self, Code, Status};
+use imap_wire::{ImapServer, SessionState, Tag};
 use mail_session::channel::{Channel, ChannelLimits};
 use mail_session::sasl::Exchange;
 use mailstore::Account;
-use net::budget::Reached;
+use net::budget::ReachedLimit;
 use net::connection::Connection;
 use tokio::time::Instant;
 
 use super::decoder::Checkpoints;
 use super::error::{End, Failure};
-use super::incoming::Incoming;
-use super::limits::{
-    LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN,
-};
+use super::incoming::AppendState;
+use super::limits::{LOGIN_WITHIN, OUTPUT_KEEP_BYTES, READ_BYTES_QUIET, SENT_IN_PLACE_BYTES, TLS_HANDSHAKE_WITHIN};
 use super::outcome::CommandResult;
-use super::selected::Tracking;
-use super::selected::Selected;
-use super::subscription::Notifying;
+use super::selected::{Selected, Tracking};
+use super::subscription::NotifyState;
 use crate::ImapContext;
 
 static CHANNEL_LIMITS: ChannelLimits = ChannelLimits {
     output_keep_bytes: OUTPUT_KEEP_BYTES,
     sent_in_place_bytes: SENT_IN_PLACE_BYTES,
     read_bytes_quiet: READ_BYTES_QUIET,
-    close_within: TLS_HANDSHAKE_WITHIN,
+    close_timeout: TLS_HANDSHAKE_WITHIN,
     // No limit: some clients stay in IDLE indefinitely.
-    connection_within: None,
+    max_lifetime: None,
 };
 
 /// The state of one IMAP connection.
@@ -48,22 +43,22 @@ pub(super) struct Session {
     pub(super) account: Option<Account>,
     /// Boxed, because a session's future stores the session twice.
     pub(super) selected: Option<Box<Selected>>,
-    pub(super) doing: InProgress,
+    pub(super) in_progress: InProgress,
     pub(super) tracking: Tracking,
     /// Whether the client has enabled IMAP4rev2.
     pub(super) is_rev2: bool,
     /// `None` until the first NOTIFY.
-    pub(super) notifying: Option<Box<Notifying>>,
+    pub(super) notify_state: Option<Box<NotifyState>>,
     /// Where BINARY can resume in the part that it decoded last.
     pub(super) checkpoints: Checkpoints,
     /// When to retry a failed read of updates.
-    pub(super) retry: Option<Instant>,
+    pub(super) retry_at: Option<Instant>,
     /// Wrong passwords so far.
     pub(super) login_failures: u32,
     /// When the session times out without input.
     pub(super) deadline: Instant,
     /// When the session times out without a login.
-    pub(super) login_by: Instant,
+    pub(super) login_deadline: Instant,
 }
 
 /// The command in progress, if it spans several events.
@@ -72,7 +67,7 @@ pub(super) enum InProgress {
     /// AUTHENTICATE, between its lines.
     Exchange(Tag, Exchange),
     /// APPEND, while its messages come.
-    Append(Box<Incoming>),
+    Append(Box<AppendState>),
     /// IDLE.
     Idle {
         /// When the next keep-alive line is due.
@@ -90,20 +85,20 @@ impl Session {
             context,
             account: None,
             selected: None,
-            doing: InProgress::Nothing,
+            in_progress: InProgress::Nothing,
             tracking: Tracking::Off,
             is_rev2: false,
-            notifying: None,
+            notify_state: None,
             checkpoints: Checkpoints::default(),
-            retry: None,
+            retry_at: None,
             login_failures: 0,
             deadline: Instant::now() + AUTOLOGOUT_BEFORE_LOGIN,
-            login_by: Instant::now() + LOGIN_WITHIN,
+            login_deadline: Instant::now() + LOGIN_WITHIN,
         }
     }
 
     /// Reports that a limit was reached, and returns the temporary failure for it.
-    pub(super) fn refusal(&self, limit: Reached, text: &'static str) -> Failure {
+    pub(super) fn limit_failure(&self, limit: ReachedLimit, text: &'static str) -> Failure {
         let client = self.channel.connection.peer().ip();
         self.context.session.refusals.report(limit, client);
         Failure::no(Code::Unavailable, text)
@@ -134,7 +129,7 @@ impl Session {
     }
 
     /// Leaves the selected mailbox, if there is one.
-    pub(super) fn leave(&mut self) {
+    pub(super) fn deselect(&mut self) {
         if self.selected.take().is_some() {
             self.machine.set_state(SessionState::Authenticated);
         }

@@ -15,8 +15,7 @@ use mailstore::record::KeywordBits;
 
 use super::error::{End, Failure};
 use super::outcome::{CommandResult, Done, DoneCode};
-use super::selected::Tracking;
-use super::selected::{Selected, UpdateMode};
+use super::selected::{Selected, Tracking, UpdateMode};
 use super::selection::numbers;
 use super::session::Session;
 
@@ -28,17 +27,19 @@ impl Session {
         }
         let view = &selected.view;
         let uids = uids(view, &selected.positions(command.numbering, &command.set)?);
-        let telling = UpdateMode::during(command.numbering);
+        let update_mode = UpdateMode::during(command.numbering);
         if let Some(since) = command.unchanged_since {
             return Box::pin(self.store_unchanged(command, &uids, since)).await;
         }
         // Mail clients often store flags that are already set. Confirming that is much cheaper than a log entry.
         if changes_nothing(&command, view, &uids) {
-            selected.tell(&mut self.channel, Freshness::Latest, telling).await?;
+            selected
+                .report_updates(&mut self.channel, Freshness::Latest, update_mode)
+                .await?;
             if changes_nothing(&command, &selected.view, &uids) {
                 self.report_stored(&command, &Updates::default(), &uids, &MessageList::default())
                     .await?;
-                return Ok(self.stored(&command, &uids));
+                return Ok(self.store_done(&command, &uids));
             }
             // The client was just sent different flags, so it needs the result.
             command.silent = false;
@@ -50,9 +51,9 @@ impl Session {
             .account()
             .store_flags(view.mailbox(), &uids, mode, &command.flags)
             .await;
-        stored.map_err(Failure::of_selected)?;
+        stored.map_err(Failure::from_selected_error)?;
         self.report_result(&command, &uids, &before).await?;
-        Ok(self.stored(&command, &uids))
+        Ok(self.store_done(&command, &uids))
     }
 
     /// The group checks the condition, because the view may be stale. Every named message is reported, even with `.SILENT`.
@@ -61,13 +62,13 @@ impl Session {
         let stored = view
             .account()
             .store_unchanged(view.mailbox(), uids, mode, &command.flags, since);
-        let modified = stored.await.map_err(Failure::of_selected)?;
+        let modified = stored.await.map_err(Failure::from_selected_error)?;
         let positions: Vec<_> = modified.iter().filter_map(|uid| view.entries().position(uid)).collect();
         let modified = numbers(view, command.numbering, &positions);
         command.silent = false;
         self.report_result(&command, uids, &MessageList::default()).await?;
         if modified.is_empty() {
-            return Ok(self.stored(&command, uids));
+            return Ok(self.store_done(&command, uids));
         }
         Ok(Done::with(
             DoneCode::Modified(modified),
@@ -80,7 +81,7 @@ impl Session {
         let Some(selected) = &mut self.selected else {
             return Ok(());
         };
-        let told = match selected
+        let reported = match selected
             .sync(Freshness::Seen, UpdateMode::during(command.numbering).expunges)
             .await
         {
@@ -88,14 +89,14 @@ impl Session {
             Err(failure) => Err(failure),
         };
         if let Some(selected) = &mut self.selected {
-            if told.is_err() {
-                selected.owe_flags(uids.iter().copied());
+            if reported.is_err() {
+                selected.queue_flags(uids.iter().copied());
             } else if command.silent {
-                let undone = undone(command, &selected.view, uids, before);
-                selected.owe_flags(undone.into_iter());
+                let undone = reverted_uids(command, &selected.view, uids, before);
+                selected.queue_flags(undone.into_iter());
             }
         }
-        told.or_else(Failure::ignore_unless_fatal)
+        reported.or_else(Failure::ignore_unless_fatal)
     }
 
     async fn report_stored(
@@ -107,30 +108,30 @@ impl Session {
     ) -> Result<(), Failure> {
         let Some(selected) = &self.selected else { return Ok(()) };
         if selected.tracking != Tracking::Off {
-            let asked = if command.silent { &[] } else { uids };
-            return Box::pin(report_with_modseqs(selected, &mut self.channel, updates, asked)).await;
+            let requested = if command.silent { &[] } else { uids };
+            return Box::pin(report_with_modseqs(selected, &mut self.channel, updates, requested)).await;
         }
         let by_uid = command.numbering == Numbering::Uid;
         for update in updates.iter() {
-            let is_told_otherwise = match update {
+            let is_reported_separately = match update {
                 Update::Flags(seq) => selected.view.entry(seq).is_some_and(|after| {
-                    let is_foreseen = || {
+                    let is_predicted = || {
                         let before = before.position(after.uid).and_then(|at| before.get(at));
                         before.is_some_and(|before| is_expected(command, before, after, selected.view.keywords()))
                     };
-                    uids.binary_search(&after.uid).is_ok() && (!command.silent || is_foreseen())
+                    uids.binary_search(&after.uid).is_ok() && (!command.silent || is_predicted())
                 }),
                 _ => false,
             };
-            if !is_told_otherwise {
+            if !is_reported_separately {
                 selected.write(&mut self.channel.out, &update, by_uid);
                 self.channel.flush_if_full().await?;
             }
         }
         if !command.silent {
             let view = &selected.view;
-            let there = uids.iter().filter(|uid| !view.is_held_back(**uid));
-            for seq in there.filter_map(|uid| view.seq_of(*uid)) {
+            let present = uids.iter().filter(|uid| !view.is_held_back(**uid));
+            for seq in present.filter_map(|uid| view.seq_of(*uid)) {
                 selected.write_flags_of(&mut self.channel.out, seq, by_uid, None);
                 self.channel.flush_if_full().await?;
             }
@@ -140,7 +141,7 @@ impl Session {
 
     /// Messages that were expunged meanwhile are not an error. RFC 2180, section 4.2.3, suggests NO, but the other messages got
     /// their flags, and mail clients show a NO as a failure.
-    fn stored(&self, command: &Store, uids: &[Uid]) -> Done {
+    fn store_done(&self, command: &Store, uids: &[Uid]) -> Done {
         let is_gone = |selected: &Selected| uids.iter().any(|uid| selected.view.is_held_back(*uid));
         if command.numbering == Numbering::Sequence && self.selected.as_deref().is_some_and(is_gone) {
             Done::with(DoneCode::ExpungeIssued, "stored")
@@ -155,20 +156,20 @@ async fn report_with_modseqs(
     selected: &Selected,
     channel: &mut Channel,
     updates: &Updates,
-    asked: &[Uid],
+    requested: &[Uid],
 ) -> Result<(), Failure> {
     selected.send(channel, updates, UpdateMode::ALL_BY_UID).await?;
     let view = &selected.view;
-    let untold = asked
+    let unreported = requested
         .iter()
         .filter(|uid| updates.modseq_of(**uid).is_none() && !view.is_held_back(**uid));
-    let positions: Vec<_> = untold.filter_map(|uid| view.entries().position(*uid)).collect();
+    let positions: Vec<_> = unreported.filter_map(|uid| view.entries().position(*uid)).collect();
     selected.send_flags_with_modseqs(channel, &positions).await
 }
 
 /// The messages whose flags another session has reverted since the STORE. The view finds no change in them, but the client of a
 /// silent STORE assumes one (RFC 3501, section 6.4.6).
-fn undone(command: &Store, view: &MailboxView, uids: &[Uid], before: &MessageList) -> Vec<Uid> {
+fn reverted_uids(command: &Store, view: &MailboxView, uids: &[Uid], before: &MessageList) -> Vec<Uid> {
     let is_undone = |uid: &Uid| {
         let (before, after) = (before.get(before.position(*uid)?)?, view.entry(view.seq_of(*uid)?)?);
         let is_same = (before.flags, before.keywords) == (after.flags, after.keywords);

@@ -1,33 +1,33 @@
 //! The events that a client has subscribed to with NOTIFY.
 
-use mail_model::{MailboxId, MailboxName, ModSeq};
-use mailstore::query::MailboxInfo;
 use imap_wire::command::Notify;
+use mail_model::{MailboxId, MailboxName, ModSeq};
 use mailstore::front::AccountWatch;
+use mailstore::query::MailboxInfo;
 
 use super::selected::UpdateMode;
 
 /// The subscription of the last NOTIFY. The default is NOTIFY NONE.
 #[derive(Default)]
-pub(super) struct Notifying {
-    pub(super) wishes: Notify,
+pub(super) struct NotifyState {
+    pub(super) request: Notify,
     /// Present if the subscription covers more than the selected mailbox.
     pub(super) watched: Option<Watched>,
 }
 
-impl Notifying {
+impl NotifyState {
     /// The updates that may be sent between commands (section 6.1).
     pub(super) fn between_commands(&self) -> UpdateMode {
-        match &self.wishes.selected {
+        match &self.request.selected {
             Some(events) if events.is_delayed => UpdateMode::NO_EXPUNGES,
             _ => UpdateMode::ALL,
         }
     }
 
     /// Narrows `update_mode` to the subscribed events.
-    pub(super) fn narrow(&self, telling: UpdateMode) -> Option<UpdateMode> {
-        let flags = self.wishes.selected.as_ref()?.flags;
-        Some(UpdateMode { flags, ..telling })
+    pub(super) fn narrow(&self, update_mode: UpdateMode) -> Option<UpdateMode> {
+        let flags = self.request.selected.as_ref()?.flags;
+        Some(UpdateMode { flags, ..update_mode })
     }
 
     pub(super) fn watch(&mut self) -> Option<&mut AccountWatch> {
@@ -39,9 +39,9 @@ impl Notifying {
 pub(super) struct Watched {
     pub(super) watch: AccountWatch,
     /// The change made by the last command, and the account's modseq before it.
-    pub(super) own: Option<(Own, ModSeq)>,
+    pub(super) own_change: Option<(Own, ModSeq)>,
     /// The selected mailbox before it changed. The client gets its STATUS when it leaves it, since it may have missed something.
-    pub(super) passed_over: Option<(MailboxId, Option<MailboxInfo>)>,
+    pub(super) deferred_status: Option<(MailboxId, Option<MailboxInfo>)>,
 }
 /// A change that the client makes itself.
 pub(super) enum Own {
@@ -49,4 +49,3 @@ pub(super) enum Own {
     Subscription(MailboxName, bool),
     Entries(Option<MailboxName>),
 }
-

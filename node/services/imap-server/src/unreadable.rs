@@ -1,7 +1,7 @@
 //! Handles an unreadable message: the command reports it and continues with the others.
 
 use imap_wire::response::{Code, Status, write_untagged};
-use mail_session::channel::{Channel, Gone};
+use mail_session::channel::{Channel, Disconnected};
 use mailstore::StoreError;
 use mailstore::front::MailboxView;
 
@@ -11,7 +11,7 @@ pub(super) async fn report(
     view: &MailboxView,
     position: usize,
     error: &StoreError,
-) -> Result<(), Gone> {
+) -> Result<(), Disconnected> {
     let uid = view.entries().get(position).map_or(0, |entry| entry.uid.get());
     let account = view.account().id();
     tracing::error!(%account, mailbox = %view.mailbox(), uid, %error, "failed to read a message");

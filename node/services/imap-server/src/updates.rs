@@ -11,8 +11,7 @@ use tokio::time::{Instant, sleep_until};
 
 use super::error::{End, Failure};
 use super::limits::IDLE_RETRY;
-use super::selected::Tracking;
-use super::selected::{Selected, UpdateMode};
+use super::selected::{Selected, Tracking, UpdateMode};
 use super::session::{InProgress, Session};
 
 /// The wake-up condition of a session that waits for updates.
@@ -27,21 +26,21 @@ pub(super) enum Wake {
 impl Wake {
     /// Cancel safe.
     pub(super) async fn wait(self, selected: Option<&mut Selected>, watch: Option<&mut AccountWatch>) {
-        let telling = match self {
+        let update_mode = match self {
             Self::Never => return pending().await,
             Self::Now => return,
             // Boxed to keep the session's future small.
             Self::At(retry) => return Box::pin(sleep_until(retry)).await,
-            Self::ByFeeds(telling) => telling,
+            Self::ByFeeds(update_mode) => update_mode,
         };
-        match (selected.zip(telling), watch) {
+        match (selected.zip(update_mode), watch) {
             (None, None) => pending().await,
-            (Some((selected, telling)), None) => selected.news(telling).await,
-            (None, Some(watch)) => watch.news().await,
-            (Some((selected, telling)), Some(watch)) => {
+            (Some((selected, update_mode)), None) => selected.wait_for_updates(update_mode).await,
+            (None, Some(watch)) => watch.wait_for_event().await,
+            (Some((selected, update_mode)), Some(watch)) => {
                 tokio::select! {
-                    () = selected.news(telling) => {}
-                    () = watch.news() => {}
+                    () = selected.wait_for_updates(update_mode) => {}
+                    () = watch.wait_for_event() => {}
                 }
             }
         }
@@ -50,44 +49,44 @@ impl Wake {
 
 impl Session {
     /// The updates that may be sent while the session waits. `None` if the client expects none now.
-    fn listening(&self) -> Option<UpdateMode> {
-        match self.doing {
+    fn waiting_update_mode(&self) -> Option<UpdateMode> {
+        match self.in_progress {
             InProgress::Idle { .. } => Some(UpdateMode::ALL),
-            InProgress::Nothing => self.notifying.as_ref().map(|notifying| notifying.between_commands()),
+            InProgress::Nothing => self.notify_state.as_ref().map(|notifying| notifying.between_commands()),
             _ => None,
         }
     }
 
     /// Narrows `update_mode` to the updates of the selected mailbox that the client has asked for.
-    fn wanted(&self, telling: UpdateMode) -> Option<UpdateMode> {
-        match &self.notifying {
-            Some(notifying) => notifying.narrow(telling),
-            None => Some(telling),
+    fn subscribed_updates(&self, update_mode: UpdateMode) -> Option<UpdateMode> {
+        match &self.notify_state {
+            Some(notifying) => notifying.narrow(update_mode),
+            None => Some(update_mode),
         }
     }
 
-    pub(super) fn wake(&self) -> Wake {
-        match (self.listening(), self.retry) {
+    pub(super) fn wake_condition(&self) -> Wake {
+        match (self.waiting_update_mode(), self.retry_at) {
             (None, _) => Wake::Never,
             (_, Some(retry)) => Wake::At(retry),
-            _ if self.owes_notifications() => Wake::Now,
-            (Some(telling), None) => Wake::ByFeeds(self.wanted(telling)),
+            _ if self.has_pending_notifications() => Wake::Now,
+            (Some(update_mode), None) => Wake::ByFeeds(self.subscribed_updates(update_mode)),
         }
     }
 
     /// Handles an update from another session, or retries a failed read of updates.
     pub(super) async fn on_update(&mut self) -> Result<(), End> {
-        let freshness = self.retry.map_or(Freshness::Seen, |_| Freshness::Latest);
+        let freshness = self.retry_at.map_or(Freshness::Seen, |_| Freshness::Latest);
         self.push_updates(freshness).await
     }
 
     pub(super) async fn push_updates(&mut self, freshness: Freshness) -> Result<(), End> {
-        let Some(telling) = self.listening() else {
+        let Some(update_mode) = self.waiting_update_mode() else {
             return Ok(());
         };
         let written = |session: &Self| session.channel.sent() + session.channel.out.len() as u64;
         let before = written(self);
-        self.retry = match self.report_all(freshness, telling).await {
+        self.retry_at = match self.report_all(freshness, update_mode).await {
             Ok(()) => None,
             Err(failure) => failure
                 .ignore_unless_fatal()
@@ -96,7 +95,7 @@ impl Session {
         if written(self) > before {
             self.reset_keep_alive();
             let tracked = self.selected.as_ref().filter(|it| it.tracking != Tracking::Off);
-            if tracked.is_some_and(|it| it.view.highest_modseq() < it.view.known()) {
+            if tracked.is_some_and(|it| it.view.highest_modseq() < it.view.synced_modseq()) {
                 // An expunge is held back, and a MODSEQ above it may have gone out.
                 self.write_highest_modseq();
             }
@@ -105,8 +104,8 @@ impl Session {
     }
 
     /// Reports changes in the selected mailbox, and in those that NOTIFY names.
-    pub(super) async fn report_all(&mut self, freshness: Freshness, telling: UpdateMode) -> Result<(), Failure> {
-        self.report_selected(freshness, telling, &[]).await?;
+    pub(super) async fn report_all(&mut self, freshness: Freshness, update_mode: UpdateMode) -> Result<(), Failure> {
+        self.report_selected(freshness, update_mode, &[]).await?;
         self.report_watched(freshness).await
     }
 
@@ -114,14 +113,16 @@ impl Session {
     pub(super) async fn report_selected(
         &mut self,
         freshness: Freshness,
-        telling: UpdateMode,
+        update_mode: UpdateMode,
         own: &[Uid],
     ) -> Result<(), Failure> {
-        let (Some(telling), Some(selected)) = (self.wanted(telling), &mut self.selected) else {
+        let (Some(update_mode), Some(selected)) = (self.subscribed_updates(update_mode), &mut self.selected) else {
             return Ok(());
         };
-        if freshness == Freshness::Latest || selected.has_updates(telling) {
-            selected.tell(&mut self.channel, freshness, telling).await?;
+        if freshness == Freshness::Latest || selected.has_updates(update_mode) {
+            selected
+                .report_updates(&mut self.channel, freshness, update_mode)
+                .await?;
         }
         if self.has_unfetched() {
             Box::pin(self.fetch_new(own)).await?;

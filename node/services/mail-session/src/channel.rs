@@ -21,7 +21,7 @@ use super::limits::{OUTPUT_BYTES, READ_BYTES_BUSY, START_TLS_WITHIN, WRITE_BYTES
 
 /// The client cannot be reached any more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Gone;
+pub struct Disconnected;
 
 /// The bounds that differ between protocols.
 pub struct ChannelLimits {
@@ -32,9 +32,9 @@ pub struct ChannelLimits {
     /// Read size for a quiet client.
     pub read_bytes_quiet: usize,
     /// Timeout for closing a connection.
-    pub close_within: Duration,
+    pub close_timeout: Duration,
     /// Maximum lifetime of a connection, if there is one.
-    pub connection_within: Option<Duration>,
+    pub max_lifetime: Option<Duration>,
 }
 
 /// The event that ends a session's wait.
@@ -70,28 +70,28 @@ pub struct Channel {
     /// Bytes that were sent.
     sent: u64,
     read_bytes: usize,
-    pace: &'static ChannelLimits,
+    limits: &'static ChannelLimits,
     /// When the connection's lifetime ends, if it is limited.
     pub ends_at: Option<Instant>,
     stopping: watch::Receiver<bool>,
     /// The shutdown has been reported to the session.
-    has_told_stop: bool,
+    has_reported_stop: bool,
     /// The logged-in user's permission to continue.
     pass: Option<Pass>,
 }
 
 impl Channel {
-    pub fn new(connection: Connection, pace: &'static ChannelLimits, stopping: watch::Receiver<bool>) -> Self {
+    pub fn new(connection: Connection, limits: &'static ChannelLimits, stopping: watch::Receiver<bool>) -> Self {
         Self {
             connection,
             deflate: None,
             out: BytesMut::new(),
             sent: 0,
-            read_bytes: pace.read_bytes_quiet,
-            pace,
-            ends_at: pace.connection_within.map(|within| now() + within),
+            read_bytes: limits.read_bytes_quiet,
+            limits,
+            ends_at: limits.max_lifetime.map(|within| now() + within),
             stopping,
-            has_told_stop: false,
+            has_reported_stop: false,
             pass: None,
         }
     }
@@ -103,13 +103,13 @@ impl Channel {
 
     /// Waits for at most `bytes_max` bytes of input, or for a signal to end the session. Each signal is returned once. Cancel
     /// safe.
-    pub async fn next_input(&mut self, bytes_max: usize) -> Result<ChannelEvent, Gone> {
+    pub async fn next_input(&mut self, bytes_max: usize) -> Result<ChannelEvent, Disconnected> {
         let mut input = BytesMut::new();
         let bytes_max = bytes_max.min(self.read_bytes);
         let pass = self.pass.as_ref();
         let locked_out = async {
             match pass {
-                Some(pass) => pass.ended().await,
+                Some(pass) => pass.revoked().await,
                 None => pending().await,
             }
         };
@@ -124,8 +124,8 @@ impl Channel {
             // A client that sends continuously must not delay the end of the session.
             biased;
             // A sender that is gone counts as a stop, too.
-            _ = self.stopping.wait_for(|stopping| *stopping), if !self.has_told_stop => {
-                self.has_told_stop = true;
+            _ = self.stopping.wait_for(|stopping| *stopping), if !self.has_reported_stop => {
+                self.has_reported_stop = true;
                 Ok(ChannelEvent::Halt(Halt::Stopping))
             }
             () = locked_out => {
@@ -133,12 +133,12 @@ impl Channel {
                 Ok(ChannelEvent::Halt(Halt::LockedOut))
             }
             read = read => {
-                let len = read.map_err(|_| Gone)?;
+                let len = read.map_err(|_| Disconnected)?;
                 if len == 0 {
-                    return Err(Gone);
+                    return Err(Disconnected);
                 }
-                let is_busy = len >= self.pace.read_bytes_quiet;
-                self.read_bytes = if is_busy { READ_BYTES_BUSY } else { self.pace.read_bytes_quiet };
+                let is_busy = len >= self.limits.read_bytes_quiet;
+                self.read_bytes = if is_busy { READ_BYTES_BUSY } else { self.limits.read_bytes_quiet };
                 Ok(ChannelEvent::Client(input))
             }
         }
@@ -148,7 +148,7 @@ impl Channel {
     pub fn check(&self) -> Result<(), Halt> {
         if *self.stopping.borrow() {
             Err(Halt::Stopping)
-        } else if self.pass.as_ref().is_some_and(Pass::has_ended) {
+        } else if self.pass.as_ref().is_some_and(Pass::is_revoked) {
             Err(Halt::LockedOut)
         } else {
             Ok(())
@@ -162,23 +162,23 @@ impl Channel {
 
     /// Sends all buffered output, and frees a large buffer, because the session may now go idle. Not cancel safe, like all
     /// methods that send.
-    pub async fn flush(&mut self) -> Result<(), Gone> {
-        self.send_waiting().await?;
-        if self.out.capacity() > self.pace.output_keep_bytes {
+    pub async fn flush(&mut self) -> Result<(), Disconnected> {
+        self.send_buffered().await?;
+        if self.out.capacity() > self.limits.output_keep_bytes {
             self.out = BytesMut::new();
         }
         Ok(())
     }
 
     /// Sends the buffered output if the buffer is full.
-    pub async fn flush_if_full(&mut self) -> Result<(), Gone> {
+    pub async fn flush_if_full(&mut self) -> Result<(), Disconnected> {
         if self.out.len() >= OUTPUT_BYTES {
-            self.send_waiting().await?;
+            self.send_buffered().await?;
         }
         Ok(())
     }
 
-    async fn send_waiting(&mut self) -> Result<(), Gone> {
+    async fn send_buffered(&mut self) -> Result<(), Disconnected> {
         let mut out = std::mem::take(&mut self.out);
         self.write(&out).await?;
         out.clear();
@@ -187,29 +187,29 @@ impl Channel {
     }
 
     /// Sends `bytes` after the buffered output. Small amounts are buffered too.
-    pub async fn send(&mut self, bytes: &[u8]) -> Result<(), Gone> {
-        if bytes.len() < self.pace.sent_in_place_bytes {
+    pub async fn send(&mut self, bytes: &[u8]) -> Result<(), Disconnected> {
+        if bytes.len() < self.limits.sent_in_place_bytes {
             self.out.extend_from_slice(bytes);
             return self.flush_if_full().await;
         }
-        self.send_waiting().await?;
+        self.send_buffered().await?;
         self.write(bytes).await
     }
 
     /// Sends `bytes` ahead of any buffered output. Call [`flush`](Self::flush) first to keep the order.
-    pub async fn write(&mut self, bytes: &[u8]) -> Result<(), Gone> {
+    pub async fn write(&mut self, bytes: &[u8]) -> Result<(), Disconnected> {
         for piece in bytes.chunks(WRITE_BYTES) {
             if self.ends_at.is_some_and(|ends_at| now() >= ends_at + WRITE_WITHIN) {
-                return Err(Gone);
+                return Err(Disconnected);
             }
-            let packed = self.deflate.as_mut().map(|deflate| deflate.pack(piece));
-            let packed = packed.transpose().map_err(|_| Gone)?;
+            let packed = self.deflate.as_mut().map(|deflate| deflate.compress(piece));
+            let packed = packed.transpose().map_err(|_| Disconnected)?;
             let written = timeout(
                 WRITE_WITHIN,
                 self.connection.write_all(packed.as_deref().unwrap_or(piece)),
             )
             .await;
-            written.map_err(|_| Gone)?.map_err(|_| Gone)?;
+            written.map_err(|_| Disconnected)?.map_err(|_| Disconnected)?;
             self.sent += piece.len() as u64;
         }
         Ok(())
@@ -217,14 +217,14 @@ impl Channel {
 
     /// Flushes and starts TLS, which ends any log-in. The machine discards its cleartext input, and the channel never reads
     /// ahead.
-    pub async fn start_tls(&mut self) -> Result<(), Gone> {
+    pub async fn start_tls(&mut self) -> Result<(), Disconnected> {
         self.flush().await?;
         self.pass = None;
         let started = timeout(START_TLS_WITHIN, self.connection.start_tls()).await;
         let started = started.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
         started.map_err(|error| {
             tracing::debug!(%error, "TLS handshake failed");
-            Gone
+            Disconnected
         })
     }
 
@@ -232,7 +232,7 @@ impl Channel {
     pub async fn close(&mut self) {
         if self.flush().await.is_ok() {
             // All output is sent, so a slow or failed close does not matter.
-            let _ = timeout(self.pace.close_within, self.connection.close()).await;
+            let _ = timeout(self.limits.close_timeout, self.connection.close()).await;
         }
     }
 }

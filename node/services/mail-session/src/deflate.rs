@@ -21,17 +21,17 @@ pub struct Deflate {
     /// What was read and is not inflated yet.
     input: BytesMut,
     deflater: Option<Compress>,
-    _place: OwnedSemaphorePermit,
+    _permit: OwnedSemaphorePermit,
 }
 
 impl Deflate {
     /// `input` is what was read ahead.
-    pub fn new(input: &[u8], place: OwnedSemaphorePermit) -> Self {
+    pub fn new(input: &[u8], permit: OwnedSemaphorePermit) -> Self {
         Self {
             inflater: Decompress::new(false),
             input: input.into(),
             deflater: None,
-            _place: place,
+            _permit: permit,
         }
     }
 
@@ -49,11 +49,11 @@ impl Deflate {
         }
         loop {
             buffer.resize(limit, 0);
-            let (taken, given) = (self.inflater.total_in(), self.inflater.total_out());
+            let (consumed, produced) = (self.inflater.total_in(), self.inflater.total_out());
             let status = self.inflater.decompress(&self.input, buffer, FlushDecompress::None)?;
-            let taken = (self.inflater.total_in() - taken) as usize;
-            self.input.advance(taken);
-            buffer.truncate((self.inflater.total_out() - given) as usize);
+            let consumed = (self.inflater.total_in() - consumed) as usize;
+            self.input.advance(consumed);
+            buffer.truncate((self.inflater.total_out() - produced) as usize);
             if !buffer.is_empty() || status == Status::StreamEnd {
                 return Ok(buffer.len());
             }
@@ -62,14 +62,14 @@ impl Deflate {
                 if connection.read(&mut self.input, limit).await? == 0 {
                     return Ok(0);
                 }
-            } else if taken == 0 {
+            } else if consumed == 0 {
                 return Err(io::ErrorKind::InvalidData.into());
             }
         }
     }
 
     /// Compresses and flushes `bytes`, so that the client can decode all of them at once.
-    pub fn pack(&mut self, mut bytes: &[u8]) -> io::Result<Vec<u8>> {
+    pub fn compress(&mut self, mut bytes: &[u8]) -> io::Result<Vec<u8>> {
         if self.deflater.is_none() && bytes.len() <= DEFLATE_PLAIN_BYTES_MAX {
             // A stored block (RFC 1951, section 3.2.4).
             let len = bytes.len() as u16;
@@ -82,9 +82,9 @@ impl Deflate {
         // The flush is complete only if it leaves spare capacity.
         while !bytes.is_empty() || packed.len() == packed.capacity() {
             packed.reserve(bytes.len() + DEFLATE_PLAIN_BYTES_MAX);
-            let taken = deflater.total_in();
+            let consumed = deflater.total_in();
             deflater.compress_vec(bytes, &mut packed, FlushCompress::Sync)?;
-            bytes = &bytes[(deflater.total_in() - taken) as usize..];
+            bytes = &bytes[(deflater.total_in() - consumed) as usize..];
         }
         Ok(packed)
     }

@@ -7,13 +7,13 @@ use std::net::IpAddr;
 use auth::{LoggedIn, LoginError, Pass, report_denial};
 use line_wire::{AuthPolicy, Tls};
 use mail_model::{Address, PlainCredentials};
-use net::budget::Reached;
+use net::budget::ReachedLimit;
 use net::connection::Connection;
 
 use crate::SessionContext;
 
 /// Whether a client may send a password now: the connection is secure, or the operator has allowed its network (DESIGN D22).
-pub fn takes_passwords(connection: &Connection, context: &SessionContext) -> bool {
+pub fn accepts_passwords(connection: &Connection, context: &SessionContext) -> bool {
     let from = &context.settings.plaintext_passwords_from;
     connection.is_secure() || from.contains(connection.peer().ip())
 }
@@ -29,7 +29,7 @@ pub fn tls_of(connection: &Connection) -> Tls {
 
 /// Log-ins are offered where they can succeed (incident i20): where a password is taken, or will be under TLS.
 pub fn auth_policy(connection: &Connection, context: &SessionContext) -> AuthPolicy {
-    if takes_passwords(connection, context) {
+    if accepts_passwords(connection, context) {
         AuthPolicy::Offered
     } else if connection.can_start_tls() {
         AuthPolicy::AfterTls
@@ -74,8 +74,8 @@ impl LoginClient<'_> {
     pub fn admit(self, name: &str, user: Result<LoggedIn, LoginError>) -> Result<Admitted, LoginError> {
         let (context, peer) = (self.context, self.peer());
         let user = user.inspect_err(|error| report_denial(&context.refusals, self.protocol, peer, name, error))?;
-        if !self.connection.count_for(user.account) {
-            context.refusals.report(Reached::AccountConnections, peer);
+        if !self.connection.try_assign_account(user.account) {
+            context.refusals.report(ReachedLimit::AccountConnections, peer);
             return Err(LoginError::TooManyConnections);
         }
         let pass = context.access.admit(&user, self.protocol, peer);
@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_logs_in_acts_for_nobody_else() {
+    fn authzid_of_another_user_is_rejected() {
         let address = Address::new("ann@a.org").unwrap();
         for own in ["", "Ann", "ann@A.org"] {
             assert!(is_same(own, "ann", &address), "{own}");

@@ -18,23 +18,23 @@ use net::connection::Connection;
 use tokio::sync::watch;
 use tokio::time::sleep_until;
 
-use super::channel::{Channel, ChannelEvent, ChannelLimits, Gone, Halt, now};
+use super::channel::{Channel, ChannelEvent, ChannelLimits, Disconnected, Halt, now};
 use super::limits::{CLOSE_WITHIN, CONNECTION_WITHIN, OUTPUT_BYTES, OUTPUT_KEEP_BYTES, READ_BYTES_QUIET};
 
-static PACE: ChannelLimits = ChannelLimits {
+static CHANNEL_LIMITS: ChannelLimits = ChannelLimits {
     output_keep_bytes: OUTPUT_KEEP_BYTES,
     sent_in_place_bytes: OUTPUT_BYTES,
     read_bytes_quiet: READ_BYTES_QUIET,
-    close_within: CLOSE_WITHIN,
-    connection_within: Some(CONNECTION_WITHIN),
+    close_timeout: CLOSE_WITHIN,
+    max_lifetime: Some(CONNECTION_WITHIN),
 };
 
 /// The session is over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct End;
 
-impl From<Gone> for End {
-    fn from(Gone: Gone) -> Self {
+impl From<Disconnected> for End {
+    fn from(Disconnected: Disconnected) -> Self {
         Self
     }
 }
@@ -51,60 +51,60 @@ pub struct Pump<M> {
     pub channel: Channel,
     pub machine: M,
     /// When the session times out, regardless of client activity.
-    pub due: Option<Instant>,
+    pub deadline: Option<Instant>,
 }
 
 impl<M: Machine> Pump<M> {
     /// Joins a machine to its client.
     pub fn new(connection: Connection, machine: M, stopping: watch::Receiver<bool>) -> Self {
-        let channel = Channel::new(connection, &PACE, stopping);
+        let channel = Channel::new(connection, &CHANNEL_LIMITS, stopping);
         Self {
             channel,
             machine,
-            due: None,
+            deadline: None,
         }
     }
 
     /// Sends and reads until the machine has an event, and returns it. Not cancel safe.
-    pub async fn next(&mut self) -> Result<M::Event, Gone> {
+    pub async fn next(&mut self) -> Result<M::Event, Disconnected> {
         loop {
             let event = self.machine.next_event();
-            let said = self.machine.take_output();
-            self.channel.send(&said).await?;
+            let output = self.machine.take_output();
+            self.channel.send(&output).await?;
             if let Some(event) = event {
                 return Ok(event);
             }
-            if !said.is_empty() || !self.channel.out.is_empty() {
+            if !output.is_empty() || !self.channel.out.is_empty() {
                 // The machine may have paused on a full output buffer, and have more output without new input.
                 self.flush().await?;
             } else {
-                self.listen().await?;
+                self.wait_for_input().await?;
             }
         }
     }
 
     /// Moves the machine's output to the send buffer, which is written once it is full. A short reply thus leaves in one
     /// write, however many parts it has. Not cancel safe.
-    pub async fn buffer_output(&mut self) -> Result<(), Gone> {
+    pub async fn buffer_output(&mut self) -> Result<(), Disconnected> {
         let output = self.machine.take_output();
         self.channel.send(&output).await
     }
 
     /// Sends all output of the machine. Not cancel safe.
-    pub async fn flush(&mut self) -> Result<(), Gone> {
+    pub async fn flush(&mut self) -> Result<(), Disconnected> {
         self.buffer_output().await?;
         self.channel.flush().await
     }
 
     /// Waits for input, a timeout, or a signal to end the session.
-    async fn listen(&mut self) -> Result<(), Gone> {
-        let room = self.machine.room();
-        if room == 0 {
+    async fn wait_for_input(&mut self) -> Result<(), Disconnected> {
+        let capacity = self.machine.room();
+        if capacity == 0 {
             // The session left an event unanswered. Waiting would deadlock.
             tracing::error!("a session left an event unanswered, closing the connection");
-            return Err(Gone);
+            return Err(Disconnected);
         }
-        let (since, ends_at) = (now(), self.due.into_iter().chain(self.channel.ends_at).min());
+        let (since, ends_at) = (now(), self.deadline.into_iter().chain(self.channel.ends_at).min());
         // The timer below never fires for a client that talks without a pause.
         if ends_at.is_some_and(|ends_at| ends_at <= since) {
             self.machine.time_out();
@@ -114,10 +114,10 @@ impl<M: Machine> Pump<M> {
         let deadline = ends_at.map_or(deadline, |ends_at| deadline.min(ends_at));
         tokio::select! {
             biased;
-            heard = self.channel.next_input(room) => match heard? {
+            event = self.channel.next_input(capacity) => match event? {
                 ChannelEvent::Client(input) => {
-                    let taken = self.machine.receive(&input, now());
-                    assert_eq!(taken, input.len(), "no more was read than there is room");
+                    let consumed = self.machine.receive(&input, now());
+                    assert_eq!(consumed, input.len(), "no more was read than there is room");
                 }
                 ChannelEvent::Halt(Halt::Stopping) => self.machine.shut_down(),
                 ChannelEvent::Halt(Halt::LockedOut) => self.machine.lock_out(),
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_silent_client_is_told_that_its_time_is_over() {
+    async fn silent_client_gets_a_timeout_reply() {
         let (mut client, mut pump, _stop) = smtp();
         let begun = now();
         let event = pump.next().await;
@@ -197,18 +197,18 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_client_that_takes_no_replies_is_gone() {
+    async fn client_that_reads_no_replies_is_disconnected() {
         let (mut client, mut pump, _stop) = smtp();
         let sending = tokio::spawn(async move { while client.try_send(b"HELP\r\n").await.is_ok() {} });
         let begun = now();
-        assert_eq!(pump.next().await, Err(Gone));
+        assert_eq!(pump.next().await, Err(Disconnected));
         assert_eq!(now() - begun, WRITE_WITHIN);
         drop(pump);
         sending.await.expect("the client sees the end");
     }
 
     #[tokio::test(start_paused = true)]
-    async fn no_connection_lasts_for_ever() {
+    async fn connection_lifetime_is_limited() {
         let (mut client, mut pump, _stop) = pop3();
         let begun = now();
         client.send(b"USER a\r\nPASS b\r\n").await;
@@ -229,16 +229,16 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn waiting_input_does_not_hold_off_the_deadline_of_a_message() {
+    async fn pending_input_does_not_extend_the_message_deadline() {
         let (mut client, mut pump, _stop) = smtp();
         client.send(b"HELO a\r\n").await;
-        pump.due = Some(now());
+        pump.deadline = Some(now());
         let event = pump.next().await;
         assert_eq!(event, Ok(smtp_wire::Event::Closed(smtp_wire::CloseReason::TimedOut)));
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_node_that_stops_is_felt_at_once() {
+    async fn shutdown_reaches_the_session_immediately() {
         let (_client, mut pump, stop) = smtp();
         let begun = now();
         stop.send_replace(true);
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_long_list_is_told_to_its_end_while_the_client_says_nothing() {
+    async fn long_listing_is_sent_completely_without_further_input() {
         const MESSAGES: u32 = 20_000;
         let (mut client, mut pump, _stop) = pop3();
         let begun = now();
@@ -267,13 +267,13 @@ mod tests {
         client.run(&format!("S# {MESSAGES}\nS: .")).await;
         assert_eq!(now(), begun);
         drop(client);
-        assert_eq!(telling.await.expect("it ends"), Err(Gone));
+        assert_eq!(telling.await.expect("it ends"), Err(Disconnected));
     }
 
     #[tokio::test]
-    async fn a_client_that_has_left_is_gone() {
+    async fn closed_connection_ends_the_session() {
         let (client, mut pump, _stop) = smtp();
         drop(client);
-        assert_eq!(pump.next().await, Err(Gone));
+        assert_eq!(pump.next().await, Err(Disconnected));
     }
 }

@@ -15,7 +15,7 @@ mod scram;
 mod tests;
 
 use auth::limits::SCRAM_NONCE_BYTES;
-use auth::{LoggedIn, LoginError, counted};
+use auth::{LoggedIn, LoginError, count_login};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_directory::Read;
@@ -38,10 +38,10 @@ const SCRAM_PLUS: &str = "SCRAM-SHA-256-PLUS";
 const MECHANISMS: &[&str] = &[OAUTHBEARER, XOAUTH2, PLAIN, LOGIN, SCRAM, SCRAM_PLUS];
 
 /// An exchange that waits for a response. Boxed to keep sessions small.
-pub struct Exchange(Box<Awaited>);
+pub struct Exchange(Box<ExpectedResponse>);
 
 /// What the client sends next.
-enum Awaited {
+enum ExpectedResponse {
     Plain,
     Login(LoginExchange),
     ScramFirst {
@@ -69,7 +69,7 @@ pub enum Outcome {
     Malformed(SaslError),
 }
 
-fn challenge(text: impl Into<Vec<u8>>, awaited: Awaited) -> Outcome {
+fn challenge(text: impl Into<Vec<u8>>, awaited: ExpectedResponse) -> Outcome {
     Outcome::Challenge(text.into(), Exchange(Box::new(awaited)))
 }
 
@@ -100,16 +100,16 @@ impl LoginClient<'_> {
         let (awaited, response) = match (step, exchange) {
             (SaslStep::Begin(mechanism, initial), _) => {
                 let awaited = match mechanism {
-                    OAUTHBEARER => Awaited::OauthBearer,
-                    XOAUTH2 => Awaited::Xoauth2,
-                    LOGIN => Awaited::Login(LoginExchange::new()),
-                    SCRAM => Awaited::ScramFirst { is_plus: false },
-                    SCRAM_PLUS => Awaited::ScramFirst { is_plus: true },
-                    _ => Awaited::Plain,
+                    OAUTHBEARER => ExpectedResponse::OauthBearer,
+                    XOAUTH2 => ExpectedResponse::Xoauth2,
+                    LOGIN => ExpectedResponse::Login(LoginExchange::new()),
+                    SCRAM => ExpectedResponse::ScramFirst { is_plus: false },
+                    SCRAM_PLUS => ExpectedResponse::ScramFirst { is_plus: true },
+                    _ => ExpectedResponse::Plain,
                 };
                 match (initial, &awaited) {
                     (Some(initial), _) => (awaited, initial),
-                    (None, Awaited::Login(login)) => return challenge(login.challenge(), awaited),
+                    (None, ExpectedResponse::Login(login)) => return challenge(login.challenge(), awaited),
                     (None, _) => return challenge("", awaited),
                 }
             }
@@ -117,34 +117,34 @@ impl LoginClient<'_> {
             (SaslStep::Response(_), None) => return Outcome::Malformed(SaslError::Over),
         };
         // Boxed to keep the session's future small.
-        let outcome = Box::pin(self.take(awaited, &response.0)).await;
+        let outcome = Box::pin(self.handle_response(awaited, &response.0)).await;
         outcome.unwrap_or_else(Outcome::Malformed)
     }
 
-    async fn take(self, awaited: Awaited, response: &[u8]) -> Result<Outcome, SaslError> {
+    async fn handle_response(self, awaited: ExpectedResponse, response: &[u8]) -> Result<Outcome, SaslError> {
         Ok(match awaited {
-            Awaited::Plain => Outcome::Ended(self.log_in(&read_plain(response)?).await),
-            Awaited::Login(mut login) => match login.answer(response)? {
-                LoginStep::Challenge => challenge(login.challenge(), Awaited::Login(login)),
+            ExpectedResponse::Plain => Outcome::Ended(self.log_in(&read_plain(response)?).await),
+            ExpectedResponse::Login(mut login) => match login.answer(response)? {
+                LoginStep::Challenge => challenge(login.challenge(), ExpectedResponse::Login(login)),
                 LoginStep::Done(credentials) => Outcome::Ended(self.log_in(&credentials).await),
             },
-            Awaited::ScramFirst { is_plus } => self.scram_first(ClientFirst::read(response)?, is_plus).await,
-            Awaited::ScramFinal(first) => self.scram_final(first, response).await?,
-            Awaited::ScramEnd { .. } if !response.is_empty() => return Err(SaslError::Form),
-            Awaited::ScramEnd { name, user } => {
+            ExpectedResponse::ScramFirst { is_plus } => self.scram_first(ClientFirst::read(response)?, is_plus).await,
+            ExpectedResponse::ScramFinal(first) => self.scram_final(first, response).await?,
+            ExpectedResponse::ScramEnd { .. } if !response.is_empty() => return Err(SaslError::Form),
+            ExpectedResponse::ScramEnd { name, user } => {
                 // The client may have taken minutes for this response.
                 let confirmed = self.context.auth.confirm(&user, Read::Local).await;
                 Outcome::Ended(self.admit(&name, confirmed.map(|_| user)))
             }
-            Awaited::OauthBearer => self.token(Bearer::of_oauthbearer(response)?).await,
-            Awaited::Xoauth2 => self.token(Bearer::of_xoauth2(response)?).await,
-            Awaited::Refusal(error) => Outcome::Ended(Err(error)),
+            ExpectedResponse::OauthBearer => self.token(Bearer::of_oauthbearer(response)?).await,
+            ExpectedResponse::Xoauth2 => self.token(Bearer::of_xoauth2(response)?).await,
+            ExpectedResponse::Refusal(error) => Outcome::Ended(Err(error)),
         })
     }
 
     /// Fails an exchange before its proof was checked.
     fn refuse(self, name: &str, error: LoginError) -> Outcome {
-        Outcome::Ended(self.admit(name, counted(Err(error))))
+        Outcome::Ended(self.admit(name, count_login(Err(error))))
     }
 
     async fn scram_first(self, first: ClientFirst, is_plus: bool) -> Outcome {
@@ -163,7 +163,7 @@ impl LoginClient<'_> {
             Ok(salt) => {
                 let nonce = STANDARD.encode(rand::random::<[u8; SCRAM_NONCE_BYTES]>());
                 let ours = ServerFirst::new(first, &binding, &nonce, salt);
-                challenge(ours.message.clone(), Awaited::ScramFinal(ours))
+                challenge(ours.message.clone(), ExpectedResponse::ScramFinal(ours))
             }
             Err(error) => self.refuse(&first.name, error.into()),
         }
@@ -181,7 +181,7 @@ impl LoginClient<'_> {
                 let name = name.clone();
                 challenge(
                     format!("v={}", STANDARD.encode(signature)),
-                    Awaited::ScramEnd { name, user },
+                    ExpectedResponse::ScramEnd { name, user },
                 )
             }
             Err(error) => Outcome::Ended(self.admit(name, Err(error))),
@@ -193,7 +193,7 @@ impl LoginClient<'_> {
         let user = auth.log_in_by_token(&name, &token, self.peer()).await;
         match (self.admit(&name, user), auth.issuer()) {
             (Err(error @ LoginError::BadToken(_)), Some(issuer)) => {
-                challenge(issuer.error_challenge(), Awaited::Refusal(error))
+                challenge(issuer.error_challenge(), ExpectedResponse::Refusal(error))
             }
             (outcome, _) => Outcome::Ended(outcome),
         }

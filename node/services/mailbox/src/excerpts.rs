@@ -3,8 +3,6 @@
 //! An *excerpt* is the data that the operation needs of one message, as bytes. Webmail sorts a whole mailbox for every view, so the
 //! node caches excerpts like header fields. The next operation then reads no structure rows.
 
-use crate::Error;
-use crate::operation::Operation;
 use mail_message::{Envelope, Structure, StructureRow};
 use mailstore::StoreError;
 use mailstore::front::{FieldList, MailboxView};
@@ -12,7 +10,9 @@ use mailstore::query::Summary;
 use mailstore::record::HotRow;
 use tokio::task::{spawn_blocking, yield_now};
 
+use crate::Error;
 use crate::limits::FIELDS_READ_MESSAGES_MIN;
+use crate::operation::Operation;
 use crate::rows::Pages;
 
 /// The rows of one message.
@@ -63,23 +63,23 @@ pub(crate) async fn visit_found(
     let uid = |at: &usize| view.entries().get(*at).map(|entry| entry.uid);
     while !positions.is_empty() {
         let uids = || positions.iter().map_while(uid);
-        let cached = list.as_ref().map(|list| list.leading(uids())).unwrap_or_default();
+        let cached = list.as_ref().map(|list| list.get_leading(uids())).unwrap_or_default();
         let (count, with_structure) = match &list {
             None => (positions.len(), false),
-            Some(list) if cached.is_empty() => (list.missing(uids()).max(FIELDS_READ_MESSAGES_MIN), true),
+            Some(list) if cached.is_empty() => (list.count_leading_misses(uids()).max(FIELDS_READ_MESSAGES_MIN), true),
             Some(_) => (cached.len(), false),
         };
         let (run, rest) = positions.split_at(count.min(positions.len()));
         positions = rest;
         let (mut pages, mut cached) = (Pages::new(view, run), cached.iter());
-        while !pages.is_over() {
+        while !pages.is_done() {
             operation.check().await?;
             for (position, summary) in pages.summaries(with_structure).await? {
                 let cached = cached.next();
                 let Some(summary) = summary else { continue };
                 match cached.and_then(|cached| cached.checked(&summary)) {
                     Some(bytes) => visit(position, bytes)?,
-                    None => visit(position, &make(excerpt, view, &summary, list.as_ref()).await?)?,
+                    None => visit(position, &build_excerpt(excerpt, view, &summary, list.as_ref()).await?)?,
                 }
             }
             yield_now().await;
@@ -89,7 +89,7 @@ pub(crate) async fn visit_found(
 }
 
 /// Builds the excerpt of a message. With a `list`, it reads the structure and caches the result.
-async fn make(
+async fn build_excerpt(
     excerpt: &impl Excerpt,
     view: &MailboxView,
     summary: &Summary,
@@ -108,7 +108,7 @@ async fn make(
     let (hot, structure, mut bytes) = (&summary.hot, structure.as_ref(), Vec::new());
     excerpt.write(&Message { hot, structure }, &mut bytes);
     if let Some(list) = list.filter(|_| structure.is_some()) {
-        list.keep(summary, &bytes);
+        list.insert(summary, &bytes);
     }
     Ok(bytes)
 }
@@ -116,5 +116,5 @@ async fn make(
 /// Runs `work` on the blocking pool, so that it delays no other session.
 pub(crate) async fn run_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
     let done = spawn_blocking(work).await;
-    done.map_err(|error| StoreError::Broken(format!("failed to sort or thread messages: {error}")).into())
+    done.map_err(|error| StoreError::Inconsistent(format!("failed to sort or thread messages: {error}")).into())
 }

@@ -4,7 +4,7 @@ use std::pin::pin;
 
 use futures::future::BoxFuture;
 use mail_model::AccountId;
-use net::budget::Turn;
+use net::budget::HeavyCommandPermit;
 use tokio::time::{Instant, timeout};
 
 use crate::limits::{SEARCH_PROGRESS, SEARCH_WITHIN, TURN_CHECKED_EVERY, TURN_WITHIN};
@@ -75,11 +75,15 @@ impl<'a> Operation<'a> {
     /// Waits for a permit if the operation is heavy.
     ///
     /// Reading many messages for a client takes no permit: a slow connection would hold it for too long.
-    pub(crate) async fn permit_if(&mut self, is_heavy: bool, account: AccountId) -> Result<Option<Turn>, Error> {
+    pub(crate) async fn permit_if(
+        &mut self,
+        is_heavy: bool,
+        account: AccountId,
+    ) -> Result<Option<HeavyCommandPermit>, Error> {
         if !is_heavy {
             return Ok(None);
         }
-        let mut permit = pin!(self.layer.budgets.turns.take(account));
+        let mut permit = pin!(self.layer.budgets.heavy_commands.acquire(account));
         let started = Instant::now();
         let mut last_report = started;
         while started.elapsed() < TURN_WITHIN {

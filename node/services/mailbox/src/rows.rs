@@ -27,16 +27,16 @@ impl<'a> Pages<'a> {
     }
 
     /// Whether there is no page left.
-    pub fn is_over(&self) -> bool {
+    pub fn is_done(&self) -> bool {
         self.positions.is_empty()
     }
 
     /// The next page of full message details.
     pub async fn details(&mut self, structure: bool) -> Result<Page<Details>, StoreError> {
-        let (asked, wanted) = self.asked();
+        let (requested, wanted) = self.next_batch();
         let account = self.view.account();
         let found = account.details(self.view.mailbox(), &wanted, structure).await;
-        self.take(asked, &wanted, found, |details| details.summary.uid)
+        self.finish_page(requested, &wanted, found, |details| details.summary.uid)
     }
 
     /// The next page of summaries, which lack the location of the octets. Empty at the end.
@@ -45,37 +45,37 @@ impl<'a> Pages<'a> {
             return Ok(Vec::new());
         };
         let near = self.positions.partition_point(|at| at - first < PAGE_ROWS);
-        let asked = &self.positions[..near];
-        let last = asked.last().copied().unwrap_or(first);
-        if structure || last - first >= asked.len().saturating_mul(ROWS_READ_PER_WANTED) {
-            return self.chosen(structure).await;
+        let requested = &self.positions[..near];
+        let last = requested.last().copied().unwrap_or(first);
+        if structure || last - first >= requested.len().saturating_mul(ROWS_READ_PER_WANTED) {
+            return self.summaries_by_uid(structure).await;
         }
-        let wanted = uids(self.view, asked);
+        let wanted = uids(self.view, requested);
         let found = self.range(&wanted).await?;
         self.positions = &self.positions[near..];
-        let mut page = pair(asked, &wanted, found, |summary| summary.uid);
+        let mut page = pair(requested, &wanted, found, |summary| summary.uid);
         self.fill_expunged(&mut page).await?;
         Ok(page)
     }
 
     /// The next page of summaries, looked up by UID instead of by range.
-    async fn chosen(&mut self, structure: bool) -> Result<Page<Summary>, StoreError> {
-        let (asked, wanted) = self.asked();
+    async fn summaries_by_uid(&mut self, structure: bool) -> Result<Page<Summary>, StoreError> {
+        let (requested, wanted) = self.next_batch();
         let account = self.view.account();
         let found = account.summaries(self.view.mailbox(), &wanted, structure).await;
-        self.take(asked, &wanted, found, |summary| summary.uid)
+        self.finish_page(requested, &wanted, found, |summary| summary.uid)
     }
 
     /// As many positions as one query may name, and their UIDs.
-    fn asked(&self) -> (&'a [usize], Vec<Uid>) {
-        let asked = &self.positions[..self.positions.len().min(DETAILS_PER_QUERY)];
-        (asked, uids(self.view, asked))
+    fn next_batch(&self) -> (&'a [usize], Vec<Uid>) {
+        let requested = &self.positions[..self.positions.len().min(DETAILS_PER_QUERY)];
+        (requested, uids(self.view, requested))
     }
 
     /// Pairs a query's result with its positions, and advances past them.
-    fn take<T>(
+    fn finish_page<T>(
         &mut self,
-        asked: &[usize],
+        requested: &[usize],
         wanted: &[Uid],
         found: Result<(Vec<T>, bool), StoreError>,
         uid: fn(&T) -> Uid,
@@ -84,10 +84,10 @@ impl<'a> Pages<'a> {
         // A truncated page ends after its last message. Missing messages before that one are gone.
         let covered = match found.last().filter(|_| more).map(uid) {
             Some(last) => wanted.partition_point(|uid| *uid <= last),
-            None => asked.len(),
+            None => requested.len(),
         };
         self.positions = &self.positions[covered..];
-        Ok(pair(&asked[..covered], wanted, found, uid))
+        Ok(pair(&requested[..covered], wanted, found, uid))
     }
 
     async fn range(&self, wanted: &[Uid]) -> Result<Vec<Summary>, StoreError> {
@@ -126,8 +126,8 @@ impl<'a> Pages<'a> {
             .map(|(at, _)| *at)
             .collect();
         let mut pages = Pages::new(self.view, &missing);
-        while !pages.is_over() {
-            for (position, summary) in pages.chosen(false).await? {
+        while !pages.is_done() {
+            for (position, summary) in pages.summaries_by_uid(false).await? {
                 if let Ok(at) = page.binary_search_by_key(&position, |(at, _)| *at) {
                     page[at].1 = summary;
                 }
@@ -140,7 +140,7 @@ impl<'a> Pages<'a> {
 /// The MODSEQ of each message at `positions`, which ascend. Omits messages that are permanently gone.
 pub async fn modseqs(view: &MailboxView, positions: &[usize]) -> Result<Vec<(usize, ModSeq)>, StoreError> {
     let (mut pages, mut found) = (Pages::new(view, positions), Vec::new());
-    while !pages.is_over() {
+    while !pages.is_done() {
         let page = pages.summaries(false).await?.into_iter();
         found.extend(page.filter_map(|(at, summary)| Some((at, view.modseq(summary?.hot.modseq)))));
     }
@@ -148,9 +148,9 @@ pub async fn modseqs(view: &MailboxView, positions: &[usize]) -> Result<Vec<(usi
 }
 
 /// Pairs the rows, which are in UID order, with their positions.
-fn pair<T>(asked: &[usize], wanted: &[Uid], found: Vec<T>, uid: fn(&T) -> Uid) -> Page<T> {
+fn pair<T>(requested: &[usize], wanted: &[Uid], found: Vec<T>, uid: fn(&T) -> Uid) -> Page<T> {
     let mut found = found.into_iter().peekable();
-    let pairs = asked.iter().zip(wanted).map(|(at, wanted)| {
+    let pairs = requested.iter().zip(wanted).map(|(at, wanted)| {
         let row = found.next_if(|row| uid(row) == *wanted);
         (*at, row)
     });

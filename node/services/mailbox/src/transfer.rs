@@ -1,8 +1,8 @@
 //! Copies and moves messages between the mailboxes of an account. A transfer into or out of Junk trains the spam filters.
 
 use mail_model::{MailboxId, Uid};
-use mailstore::command::Copied;
 use mailstore::Account;
+use mailstore::command::Copied;
 
 use crate::limits::LIGHT_MESSAGES_MAX;
 use crate::operation::Operation;
@@ -38,7 +38,7 @@ impl MailLayer {
             .permit_if(uids.len() > LIGHT_MESSAGES_MAX, account.id())
             .await?;
         let copied = account.copy(source, uids, target).await?;
-        self.screening.note_move(account, source, target, &copied);
+        self.screening.record_move(account, source, target, &copied);
         Ok(copied)
     }
 
@@ -63,7 +63,7 @@ impl MailLayer {
             Ok(moved) => (moved, None),
             Err((moved, error)) => (moved, Some(error.into())),
         };
-        self.screening.note_move(account, source, target, &moved);
+        self.screening.record_move(account, source, target, &moved);
         (moved, error)
     }
 }

@@ -18,16 +18,16 @@ use crate::limits::PLACEMENT_PAUSE;
 
 /// A topology that a majority has confirmed.
 #[derive(Clone)]
-pub struct Confirmed {
+pub struct ConfirmedTopology {
     asked_at: Instant,
     /// The position of the directory's log.
     pub token: Token,
     pub topology: Arc<Topology>,
 }
 
-impl Confirmed {
+impl ConfirmedTopology {
     /// When the confirmation expires.
-    pub fn until(&self) -> Instant {
+    pub fn expires_at(&self) -> Instant {
         self.asked_at + CONTACT_LASTS
     }
 }
@@ -35,7 +35,7 @@ impl Confirmed {
 /// Polls the system group, and caches the last confirmed topology.
 pub struct Contact {
     replicator: NodeReplicator,
-    last: Option<Confirmed>,
+    last: Option<ConfirmedTopology>,
     due: Instant,
 }
 
@@ -49,12 +49,14 @@ impl Contact {
     }
 
     /// Polls when the interval expires or the directory changes. Returns `None` if no majority answers in time. Cancel safe.
-    pub async fn next(&mut self) -> Option<Confirmed> {
+    pub async fn next(&mut self) -> Option<ConfirmedTopology> {
         let change = async {
             let Some(last) = &self.last else { return pending().await };
             // Debounce: changes often come in bursts.
             sleep(PLACEMENT_PAUSE).await;
-            self.replicator.applied_beyond(GroupId::SYSTEM, Some(last.token)).await;
+            self.replicator
+                .wait_applied_beyond(GroupId::SYSTEM, Some(last.token))
+                .await;
         };
         let _ = timeout_at(self.due, change).await;
         let asked_at = Instant::now();
@@ -62,13 +64,13 @@ impl Contact {
         let token = self.replicator.read_index(GroupId::SYSTEM, CONTACT_WITHIN).await.ok()?;
         // The topology is large, so it is read only after a change. After a gap, a recovered directory may repeat a token.
         let topology = match self.last.take() {
-            Some(last) if last.token == token && asked_at < last.until() => last.topology,
+            Some(last) if last.token == token && asked_at < last.expires_at() => last.topology,
             _ => {
                 let directory = Directory::new(Arc::new(self.replicator.clone()));
                 Arc::new(directory.topology(Read::Fresh).await.ok()??)
             }
         };
-        self.last = Some(Confirmed {
+        self.last = Some(ConfirmedTopology {
             asked_at,
             token,
             topology,

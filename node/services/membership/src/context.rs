@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use cluster_config::admin::{MemberRow, NodeReport, ReplicaRow, ShelfRow};
-use cluster_config::{ClusterConfig, FoundingPlan};
+use cluster_config::{BootstrapPlan, ClusterConfig};
 use mail_model::{Level, NodeId, ShelfId, is_majority};
 use node_base::events::{AllowedLevel, Journal};
 use node_base::names::Names;
 use node_base::replicator::NodeReplicator;
-use placement::will_crowd;
+use placement::crowded_nodes_after_moves;
 use replication::{ClockStatus, Health, ReplicaStatus};
 use shelf::SharedPool;
 use tokio::sync::watch;
@@ -26,7 +26,7 @@ pub type ReportFn = Arc<dyn Fn() -> NodeReport + Send + Sync>;
 /// The local node as a member of the cluster.
 pub struct NodeContext {
     /// The plan from which the cluster was bootstrapped.
-    pub plan: FoundingPlan,
+    pub plan: BootstrapPlan,
     pub id: NodeId,
     /// The name of this node.
     pub name: String,
@@ -43,20 +43,20 @@ pub struct NodeContext {
     pub replicator: NodeReplicator,
     pub journal: Journal,
     /// The replica placement, as last read from the directory.
-    pub known: watch::Sender<DirectoryView>,
+    pub directory_view: watch::Sender<DirectoryView>,
     /// The shelves of the cluster that were recently nearly full.
-    pub filled: watch::Sender<BTreeSet<ShelfId>>,
+    pub nearly_full_shelves: watch::Sender<BTreeSet<ShelfId>>,
     /// The highest level that this program knows.
-    pub knows: Level,
+    pub max_known_level: Level,
     /// The level that the cluster may use.
-    pub allowed: AllowedLevel,
+    pub allowed_level: AllowedLevel,
     pub stopping: watch::Receiver<bool>,
 }
 
 impl NodeContext {
     /// The cluster file with the nodes that the cluster has now.
     pub fn cluster(&self) -> ClusterConfig {
-        self.machines.now().complete(&self.config)
+        self.machines.current().complete_config(&self.config)
     }
 
     /// The status of each shelf of this node.
@@ -67,16 +67,16 @@ impl NodeContext {
     /// The status of each replica of this node, without the idle ones.
     pub fn replica_rows(&self) -> Vec<ReplicaRow> {
         let (all, health) = (self.replicator.status(), self.replicator.health());
-        let known = self.known.borrow().clone();
+        let known = self.directory_view.borrow().clone();
         let active = all.iter().filter(|status| !known.is_idle(status.group, status.replica));
         active.map(|status| self.replica(status, &health)).collect()
     }
 
     /// See [`NodeReport::crowding`].
     pub fn crowding(&self) -> Vec<(u32, String)> {
-        let groups = self.known.borrow().groups.clone();
+        let groups = self.directory_view.borrow().groups.clone();
         let crowded = groups.iter().flat_map(|(group, rows)| {
-            let nodes = will_crowd(rows, self.machines.now().nodes.len()).into_iter();
+            let nodes = crowded_nodes_after_moves(rows, self.machines.current().nodes.len()).into_iter();
             nodes.map(|node| (group.0, self.names.node(node)))
         });
         crowded.collect()
@@ -84,7 +84,7 @@ impl NodeContext {
 
     /// Returns the status of one shelf of this node.
     pub fn shelf_row(&self, shelf: &ShelfHandle) -> ShelfRow {
-        let groups = self.known.borrow().groups.clone();
+        let groups = self.directory_view.borrow().groups.clone();
         let mut rows = groups.values().flatten();
         shelf.row(rows.all(|row| row.retired || row.place.shelf != shelf.id))
     }
@@ -100,8 +100,8 @@ impl NodeContext {
     }
 
     /// Describes the problem with this node's clock, if there is one.
-    pub fn clock_ailment(&self) -> Option<String> {
-        clock_ailment(self.replicator.clock())
+    pub fn clock_warning(&self) -> Option<String> {
+        clock_warning(self.replicator.clock())
     }
 
     fn replica(&self, status: &ReplicaStatus, health: &Health) -> ReplicaRow {
@@ -110,7 +110,7 @@ impl NodeContext {
             .members
             .iter()
             .map(|(_, place, votes)| (*votes, !health.is_bad(*place)));
-        let groups = self.known.borrow().groups.clone();
+        let groups = self.directory_view.borrow().groups.clone();
         let rows = || groups.get(&status.group).into_iter().flatten();
         let members = status.members.iter().map(|(replica, place, votes)| MemberRow {
             replica: replica.0,
@@ -133,7 +133,7 @@ impl NodeContext {
     }
 
     /// Returns the reason why no client should be sent to this node, if there is one.
-    pub fn ailment(&self) -> Option<&'static str> {
+    pub fn unhealthy_reason(&self) -> Option<&'static str> {
         if *self.stopping.borrow() {
             return Some("stopping");
         }
@@ -143,7 +143,7 @@ impl NodeContext {
 }
 
 /// Describes the problem with a clock, if there is one.
-fn clock_ailment(clock: ClockStatus) -> Option<String> {
+fn clock_warning(clock: ClockStatus) -> Option<String> {
     let seconds = |ms: i64| {
         let way = if ms < 0 { "behind" } else { "ahead" };
         format!("{} s {way}", ms.unsigned_abs() / 1_000)
@@ -165,14 +165,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_wrong_clock_is_told_in_words() {
-        assert_eq!(clock_ailment(ClockStatus::default()), None);
+    fn clock_warning_describes_skew_and_jumps() {
+        assert_eq!(clock_warning(ClockStatus::default()), None);
         let off = ClockStatus {
             ahead_ms: -7_400,
             is_off: true,
             jumped_ms: None,
         };
-        let told = clock_ailment(off).unwrap();
+        let told = clock_warning(off).unwrap();
         assert!(
             told.starts_with("its clock is 7 s behind relative to the other nodes"),
             "{told}"
@@ -181,6 +181,6 @@ mod tests {
             jumped_ms: Some(7_200_000),
             ..ClockStatus::default()
         };
-        assert!(clock_ailment(jumped).unwrap().contains("jumped 7200 s ahead"));
+        assert!(clock_warning(jumped).unwrap().contains("jumped 7200 s ahead"));
     }
 }

@@ -17,9 +17,9 @@ use tokio::time::{Instant, timeout};
 
 use crate::context::NodeContext;
 use crate::keys::own::Keys;
-use crate::keys::plan::{self, Fit, KeyStep, SecretContext, SecretStep};
-use crate::keys::seal::{Opener, Recipients, Seal};
-use crate::keys::{Tickets, remedy, tickets, wrappers};
+use crate::keys::plan::{self, KeyStep, SealStatus, SecretContext, SecretStep};
+use crate::keys::seal::{DecryptionKey, Recipients, Sealer};
+use crate::keys::{Tickets, reissue_instructions, tickets, wrappers};
 use crate::limits::{KEY_ENTERED_WITHIN, KEYS_EVERY, SECRET_SEAL_TIMEOUT};
 
 /// Receives the SRS secret, and when it was made in milliseconds since 1970.
@@ -38,29 +38,29 @@ pub struct KeyRotator {
 }
 
 /// A secret, as this node has read it.
-struct Opened {
+struct OpenedSecret {
     name: SecretName,
     keyring: Keyring,
     /// `None` if this node cannot open it.
     content: Option<Vec<u8>>,
 }
 
-impl Opened {
+impl OpenedSecret {
     /// Empty if this node cannot open it.
     fn bytes(&self) -> &[u8] {
         self.content.as_deref().unwrap_or_default()
     }
 
     fn made_ms(&self) -> u64 {
-        self.keyring.secret.as_ref().map_or(0, |secret| secret.made_ms)
+        self.keyring.secret.as_ref().map_or(0, |secret| secret.created_ms)
     }
 }
 
 /// When this node first saw each pending condition.
 #[derive(Default)]
-struct Since {
+struct PendingSince {
     /// Its key is not registered in the directory.
-    entering: Option<Instant>,
+    registering: Option<Instant>,
     /// A secret is not sealed to exactly the present keys.
     unsealed: Option<Instant>,
     stable: Stability,
@@ -82,13 +82,13 @@ impl Worker for KeyRotator {
 
     async fn work(&self) {
         let machines = &self.local.machines;
-        machines.reached(Level::NODE_KEYS).await;
-        let (mut news, mut since) = (machines.subscribe(), Since::default());
+        machines.wait_for_level(Level::NODE_KEYS).await;
+        let (mut updates, mut since) = (machines.subscribe(), PendingSince::default());
         loop {
-            if let Err(error) = self.round(&mut since).await {
+            if let Err(error) = self.rotate_once(&mut since).await {
                 tracing::debug!(%error, "key rotation failed, will retry");
             }
-            let _ = timeout(KEYS_EVERY, news.changed()).await;
+            let _ = timeout(KEYS_EVERY, updates.changed()).await;
         }
     }
 }
@@ -113,9 +113,9 @@ impl KeyRotator {
         })
     }
 
-    async fn round(&self, since: &mut Since) -> anyhow::Result<()> {
+    async fn rotate_once(&self, since: &mut PendingSince) -> anyhow::Result<()> {
         // Read the inventory first. It can then be ahead of the directory only if the directory has lost data.
-        let inventory = self.local.machines.now();
+        let inventory = self.local.machines.current();
         let keys = self.local.key.keys();
         let openers = keys.openers()?;
         let wrappers = match self.local.machines.has_reached(Level::ONE_NAME) {
@@ -142,39 +142,45 @@ impl KeyRotator {
             (&keyrings, inventory.key(self.local.id)),
             now_s,
         );
-        let entering = since.entering.take().unwrap_or_else(Instant::now);
+        let entering = since.registering.take().unwrap_or_else(Instant::now);
         let (name, dir) = (&self.local.name, self.local.key.state_dir());
-        let trouble = match step {
+        let problem = match step {
             KeyStep::Wait => None,
-            KeyStep::Enter => {
-                *since = Since {
-                    entering: Some(entering),
-                    ..Since::default()
+            KeyStep::Register => {
+                *since = PendingSince {
+                    registering: Some(entering),
+                    ..PendingSince::default()
                 };
-                let failure = self.enter(&keys, &openers[0], keyrings[0]).await.err();
+                let failure = self.register_key(&keys, &openers[0], keyrings[0]).await.err();
                 let lasting = failure.filter(|_| entering.elapsed() >= KEY_ENTERED_WITHIN);
                 lasting.map(|error| {
                     format!("it cannot register its key in the directory, so the former key is still valid: {error}")
                 })
             }
-            KeyStep::Forget | KeyStep::Renew => {
-                let failure = self.replace(keys, step, now_s).await.err();
+            KeyStep::DeleteFormer | KeyStep::Renew => {
+                let failure = self.replace_key(keys, step, now_s).await.err();
                 failure.map(|error| format!("it cannot renew its key, and will retry: {error:#}"))
             }
             KeyStep::Outdated => {
-                self.warn(Some(format!("its key is no longer valid: {}", remedy(name, dir))));
+                self.set_warning(Some(format!(
+                    "its key is no longer valid: {}",
+                    reissue_instructions(name, dir)
+                )));
                 return Ok(());
             }
-            KeyStep::Exhausted => Some(format!("its key has reached the renewal limit: {}", remedy(name, dir))),
+            KeyStep::Exhausted => Some(format!(
+                "its key has reached the renewal limit: {}",
+                reissue_instructions(name, dir)
+            )),
         };
         let (steps, waited) = self.plan_secrets(&secrets, &inventory, since);
-        let lacking = steps.iter().find_map(|(.., step)| match step {
-            SecretStep::Await(holders) if waited >= SECRET_SEAL_TIMEOUT => Some(self.lacks_secrets(holders)),
+        let missing_secrets = steps.iter().find_map(|(.., step)| match step {
+            SecretStep::Await(holders) if waited >= SECRET_SEAL_TIMEOUT => Some(self.missing_secrets_warning(holders)),
             _ => None,
         });
-        self.warn(trouble.or(lacking));
+        self.set_warning(problem.or(missing_secrets));
         for (secret, to, step) in &steps {
-            self.tend_secret(secret, to, step).await?;
+            self.maintain_secret(secret, to, step).await?;
         }
         Ok(())
     }
@@ -182,14 +188,14 @@ impl KeyRotator {
     /// Returns the recipients and the step for each secret, and how long any secret has been sealed to the wrong set of keys.
     fn plan_secrets<'s>(
         &self,
-        secrets: &'s [Opened],
+        secrets: &'s [OpenedSecret],
         inventory: &Inventory,
-        Since { unsealed, stable, .. }: &mut Since,
-    ) -> (Vec<(&'s Opened, Recipients, SecretStep)>, Duration) {
-        let recipients = |secret: &Opened| plan::recipients(&secret.keyring, inventory);
+        PendingSince { unsealed, stable, .. }: &mut PendingSince,
+    ) -> (Vec<(&'s OpenedSecret, Recipients, SecretStep)>, Duration) {
+        let recipients = |secret: &OpenedSecret| plan::recipients(&secret.keyring, inventory);
         let is_unsealed = secrets.iter().any(|secret| {
             let sealed = secret.keyring.secret.as_ref();
-            sealed.is_some_and(|sealed| plan::fit(sealed, &recipients(secret)) != Fit::Whole)
+            sealed.is_some_and(|sealed| plan::seal_status(sealed, &recipients(secret)) != SealStatus::Complete)
         });
         *unsealed = is_unsealed.then(|| unsealed.unwrap_or_else(Instant::now));
         let waited = unsealed.map_or(Duration::ZERO, |since| since.elapsed());
@@ -197,22 +203,22 @@ impl KeyRotator {
         let keys = secrets.iter().map(recipients).collect();
         let stable = stable.update(&dead, keys, Instant::now()).min(waited);
         let planned = secrets.iter().map(|secret| {
-            let outlook = SecretContext {
+            let context = SecretContext {
                 own: self.local.id,
                 can_open: secret.content.is_some(),
-                is_lasting: secret.name != SecretName::TicketKeys,
+                is_irreplaceable: secret.name != SecretName::TicketKeys,
                 dead: &dead,
-                waited,
-                stable,
+                unsealed_for: waited,
+                stable_for: stable,
             };
             let to = recipients(secret);
-            let step = plan::secret_step(&secret.keyring, &to, outlook);
+            let step = plan::secret_step(&secret.keyring, &to, context);
             (secret, to, step)
         });
         (planned.collect(), waited)
     }
 
-    fn lacks_secrets(&self, holders: &[NodeId]) -> String {
+    fn missing_secrets_warning(&self, holders: &[NodeId]) -> String {
         let holders = Vec::from_iter(holders.iter().map(|node| self.local.names.node(*node))).join(" or ");
         format!(
             "it does not have the secrets for certificates, DKIM and the backup, which only {holders} can pass on: start or \
@@ -220,21 +226,21 @@ impl KeyRotator {
         )
     }
 
-    fn seal(&self, name: SecretName) -> Seal {
-        Seal::new(self.local.plan.cluster, name, self.authority.clone())
+    fn seal(&self, name: SecretName) -> Sealer {
+        Sealer::new(self.local.plan.cluster, name, self.authority.clone())
     }
 
-    async fn open(&self, name: SecretName, openers: &[Opener]) -> anyhow::Result<Opened> {
+    async fn open(&self, name: SecretName, openers: &[DecryptionKey]) -> anyhow::Result<OpenedSecret> {
         let keyring = self.directory.keyring(name, Read::Local).await?;
         let content = keyring
             .secret
             .as_ref()
             .and_then(|secret| self.seal(name).open(secret, openers));
-        Ok(Opened { name, keyring, content })
+        Ok(OpenedSecret { name, keyring, content })
     }
 
     /// Sets or clears the key warning. Consecutive failures produce one event.
-    fn warn(&self, trouble: Option<String>) {
+    fn set_warning(&self, trouble: Option<String>) {
         let NodeContext {
             key,
             journal,
@@ -242,18 +248,18 @@ impl KeyRotator {
             id,
             ..
         } = &*self.local;
-        if let Some(trouble) = trouble.as_ref().filter(|_| key.trouble().is_none()) {
-            journal.note(
+        if let Some(trouble) = trouble.as_ref().filter(|_| key.warning().is_none()) {
+            journal.record(
                 EventKind::KeyFailed,
                 Subject::Node(*id),
                 format!("node {node}: {trouble}"),
             );
         }
-        key.set_trouble(trouble);
+        key.set_warning(trouble);
     }
 
-    async fn enter(&self, keys: &Keys, opener: &Opener, keyring: &Keyring) -> anyhow::Result<()> {
-        let (node, key) = keys.to_enter(opener);
+    async fn register_key(&self, keys: &Keys, opener: &DecryptionKey, keyring: &Keyring) -> anyhow::Result<()> {
+        let (node, key) = keys.directory_entry(opener);
         let replaces = keyring.keys.get(&node).copied();
         self.directory.change(SetNodeKey { node, replaces, key }).await?;
         if replaces.is_some() {
@@ -263,16 +269,16 @@ impl KeyRotator {
             );
             self.local
                 .journal
-                .note(EventKind::KeyRenewed, Subject::Node(node), text);
+                .record(EventKind::KeyRenewed, Subject::Node(node), text);
         }
         Ok(())
     }
 
     /// Renews the key, or deletes the former one.
-    async fn replace(&self, keys: Arc<Keys>, step: KeyStep, now_s: u64) -> anyhow::Result<()> {
+    async fn replace_key(&self, keys: Arc<Keys>, step: KeyStep, now_s: u64) -> anyhow::Result<()> {
         let local = self.local.clone();
         let replace = move || {
-            if step == KeyStep::Forget {
+            if step == KeyStep::DeleteFormer {
                 return local.key.replace(keys.without_former());
             }
             local.key.replace(keys.renewed(now_s)?)?;
@@ -283,13 +289,13 @@ impl KeyRotator {
     }
 
     /// Creates, replaces or reseals a secret, if this node is responsible for that.
-    async fn tend_secret(&self, secret: &Opened, to: &Recipients, step: &SecretStep) -> anyhow::Result<()> {
+    async fn maintain_secret(&self, secret: &OpenedSecret, to: &Recipients, step: &SecretStep) -> anyhow::Result<()> {
         let (name, old) = (secret.name, secret.keyring.secret.as_ref());
-        if matches!(step, SecretStep::Rest | SecretStep::Await(_)) {
+        if matches!(step, SecretStep::Idle | SecretStep::Await(_)) {
             return Ok(());
         }
         let opened = old.zip(secret.content.as_deref());
-        let opened = opened.map(|(old, content)| (plan::fit(old, to), content, old.made_ms));
+        let opened = opened.map(|(old, content)| (plan::seal_status(old, to), content, old.created_ms));
         let next = match name {
             SecretName::TicketKeys => tickets::next_secret(opened, now_ms())?,
             SecretName::CertificateKeys | SecretName::SrsKeys => wrappers::next_secret(opened, now_ms())?,
@@ -306,7 +312,7 @@ impl KeyRotator {
             let subject = Subject::Node(self.local.id);
             self.local
                 .journal
-                .note(EventKind::SecretsLost, subject, text.to_owned());
+                .record(EventKind::SecretsLost, subject, text.to_owned());
         }
         Ok(())
     }

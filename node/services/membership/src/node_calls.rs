@@ -33,8 +33,8 @@ impl NodeCalls {
     ///
     /// # Errors
     /// When the node is unreachable, is not a member of the cluster, or returns an error.
-    pub async fn ask<C: Call>(&self, node: &NodeConfig, call: &C) -> anyhow::Result<C::Reply> {
-        let entry = self.machines.now().node(node.name.as_str()).map(|entry| entry.id);
+    pub async fn call<C: Call>(&self, node: &NodeConfig, call: &C) -> anyhow::Result<C::Reply> {
+        let entry = self.machines.current().node(node.name.as_str()).map(|entry| entry.id);
         let id = entry.context("the node is in the cluster file but not in the inventory")?;
         let at = node
             .listeners

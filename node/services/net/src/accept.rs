@@ -1,6 +1,5 @@
 //! Accepts connections on one port until the node stops.
 
-use crate::peer::Peer;
 use std::io::{self, Write};
 use std::net::SocketAddr;
 
@@ -9,6 +8,7 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 
 use crate::limits::ACCEPT_PAUSE;
+use crate::peer::Peer;
 use crate::unix::SocketFile;
 
 enum Socket {

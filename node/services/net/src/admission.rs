@@ -15,7 +15,6 @@
 #[cfg(test)]
 mod tests;
 
-use crate::peer::Peer;
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -23,12 +22,13 @@ use std::time::Duration;
 use cluster_config::{ClusterConfig, Networks};
 use mail_model::AccountId;
 
-use crate::budget::{Client, Payer, Rate};
-use crate::cut::{Cuttable, Cutter};
+use crate::abortable::{AbortableStream, StreamAborter};
+use crate::budget::{Client, LimitKey, RateLimiter};
 use crate::limits::{
     ACCOUNT_CONNECTIONS_MAX, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX, ADMIN_CONNECTIONS_MAX,
     ADMIN_CONNECTIONS_PER_CLIENT_MAX, VOUCHED_HOSTS_MAX,
 };
+use crate::peer::Peer;
 
 /// The connection limits of a listener.
 #[derive(Clone, Debug)]
@@ -36,7 +36,7 @@ pub struct AdmissionLimits {
     pub total_max: usize,
     pub client_max: usize,
     /// Time after which a client may make one more connection.
-    pub client_every: Duration,
+    pub client_interval: Duration,
     /// Whether the two limits of a client count connections that have logged in, too.
     pub counts_logged_in: bool,
     pub trusted: Networks,
@@ -50,8 +50,8 @@ impl AdmissionLimits {
         Self {
             total_max: count(limits.connections_max),
             client_max: count(limits.connections_per_client_max),
-            client_every: Duration::from_secs(1) / limits.connections_per_client_per_second.max(1),
-            counts_logged_in: limits.is_per_client_written,
+            client_interval: Duration::from_secs(1) / limits.connections_per_client_per_second.max(1),
+            counts_logged_in: limits.has_explicit_per_client_limit,
             trusted: config.service.trusted_from.clone(),
         }
     }
@@ -70,7 +70,7 @@ impl AdmissionLimits {
         Self {
             total_max,
             client_max: total_max,
-            client_every: Duration::ZERO,
+            client_interval: Duration::ZERO,
             counts_logged_in: false,
             trusted: Networks::default(),
         }
@@ -79,13 +79,13 @@ impl AdmissionLimits {
 
 /// Connections that are counted together.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum Set {
-    Of(Payer),
+enum CountKey {
+    Of(LimitKey),
     /// The connections of one account from one host.
-    AccountAt(AccountId, Payer),
+    AccountAt(AccountId, LimitKey),
 }
 
-const STRANGERS: Set = Set::Of(Payer::Strangers);
+const UNAUTHENTICATED: CountKey = CountKey::Of(LimitKey::Unauthenticated);
 
 /// One connection.
 struct ConnectionSlot {
@@ -93,21 +93,21 @@ struct ConnectionSlot {
     client: Client,
     /// Whether the connection is still charged to the rate limits of its networks.
     is_charged: bool,
-    sets: Vec<Set>,
-    cutter: Arc<Cutter>,
+    sets: Vec<CountKey>,
+    abort_handle: Arc<StreamAborter>,
 }
 
 struct Counts {
     /// Indexed by connection number. Numbers increase.
-    places: HashMap<u64, ConnectionSlot>,
-    next: u64,
+    slots: HashMap<u64, ConnectionSlot>,
+    next_number: u64,
     /// The number of live tickets, including those of displaced connections whose sessions have not ended yet.
     tickets: usize,
     /// Has no empty sets.
-    members: HashMap<Set, BTreeSet<u64>>,
-    rate: Rate,
+    members: HashMap<CountKey, BTreeSet<u64>>,
+    rate: RateLimiter,
     /// The hosts that have authenticated without an account, most recent first. See [`Ticket::mark_authenticated`].
-    vouched: VecDeque<Payer>,
+    authenticated_hosts: VecDeque<LimitKey>,
 }
 
 struct Inner {
@@ -131,19 +131,19 @@ pub struct Admission {
 pub struct Ticket {
     inner: Arc<Inner>,
     number: u64,
-    cutter: Arc<Cutter>,
+    abort_handle: Arc<StreamAborter>,
 }
 
 impl Admission {
     pub fn new(limits: AdmissionLimits) -> Self {
-        let at_once = u32::try_from(limits.client_max).unwrap_or(u32::MAX);
+        let burst = u32::try_from(limits.client_max).unwrap_or(u32::MAX);
         let counts = Mutex::new(Counts {
-            places: HashMap::new(),
-            next: 0,
+            slots: HashMap::new(),
+            next_number: 0,
             tickets: 0,
             members: HashMap::new(),
-            rate: Rate::new(at_once.into(), limits.client_every * at_once),
-            vouched: VecDeque::new(),
+            rate: RateLimiter::new(burst.into(), limits.client_interval * burst),
+            authenticated_hosts: VecDeque::new(),
         });
         Self {
             inner: Arc::new(Inner { limits, counts }),
@@ -152,58 +152,62 @@ impl Admission {
 
     /// Admits a connection, or returns `None` if a limit is reached.
     pub fn admit(&self, peer: Peer) -> Option<Ticket> {
-        self.admit_unnamed().filter(|ticket| ticket.name(peer))
+        self.admit_unassigned().filter(|ticket| ticket.try_assign_client(peer))
     }
 
     /// Admits a connection whose client is not known yet, or returns `None` if the node is full.
-    pub fn admit_unnamed(&self) -> Option<Ticket> {
+    pub fn admit_unassigned(&self) -> Option<Ticket> {
         let (mut counts, total_max) = (self.inner.counts(), self.inner.limits.total_max);
         // The node has two file descriptors for each connection slot.
-        if counts.places.len() - counts.len(STRANGERS) >= total_max || counts.tickets / 2 >= total_max {
+        if counts.slots.len() - counts.len(UNAUTHENTICATED) >= total_max || counts.tickets / 2 >= total_max {
             return None;
         }
-        let (number, cutter) = (counts.next, Arc::<Cutter>::default());
-        counts.next += 1;
+        let (number, cutter) = (counts.next_number, Arc::<StreamAborter>::default());
+        counts.next_number += 1;
         counts.tickets += 1;
-        let place = ConnectionSlot {
+        let slot = ConnectionSlot {
             client: Client::Trusted,
             is_charged: false,
             sets: Vec::new(),
-            cutter: cutter.clone(),
+            abort_handle: cutter.clone(),
         };
-        counts.places.insert(number, place);
+        counts.slots.insert(number, slot);
         let inner = self.inner.clone();
-        Some(Ticket { inner, number, cutter })
+        Some(Ticket {
+            inner,
+            number,
+            abort_handle: cutter,
+        })
     }
 }
 
 impl Ticket {
     /// Counts the connection for its client, once. Returns whether that client may have one more.
-    pub fn name(&self, peer: Peer) -> bool {
+    pub fn try_assign_client(&self, peer: Peer) -> bool {
         let (mut counts, limits) = (self.inner.counts(), &self.inner.limits);
         let client = Client::at(peer.ip(), &limits.trusted);
         let mut sets = Vec::new();
-        if let Some(host) = client.payers().next() {
-            if counts.len(Set::Of(host)) >= limits.client_max || !counts.rate.wait(client).is_zero() {
+        if let Some(host) = client.limit_keys().next() {
+            if counts.len(CountKey::Of(host)) >= limits.client_max || !counts.rate.wait_time(client).is_zero() {
                 return false;
             }
-            sets.push(Set::Of(host));
-            if !counts.vouched.contains(&host) {
-                for network in client.payers().skip(1) {
-                    if counts.len(Set::Of(network)) >= limits.client_max * network.hosts() as usize {
-                        counts.displace_oldest(Set::Of(network));
+            sets.push(CountKey::Of(host));
+            if !counts.authenticated_hosts.contains(&host) {
+                for network in client.limit_keys().skip(1) {
+                    if counts.len(CountKey::Of(network)) >= limits.client_max * network.host_multiplier() as usize {
+                        counts.displace_oldest(CountKey::Of(network));
                     }
-                    sets.push(Set::Of(network));
+                    sets.push(CountKey::Of(network));
                 }
-                sets.push(STRANGERS);
+                sets.push(UNAUTHENTICATED);
             }
         }
-        if counts.places.len() > limits.total_max && !counts.displace_oldest(STRANGERS) {
+        if counts.slots.len() > limits.total_max && !counts.displace_oldest(UNAUTHENTICATED) {
             return false;
         }
         counts.rate.charge(client, 1);
-        if let Some(place) = counts.places.get_mut(&self.number) {
-            (place.client, place.is_charged) = (client, true);
+        if let Some(slot) = counts.slots.get_mut(&self.number) {
+            (slot.client, slot.is_charged) = (client, true);
         }
         counts.move_to(self.number, sets);
         true
@@ -212,47 +216,53 @@ impl Ticket {
     /// The client has proved the password of `account`. Returns whether the account may have one more connection.
     pub fn log_in(&self, account: AccountId) -> bool {
         let (mut counts, counts_host) = (self.inner.counts(), self.inner.limits.counts_logged_in);
-        let Some(place) = counts.places.get_mut(&self.number) else {
+        let Some(slot) = counts.slots.get_mut(&self.number) else {
             return false;
         };
-        let client = place.client;
-        let Some(host) = client.payers().next() else {
+        let client = slot.client;
+        let Some(host) = client.limit_keys().next() else {
             return true;
         };
         // Refund even if the login is refused: a client that keeps retrying must not use up the rate of its neighbours.
-        if std::mem::take(&mut place.is_charged) {
-            counts.rate.refund(client.payers().skip(usize::from(counts_host)));
+        if std::mem::take(&mut slot.is_charged) {
+            counts.rate.refund(client.limit_keys().skip(usize::from(counts_host)));
         }
-        let (here, anywhere) = (Set::AccountAt(account, host), Set::Of(Payer::Account(account)));
+        let (here, anywhere) = (
+            CountKey::AccountAt(account, host),
+            CountKey::Of(LimitKey::Account(account)),
+        );
         // If the per-client limit is higher, it also raises the per-account limits.
         let is_full = |set, most: usize| counts.len(set) >= most.max(self.inner.limits.client_max);
         if is_full(here, ACCOUNT_CONNECTIONS_PER_CLIENT_MAX) || is_full(anywhere, ACCOUNT_CONNECTIONS_MAX) {
             return false;
         }
         let mut sets = vec![here, anywhere];
-        sets.extend(counts_host.then_some(Set::Of(host)));
+        sets.extend(counts_host.then_some(CountKey::Of(host)));
         counts.move_to(self.number, sets);
         true
     }
 
     /// Marks the client as authenticated without an account, for example by its certificate. Neither this connection nor later
     /// ones from its host are displaced. The per-host limits still apply.
-    pub fn vouch(&self) {
+    pub fn mark_authenticated(&self) {
         let mut counts = self.inner.counts();
-        let place = counts.places.get(&self.number);
-        let Some(host) = place.and_then(|place| place.client.payers().next()) else {
+        let slot = counts.slots.get(&self.number);
+        let Some(host) = slot.and_then(|slot| slot.client.limit_keys().next()) else {
             return;
         };
-        counts.move_to(self.number, vec![Set::Of(host)]);
-        counts.vouched.retain(|known| *known != host);
-        counts.vouched.push_front(host);
-        counts.vouched.truncate(VOUCHED_HOSTS_MAX);
+        counts.move_to(self.number, vec![CountKey::Of(host)]);
+        counts.authenticated_hosts.retain(|known| *known != host);
+        counts.authenticated_hosts.push_front(host);
+        counts.authenticated_hosts.truncate(VOUCHED_HOSTS_MAX);
     }
 
     /// Makes the stream of the connection fail when it is displaced.
-    pub fn guard<S>(&self, stream: S) -> Cuttable<S> {
-        let cutter = self.cutter.clone();
-        Cuttable { stream, cutter }
+    pub fn guard<S>(&self, stream: S) -> AbortableStream<S> {
+        let cutter = self.abort_handle.clone();
+        AbortableStream {
+            stream,
+            abort_handle: cutter,
+        }
     }
 }
 
@@ -265,16 +275,16 @@ impl Drop for Ticket {
 }
 
 impl Counts {
-    fn len(&self, set: Set) -> usize {
+    fn len(&self, set: CountKey) -> usize {
         self.members.get(&set).map_or(0, BTreeSet::len)
     }
 
     /// Makes a connection a member of these sets and no others.
-    fn move_to(&mut self, number: u64, sets: Vec<Set>) {
-        let Some(place) = self.places.get_mut(&number) else {
+    fn move_to(&mut self, number: u64, sets: Vec<CountKey>) {
+        let Some(slot) = self.slots.get_mut(&number) else {
             return;
         };
-        for set in std::mem::replace(&mut place.sets, sets) {
+        for set in std::mem::replace(&mut slot.sets, sets) {
             if let Some(members) = self.members.get_mut(&set) {
                 members.remove(&number);
                 if members.is_empty() {
@@ -282,23 +292,23 @@ impl Counts {
                 }
             }
         }
-        for set in &place.sets {
+        for set in &slot.sets {
             self.members.entry(*set).or_default().insert(number);
         }
     }
 
     fn remove(&mut self, number: u64) -> Option<ConnectionSlot> {
         self.move_to(number, Vec::new());
-        self.places.remove(&number)
+        self.slots.remove(&number)
     }
 
     /// Displaces the oldest connection of the set. Returns whether the set had a member.
-    fn displace_oldest(&mut self, set: Set) -> bool {
+    fn displace_oldest(&mut self, set: CountKey) -> bool {
         let oldest = self.members.get(&set).and_then(BTreeSet::first).copied();
-        let Some(place) = oldest.and_then(|number| self.remove(number)) else {
+        let Some(slot) = oldest.and_then(|number| self.remove(number)) else {
             return false;
         };
-        place.cutter.cut();
+        slot.abort_handle.abort();
         metrics::counter!("holdfast_connections_displaced_total").increment(1);
         true
     }

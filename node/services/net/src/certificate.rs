@@ -13,7 +13,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::Context;
 use cluster_config::tls::{self, CertificateFiles};
-use cluster_config::{check_service_certificate, end_of};
+use cluster_config::{certificate_der_expiry, check_service_certificate};
 use mail_model::Domain;
 use node_base::clock::now_ms;
 use rustls::ServerConfig;
@@ -29,15 +29,18 @@ use rustls::sign::CertifiedKey;
 pub struct Identity {
     pub certified: Arc<CertifiedKey>,
     /// When it expires, in milliseconds since 1970.
-    pub end_ms: u64,
+    pub expires_ms: u64,
 }
 
 impl Identity {
     fn new(chain: Vec<CertificateDer<'static>>, key: PrivateKeyDer<'static>) -> anyhow::Result<Self> {
-        let end = chain.first().and_then(end_of).context("it has no certificate")?;
+        let end = chain
+            .first()
+            .and_then(certificate_der_expiry)
+            .context("it has no certificate")?;
         Ok(Self {
             certified: Arc::new(CertifiedKey::from_der(chain, key, &default_provider())?),
-            end_ms: end.duration_since(UNIX_EPOCH)?.as_secs() * 1_000,
+            expires_ms: end.duration_since(UNIX_EPOCH)?.as_secs() * 1_000,
         })
     }
 
@@ -66,21 +69,21 @@ pub struct ServiceCertificate {
     names: Vec<Domain>,
     /// Whether the cluster orders certificates. The files then need not cover these names.
     is_ordering: bool,
-    choice: RwLock<Choice>,
+    certificates: RwLock<CertificateSet>,
 }
 
 #[derive(Debug)]
-struct Choice {
+struct CertificateSet {
     from_files: Identity,
     /// The certificates ordered by ACME, by name.
     ordered: BTreeMap<String, Identity>,
 }
 
-impl Choice {
+impl CertificateSet {
     /// Returns `None` if no certificate covers the name. An expired one is the last resort.
     fn covering(&self, name: &str, now_ms: u64) -> Option<&Identity> {
         let ordered = self.ordered.get(name);
-        let is_valid = |identity: &&Identity| now_ms < identity.end_ms;
+        let is_valid = |identity: &&Identity| now_ms < identity.expires_ms;
         ordered.filter(is_valid).or_else(|| {
             let from_files = Some(&self.from_files).filter(|own| own.covers(name));
             from_files.filter(is_valid).or(ordered).or(from_files)
@@ -94,7 +97,7 @@ impl ServiceCertificate {
     /// # Errors
     /// When the files are unusable for TLS.
     pub fn load(files: CertificateFiles, names: Vec<Domain>, is_ordering: bool) -> anyhow::Result<Arc<Self>> {
-        let choice = RwLock::new(Choice {
+        let choice = RwLock::new(CertificateSet {
             from_files: read(&files, &names, is_ordering)?,
             ordered: BTreeMap::new(),
         });
@@ -102,7 +105,7 @@ impl ServiceCertificate {
             files,
             names,
             is_ordering,
-            choice,
+            certificates: choice,
         }))
     }
 
@@ -112,13 +115,13 @@ impl ServiceCertificate {
     /// As [`Self::load`].
     pub fn reload(&self) -> anyhow::Result<()> {
         let identity = read(&self.files, &self.names, self.is_ordering)?;
-        self.choice_mut().from_files = identity;
+        self.certificates_mut().from_files = identity;
         Ok(())
     }
 
     /// Replaces the set of ordered certificates. Each is served for its name.
     pub fn set_ordered(&self, ordered: BTreeMap<String, Identity>) {
-        self.choice_mut().ordered = ordered;
+        self.certificates_mut().ordered = ordered;
     }
 
     /// Returns a TLS configuration that always serves the current certificates. Blocks.
@@ -133,7 +136,7 @@ impl ServiceCertificate {
 
     /// Returns the certificate for a client that asks for this name (in lower case), or for no name.
     pub fn for_name(&self, name: Option<&str>) -> Identity {
-        let (choice, now_ms) = (self.choice(), now_ms());
+        let (choice, now_ms) = (self.certificates(), now_ms());
         if choice.ordered.is_empty() {
             return choice.from_files.clone();
         }
@@ -143,23 +146,26 @@ impl ServiceCertificate {
     }
 
     /// Returns the earliest expiry of the certificates served for the names of the service.
-    pub fn end(&self) -> SystemTime {
-        let ends = self.names.iter().map(|name| self.for_name(Some(name.as_str())).end_ms);
+    pub fn earliest_expiry(&self) -> SystemTime {
+        let ends = self
+            .names
+            .iter()
+            .map(|name| self.for_name(Some(name.as_str())).expires_ms);
         UNIX_EPOCH + Duration::from_millis(ends.min().unwrap_or(0))
     }
 
     /// Whether every name of the service has an ordered certificate.
     pub fn is_ordered(&self) -> bool {
-        let choice = self.choice();
+        let choice = self.certificates();
         self.names.iter().all(|name| choice.ordered.contains_key(name.as_str()))
     }
 
-    fn choice(&self) -> RwLockReadGuard<'_, Choice> {
-        self.choice.read().unwrap_or_else(PoisonError::into_inner)
+    fn certificates(&self) -> RwLockReadGuard<'_, CertificateSet> {
+        self.certificates.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn choice_mut(&self) -> RwLockWriteGuard<'_, Choice> {
-        self.choice.write().unwrap_or_else(PoisonError::into_inner)
+    fn certificates_mut(&self) -> RwLockWriteGuard<'_, CertificateSet> {
+        self.certificates.write().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -200,7 +206,7 @@ mod tests {
         made.cert.der().clone()
     }
 
-    async fn shows(server: &TlsAcceptor, certificate: &CertificateDer<'static>) -> bool {
+    async fn serves(server: &TlsAcceptor, certificate: &CertificateDer<'static>) -> bool {
         let mut roots = RootCertStore::empty();
         roots.add(certificate.clone()).unwrap();
         let client = ClientConfig::builder()
@@ -212,7 +218,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_reload_shows_the_new_certificate_and_half_a_renewal_keeps_the_old_one() {
+    async fn reload_serves_new_certificate_and_partial_renewal_keeps_old() {
         let dir = tempfile::tempdir().unwrap();
         let files = CertificateFiles::named(dir.path(), "service");
         let old = renew(&files);
@@ -221,20 +227,26 @@ mod tests {
         let server = TlsAcceptor::from(Arc::new(certificate.tls().unwrap()));
         renew(&files);
         std::fs::write(&files.key, old_key).unwrap();
-        assert!(certificate.reload().is_err() && shows(&server, &old).await);
+        assert!(certificate.reload().is_err() && serves(&server, &old).await);
         let new = renew(&files);
         certificate.reload().unwrap();
-        assert!(shows(&server, &new).await && !shows(&server, &old).await);
+        assert!(serves(&server, &new).await && !serves(&server, &old).await);
     }
 
     fn ordered(name: &str, end_ms: u64) -> (String, Identity) {
         let made = rcgen::generate_simple_self_signed([name.to_owned()]).unwrap();
         let identity = Identity::of_pem(&made.cert.pem(), made.signing_key.serialize_der()).unwrap();
-        (name.to_owned(), Identity { end_ms, ..identity })
+        (
+            name.to_owned(),
+            Identity {
+                expires_ms: end_ms,
+                ..identity
+            },
+        )
     }
 
     #[test]
-    fn a_client_gets_the_ordered_certificate_of_its_name_and_the_files_when_that_has_ended() {
+    fn sni_selects_acme_certificate_and_falls_back_to_files_on_expiry() {
         let dir = tempfile::tempdir().unwrap();
         let files = CertificateFiles::named(dir.path(), "service");
         let own = renew(&files);

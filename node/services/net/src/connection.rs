@@ -8,7 +8,6 @@ mod binding;
 mod ending;
 pub mod limits;
 
-use crate::peer::Peer;
 use std::future::poll_fn;
 use std::io;
 use std::pin::pin;
@@ -23,13 +22,14 @@ use tokio_rustls::LazyConfigAcceptor;
 
 use crate::admission::Ticket;
 use crate::limits::SOCKET_READ_BYTES;
+use crate::peer::Peer;
 pub use binding::Bindings;
-pub use ending::{OnSocket, Socket};
+pub use ending::{AsSocket, Socket};
 
 /// Both directions of a stream.
-trait Duplex: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin {}
+trait Duplex: AsSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin {}
 
-impl<S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin> Duplex for S {}
+impl<S: AsSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin> Duplex for S {}
 
 /// A client connection with optional TLS.
 pub struct Connection {
@@ -44,7 +44,7 @@ pub struct Connection {
     /// A read or write has failed. The system reports a reset only once, and later reads look like an orderly end.
     is_broken: bool,
     /// Bytes have come since the last write, so TCP may hold back their ACK until there is a reply to carry it.
-    owes_ack: bool,
+    ack_pending: bool,
 }
 
 impl Connection {
@@ -52,7 +52,7 @@ impl Connection {
     #[must_use]
     pub fn plain<S>(stream: S, peer: Peer, tls: Option<Arc<ServerConfig>>) -> Self
     where
-        S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
+        S: AsSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
     {
         Self {
             ticket: None,
@@ -62,7 +62,7 @@ impl Connection {
             is_secure: false,
             bindings: None,
             is_broken: false,
-            owes_ack: false,
+            ack_pending: false,
         }
     }
 
@@ -72,7 +72,7 @@ impl Connection {
     /// When the handshake fails.
     pub async fn secure<S>(stream: S, peer: Peer, tls: Arc<ServerConfig>) -> io::Result<Self>
     where
-        S: OnSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
+        S: AsSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin + 'static,
     {
         let mut connection = Self::plain(stream, peer, Some(tls));
         connection.start_tls().await?;
@@ -103,7 +103,7 @@ impl Connection {
     }
 
     /// Counts the connection for an account that has logged in. Returns whether the account may have one more.
-    pub fn count_for(&self, account: AccountId) -> bool {
+    pub fn try_assign_account(&self, account: AccountId) -> bool {
         self.ticket.as_ref().is_none_or(|ticket| ticket.log_in(account))
     }
 
@@ -138,7 +138,7 @@ impl Connection {
         self.bindings = bindings.map(Box::new);
         self.is_secure = true;
         // The client may have sent the last message of the handshake.
-        self.owes_ack = true;
+        self.ack_pending = true;
         Ok(())
     }
 
@@ -156,13 +156,13 @@ impl Connection {
         let stream = self.stream.as_mut().ok_or(io::ErrorKind::NotConnected)?;
         let read = poll_fn(|context| {
             let read = pin!(stream.read_buf(&mut some)).poll(context);
-            if read.is_pending() && std::mem::take(&mut self.owes_ack) {
+            if read.is_pending() && std::mem::take(&mut self.ack_pending) {
                 acknowledge_now(stream.socket());
             }
             read
         })
         .await;
-        self.owes_ack = true;
+        self.ack_pending = true;
         // Many clients end TLS without its closing alert.
         self.is_broken |= read
             .as_ref()
@@ -181,7 +181,7 @@ impl Connection {
         stream.write_all(bytes).await?;
         stream.flush().await?;
         self.is_broken = was_broken;
-        self.owes_ack = false;
+        self.ack_pending = false;
         Ok(())
     }
 
@@ -222,7 +222,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_first_half_of_a_command_is_acknowledged_at_once_and_a_whole_one_by_its_reply() {
+    async fn partial_command_gets_quick_ack_and_complete_one_does_not() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let mut client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
         let (stream, from) = listener.accept().await.unwrap();
@@ -237,6 +237,6 @@ mod tests {
         client.write_all(b"b").await.unwrap();
         assert_eq!(connection.read(&mut input, 9).await.unwrap(), 1);
         connection.write_all(b"OK").await.unwrap();
-        assert!(!connection.owes_ack);
+        assert!(!connection.ack_pending);
     }
 }

@@ -71,9 +71,15 @@ pub async fn download(url: &str, root: Option<PathBuf>, bytes_max: usize) -> any
     let request = Request::get(url).header(USER_AGENT, PRODUCT);
     let response = client.request(request.body(Empty::<Bytes>::new())?).await;
     let (head, body) = response.context("send the request")?.into_parts();
-    ensure!(head.status == StatusCode::OK, "the server responded with {}", head.status);
+    ensure!(
+        head.status == StatusCode::OK,
+        "the server responded with {}",
+        head.status
+    );
     let body = Limited::new(body, bytes_max).collect().await;
-    let body = body.map_err(anyhow::Error::from_boxed).context("read the response body")?;
+    let body = body
+        .map_err(anyhow::Error::from_boxed)
+        .context("read the response body")?;
     Ok((head.headers, body.to_bytes()))
 }
 
@@ -98,7 +104,9 @@ pub async fn post_form(
         .await;
     let (head, body) = response.context("send the request")?.into_parts();
     let body = Limited::new(body, bytes_max).collect().await;
-    let body = body.map_err(anyhow::Error::from_boxed).context("read the response body")?;
+    let body = body
+        .map_err(anyhow::Error::from_boxed)
+        .context("read the response body")?;
     Ok((head.status, body.to_bytes()))
 }
 

@@ -2,13 +2,13 @@
 //!
 //! Must not know: mail protocols, accounts' passwords, the nodes of the cluster.
 
+pub mod abortable;
 pub mod accept;
 pub mod admission;
 pub mod budget;
 pub mod certificate;
 pub mod client_network;
 pub mod connection;
-pub mod cut;
 pub mod http;
 pub mod limits;
 pub mod peer;

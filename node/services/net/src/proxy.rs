@@ -20,7 +20,7 @@ const SIGNATURE: &[u8; 12] = b"\r\n\r\n\0\r\nQUIT\n";
 /// The signature, a byte for version and command, one for family and transport, and two for the length of the rest.
 const HEAD_BYTES: usize = SIGNATURE.len() + 4;
 /// How version 1 starts.
-const TEXT: &[u8] = b"PROXY ";
+const VERSION_1_PREFIX: &[u8] = b"PROXY ";
 /// The version 2 LOCAL command: the load balancer's own connection, such as a health check.
 const LOCAL: u8 = 0x20;
 
@@ -48,7 +48,7 @@ pub enum ProxyError {
 
 /// Reads the PROXY header from `balancer`, and returns the client's address. Returns the balancer's address if the header names
 /// no client. A loopback client also counts as the balancer, because that loopback is not ours.
-pub async fn client<S>(stream: &mut S, balancer: IpAddr) -> Result<IpAddr, ProxyError>
+pub async fn read_client_address<S>(stream: &mut S, balancer: IpAddr) -> Result<IpAddr, ProxyError>
 where
     S: AsyncRead + Unpin,
 {
@@ -70,7 +70,7 @@ async fn read<S: AsyncRead + Unpin>(stream: &mut S) -> Result<Vec<u8>, ProxyErro
         len += more;
         let (seen, wanted) = (&header[..len.min(SIGNATURE.len())], &SIGNATURE[..]);
         if !wanted.starts_with(seen) {
-            let is_text = TEXT.starts_with(&header[..len.min(TEXT.len())]);
+            let is_text = VERSION_1_PREFIX.starts_with(&header[..len.min(VERSION_1_PREFIX.len())]);
             return Err(if is_text {
                 ProxyError::Version1
             } else {
@@ -149,26 +149,26 @@ mod tests {
     }
 
     /// Returns the result of parsing `bytes`, and the bytes left unread after the header.
-    async fn look(bytes: &[u8]) -> (Result<IpAddr, ProxyError>, Vec<u8>) {
+    async fn parse(bytes: &[u8]) -> (Result<IpAddr, ProxyError>, Vec<u8>) {
         let (mut here, mut there) = tokio::io::duplex(1 << 20);
         there.write_all(bytes).await.unwrap();
         drop(there);
-        let found = client(&mut here, address(BALANCER)).await;
+        let found = read_client_address(&mut here, address(BALANCER)).await;
         let mut rest = Vec::new();
         here.read_to_end(&mut rest).await.unwrap();
         (found, rest)
     }
 
-    async fn named(bytes: &[u8]) -> IpAddr {
-        look(bytes).await.0.unwrap()
+    async fn parsed_client(bytes: &[u8]) -> IpAddr {
+        parse(bytes).await.0.unwrap()
     }
 
     async fn refusal(bytes: &[u8]) -> String {
-        look(bytes).await.0.unwrap_err().to_string()
+        parse(bytes).await.0.unwrap_err().to_string()
     }
 
     #[tokio::test]
-    async fn the_header_names_the_client_and_what_follows_is_left_alone() {
+    async fn header_yields_the_client_and_later_bytes_stay_unread() {
         let fields = [
             Tlv::UniqueId(b"a-connection"[..].into()),
             Tlv::Custom(0xe0, vec![7; 300].into()),
@@ -176,19 +176,19 @@ mod tests {
         for client in ["198.51.100.7", "2001:db8:7::1"] {
             for fields in [&fields[..0], &fields] {
                 let bytes = [header_for(client, fields), b"EHLO a\r\n".to_vec()].concat();
-                let (found, rest) = look(&bytes).await;
+                let (found, rest) = parse(&bytes).await;
                 assert_eq!(found.unwrap(), address(client));
                 assert_eq!(rest, b"EHLO a\r\n");
             }
         }
         assert_eq!(
-            named(&header_for("::ffff:198.51.100.7", &[])).await,
+            parsed_client(&header_for("::ffff:198.51.100.7", &[])).await,
             address("198.51.100.7")
         );
     }
 
     #[tokio::test]
-    async fn a_balancer_that_speaks_for_itself_or_does_not_say_for_whom_is_the_client() {
+    async fn local_or_addressless_header_yields_the_balancer_address() {
         for header in [
             raw(LOCAL, 0x00, b""),
             raw(LOCAL, 0x11, &[198, 51, 100, 7, 192, 0, 2, 9, 0, 1, 0, 2]),
@@ -198,19 +198,19 @@ mod tests {
             // A unix socket of the balancer's machine.
             raw(0x21, 0x31, &[0; 216]),
         ] {
-            assert_eq!(named(&header).await, address(BALANCER), "{header:02x?}");
+            assert_eq!(parsed_client(&header).await, address(BALANCER), "{header:02x?}");
         }
     }
 
     #[tokio::test]
-    async fn a_client_on_the_balancers_loopback_is_not_on_ours() {
+    async fn loopback_client_address_counts_as_the_balancer() {
         for client in ["127.0.0.1", "::1", "::ffff:127.0.0.1"] {
-            assert_eq!(named(&header_for(client, &[])).await, address(BALANCER));
+            assert_eq!(parsed_client(&header_for(client, &[])).await, address(BALANCER));
         }
     }
 
     #[tokio::test]
-    async fn version_1_is_refused_by_its_name_and_what_is_no_header_at_its_first_byte() {
+    async fn version_1_is_named_and_non_headers_fail_at_first_wrong_byte() {
         let text = refusal(b"PROXY TCP4 198.51.100.7 192.0.2.9 50000 993\r\n").await;
         assert!(text.contains("version 1"), "{text}");
         assert!(refusal(b"PROXY UNKNOWN\r\n").await.contains("version 1"));
@@ -218,13 +218,13 @@ mod tests {
         for start in [&b"\x16\x03\x01"[..], b"E", b"\r\n\r\nEHLO"] {
             let (mut here, mut there) = tokio::io::duplex(64);
             there.write_all(start).await.unwrap();
-            let error = client(&mut here, address(BALANCER)).await.unwrap_err();
+            let error = read_client_address(&mut here, address(BALANCER)).await.unwrap_err();
             assert!(matches!(error, ProxyError::Missing), "{error}");
         }
     }
 
     #[tokio::test]
-    async fn a_header_that_is_wrong_is_refused() {
+    async fn malformed_header_is_rejected() {
         for (header, wanted) in [
             (raw(0x11, 0x11, &[0; 12]), "malformed"),
             (raw(0x22, 0x11, &[0; 12]), "malformed"),
@@ -241,31 +241,31 @@ mod tests {
             let text = refusal(&header).await;
             assert!(text.contains(wanted), "{text} for {header:02x?}");
         }
-        assert!(matches!(look(b"").await.0, Err(ProxyError::Nothing)));
+        assert!(matches!(parse(b"").await.0, Err(ProxyError::Nothing)));
         let cut = &header_for("198.51.100.7", &[])[..20];
-        assert!(matches!(look(cut).await.0, Err(ProxyError::Io(_))));
+        assert!(matches!(parse(cut).await.0, Err(ProxyError::Io(_))));
         let most = raw(0x21, 0x00, &vec![0; PROXY_HEADER_BYTES_MAX - HEAD_BYTES]);
-        assert_eq!(named(&most).await, address(BALANCER));
+        assert_eq!(parsed_client(&most).await, address(BALANCER));
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_header_that_takes_too_long_is_not_waited_for() {
+    async fn slow_header_times_out() {
         let (mut here, mut there) = tokio::io::duplex(64);
         there.write_all(&SIGNATURE[..5]).await.unwrap();
-        let error = client(&mut here, address(BALANCER)).await.unwrap_err();
+        let error = read_client_address(&mut here, address(BALANCER)).await.unwrap_err();
         assert!(matches!(error, ProxyError::TooSlow), "{error}");
     }
 
     proptest! {
         #[test]
-        fn no_header_is_taken_wrongly_or_read_beyond(
+        fn header_is_never_misparsed_or_overread(
             command in any::<u8>(),
             family in any::<u8>(),
             rest in proptest::collection::vec(any::<u8>(), 0..300),
         ) {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().unwrap();
             let bytes = [raw(command, family, &rest), b"behind".to_vec()].concat();
-            let (found, left) = runtime.block_on(look(&bytes));
+            let (found, left) = runtime.block_on(parse(&bytes));
             match found {
                 Ok(client) => prop_assert!(!client.is_loopback() && !client.is_unspecified()),
                 Err(error) => prop_assert!(!matches!(error, ProxyError::Io(_) | ProxyError::TooSlow), "{}", error),

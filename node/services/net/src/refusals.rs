@@ -9,7 +9,7 @@ use std::sync::{Mutex, PoisonError};
 // Tests can pause this clock.
 use tokio::time::Instant;
 
-use crate::budget::Reached;
+use crate::budget::ReachedLimit;
 use crate::client_network::{ClientNetwork, NetworkSize};
 use crate::limits::{REFUSALS_NETWORKS_MAX, REFUSALS_TOLD_EVERY};
 
@@ -17,7 +17,7 @@ use crate::limits::{REFUSALS_NETWORKS_MAX, REFUSALS_TOLD_EVERY};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Refused {
     Connection,
-    Limit(Reached),
+    Limit(ReachedLimit),
     LogIn,
     /// A login with the right password to a disabled account.
     Disabled,
@@ -26,18 +26,18 @@ pub enum Refused {
 struct LastLogged {
     at: Instant,
     /// The refusals suppressed since then.
-    untold: u64,
+    suppressed: u64,
 }
 
 /// Tracks when each kind of refusal was last logged for each network.
 #[derive(Default)]
 pub struct Refusals {
-    told: Mutex<HashMap<(Refused, ClientNetwork), LastLogged>>,
+    last_logged: Mutex<HashMap<(Refused, ClientNetwork), LastLogged>>,
 }
 
 impl Refusals {
     /// Counts a reached limit in the metrics, and logs it unless the line is suppressed.
-    pub fn report(&self, limit: Reached, client: IpAddr) {
+    pub fn report(&self, limit: ReachedLimit, client: IpAddr) {
         metrics::counter!("holdfast_limit_reached_total", "limit" => limit.as_str()).increment(1);
         if let Some(untold) = self.count(Refused::Limit(limit), client) {
             tracing::warn!(%client, limit = limit.as_str(), untold, "limit reached");
@@ -47,20 +47,20 @@ impl Refusals {
     /// Counts a refusal. If it should be logged, returns the number of suppressed refusals before it.
     pub fn count(&self, refused: Refused, client: IpAddr) -> Option<u64> {
         let (key, now) = ((refused, ClientNetwork::of(client, NetworkSize::Host)), Instant::now());
-        let is_recent = |told: &LastLogged| now.saturating_duration_since(told.at) < REFUSALS_TOLD_EVERY;
-        let mut all = self.told.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(told) = all.get_mut(&key).filter(|told| is_recent(told)) {
-            told.untold += 1;
+        let is_recent = |entry: &LastLogged| now.saturating_duration_since(entry.at) < REFUSALS_TOLD_EVERY;
+        let mut all = self.last_logged.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(entry) = all.get_mut(&key).filter(|entry| is_recent(entry)) {
+            entry.suppressed += 1;
             return None;
         }
-        let untold = all.remove(&key).map_or(0, |told| told.untold);
+        let untold = all.remove(&key).map_or(0, |entry| entry.suppressed);
         if all.len() >= REFUSALS_NETWORKS_MAX {
-            all.retain(|_, told| is_recent(told));
+            all.retain(|_, entry| is_recent(entry));
         }
         if all.len() >= REFUSALS_NETWORKS_MAX {
             return None;
         }
-        all.insert(key, LastLogged { at: now, untold: 0 });
+        all.insert(key, LastLogged { at: now, suppressed: 0 });
         Some(untold)
     }
 }
@@ -70,7 +70,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_network_is_told_of_once_a_minute_with_how_many_there_were() {
+    async fn refusals_are_logged_once_a_minute_with_suppressed_count() {
         let (refusals, client) = (Refusals::default(), IpAddr::from([192, 0, 2, 1]));
         let counted = [(); 3].map(|()| refusals.count(Refused::LogIn, client));
         assert_eq!(counted, [Some(0), None, None]);
@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_crowd_of_networks_does_not_fill_the_memory() {
+    async fn tracked_networks_are_bounded() {
         let refusals = Refusals::default();
         let crowd = (0_u32..)
             .take(REFUSALS_NETWORKS_MAX + 1)

@@ -28,10 +28,10 @@ struct Inner {
     servers: Client,
     is_recursive: bool,
     /// Whether the AD bit of the servers is trusted.
-    is_believed: bool,
+    trusts_ad_bit: bool,
     hosts_file: Hosts,
-    open: Semaphore,
-    fresh: Semaphore,
+    query_permits: Semaphore,
+    fresh_query_permits: Semaphore,
 }
 
 /// The DNS answer for one name and type.
@@ -51,7 +51,7 @@ pub struct Answer {
 
 /// The lookup failed. Retry later.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoAnswer {
+pub enum LookupError {
     /// The resolver has records, and their signatures are wrong or missing.
     #[error("the {kind} records of {name} are bogus: they fail the check of DNSSEC")]
     Bogus { name: String, kind: RecordType },
@@ -91,21 +91,21 @@ impl Resolver {
         Self::of(&[server], false, false, Hosts::default())
     }
 
-    fn of(servers: &[SocketAddr], is_recursive: bool, is_believed: bool, hosts_file: Hosts) -> Self {
+    fn of(servers: &[SocketAddr], is_recursive: bool, trusts_ad_bit: bool, hosts_file: Hosts) -> Self {
         let servers = Client::new(Config {
             servers: servers.to_vec(),
             transport: Transport::Any,
             is_recursive,
-            wants_authentic_data: is_believed,
+            wants_authentic_data: trusts_ad_bit,
             timeout: QUESTION_WITHIN,
         });
         Self(Arc::new(Inner {
             servers,
             is_recursive,
-            is_believed,
+            trusts_ad_bit,
             hosts_file,
-            open: Semaphore::new(QUESTIONS_MAX),
-            fresh: Semaphore::new(QUESTIONS_FRESH_MAX),
+            query_permits: Semaphore::new(QUESTIONS_MAX),
+            fresh_query_permits: Semaphore::new(QUESTIONS_FRESH_MAX),
         }))
     }
 
@@ -113,24 +113,24 @@ impl Resolver {
     ///
     /// # Errors
     /// When no server answers within [`QUESTION_WITHIN`], or all report a failure.
-    pub async fn ask(&self, name: &str, kind: RecordType) -> Result<Answer, NoAnswer> {
+    pub async fn lookup(&self, name: &str, kind: RecordType) -> Result<Answer, LookupError> {
         // The name is invalid, for example because a prefix made it too long.
         let Some(query) = query(name, kind) else {
             return Ok(Answer::none(false, None));
         };
         let mut response = self.exchange(&query, false).await;
-        if self.0.is_recursive && is_server_failure(&response) && self.answers_unchecked(&query).await {
+        if self.0.is_recursive && is_server_failure(&response) && self.succeeds_unchecked(&query).await {
             // The failure may have been transient.
             response = self.exchange(&query, false).await;
             if is_server_failure(&response) {
                 metrics::counter!("holdfast_dns_bogus_total").increment(1);
                 let name = name.to_owned();
-                return Err(NoAnswer::Bogus { name, kind });
+                return Err(LookupError::Bogus { name, kind });
             }
         }
         match response {
             Ok(response) => Ok(self.answer(&query, &response)),
-            Err(failure) => Err(NoAnswer::Failed {
+            Err(failure) => Err(LookupError::Failed {
                 name: name.to_owned(),
                 kind,
                 why: failure.to_string(),
@@ -152,14 +152,14 @@ impl Resolver {
 
     /// Whether the query succeeds with checking disabled, as it does for bogus records at a validating resolver. The answer is
     /// discarded.
-    async fn answers_unchecked(&self, query: &Query) -> bool {
+    async fn succeeds_unchecked(&self, query: &Query) -> bool {
         self.exchange(query, true).await.is_ok()
     }
 
     async fn exchange(&self, query: &Query, is_unchecked: bool) -> Result<DnsResponse, Failure> {
-        let _open = self.0.open.acquire().await;
-        let fresh = self.0.fresh.acquire().await;
-        let mut response = pin!(self.0.servers.ask(query, is_unchecked));
+        let _open = self.0.query_permits.acquire().await;
+        let fresh = self.0.fresh_query_permits.acquire().await;
+        let mut response = pin!(self.0.servers.query(query, is_unchecked));
         if let Ok(response) = timeout(QUESTION_SLOW_AFTER, &mut response).await {
             return response;
         }
@@ -193,7 +193,7 @@ impl Resolver {
             records: records.map(|record| record.data.clone()).collect(),
             alias_of: (owner != *query.name()).then(|| text_of(&owner)),
             name_exists,
-            is_secure: self.0.is_believed && response.authentic_data,
+            is_secure: self.0.trusts_ad_bit && response.authentic_data,
             ttl: Duration::from_secs(ttls.chain(response.negative_ttl()).min().unwrap_or(0).into()),
         }
     }

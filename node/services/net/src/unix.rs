@@ -55,7 +55,7 @@ fn advice(error: &io::Error) -> &'static str {
 
 impl BoundUnix {
     /// Binds the socket, replacing a stale one that has no listener.
-    pub fn take(socket: &LmtpSocket) -> Result<Self, SocketError> {
+    pub fn bind(socket: &LmtpSocket) -> Result<Self, SocketError> {
         let LmtpSocket { path, group } = socket;
         bind(path, group.as_deref()).map_err(|error| SocketError {
             path: path.clone(),
@@ -78,7 +78,7 @@ impl BoundUnix {
 
 fn bind(path: &Path, group: Option<&str>) -> io::Result<BoundUnix> {
     let gid = group.map(group_id).transpose()?;
-    clear(path)?;
+    remove_stale_socket(path)?;
     let socket = UnixSocket::new_stream()?;
     socket.bind(path)?;
     let file = SocketFile {
@@ -99,12 +99,12 @@ fn group_id(name: &str) -> io::Result<u32> {
 }
 
 /// Removes the stale socket of a killed node.
-fn clear(path: &Path) -> io::Result<()> {
-    let there = match fs::symlink_metadata(path) {
+fn remove_stale_socket(path: &Path) -> io::Result<()> {
+    let metadata = match fs::symlink_metadata(path) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
-        there => there?,
+        metadata => metadata?,
     };
-    if !there.file_type().is_socket() {
+    if !metadata.file_type().is_socket() {
         return Err(io::Error::new(
             io::ErrorKind::AlreadyExists,
             "the path exists and is not a socket",
@@ -144,11 +144,11 @@ mod tests {
     }
 
     fn refusal(socket: &LmtpSocket) -> String {
-        BoundUnix::take(socket).err().expect("refused").to_string()
+        BoundUnix::bind(socket).err().expect("refused").to_string()
     }
 
     #[tokio::test]
-    async fn it_is_for_user_and_group_alone_and_open_only_once_that_is_so() {
+    async fn socket_listens_only_after_its_permissions_are_set() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("lmtp");
         let group = Group::from_gid(getegid()).unwrap().expect("our group has a name").name;
@@ -156,7 +156,7 @@ mod tests {
             path: path.clone(),
             group: Some(group),
         };
-        let bound = BoundUnix::take(&socket).unwrap();
+        let bound = BoundUnix::bind(&socket).unwrap();
         let metadata = fs::metadata(&path).unwrap();
         assert_eq!(metadata.permissions().mode() & 0o777, 0o660);
         assert_eq!(metadata.gid(), getegid().as_raw());
@@ -171,14 +171,14 @@ mod tests {
         let path = dir.path().join("lmtp");
         drop(std::os::unix::net::UnixListener::bind(&path).unwrap());
         assert!(path.exists(), "a killed node leaves it");
-        let _in_use = BoundUnix::take(&socket(&path)).unwrap().listen().unwrap();
+        let _in_use = BoundUnix::bind(&socket(&path)).unwrap().listen().unwrap();
         let text = refusal(&socket(&path));
         assert!(text.ends_with("another program listens on it"), "{text}");
         UnixStream::connect(&path).unwrap();
     }
 
     #[tokio::test]
-    async fn what_is_not_a_socket_stays_as_it_is() {
+    async fn non_socket_file_is_not_removed() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("lmtp");
         fs::write(&path, "a letter").unwrap();
@@ -188,12 +188,12 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn it_goes_with_the_node_unless_it_is_another_by_then() {
+    async fn socket_file_is_removed_on_drop_unless_replaced() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("lmtp");
-        drop(BoundUnix::take(&socket(&path)).unwrap());
+        drop(BoundUnix::bind(&socket(&path)).unwrap());
         assert!(!path.exists());
-        let open = BoundUnix::take(&socket(&path)).unwrap().listen().unwrap();
+        let open = BoundUnix::bind(&socket(&path)).unwrap().listen().unwrap();
         fs::rename(&path, dir.path().join("old")).unwrap();
         fs::write(&path, "another").unwrap();
         drop(open);
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_group_that_is_not_there_and_a_missing_directory_are_told() {
+    async fn unknown_group_and_missing_directory_are_reported() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("lmtp");
         let group = Some("no-such-group".to_owned());

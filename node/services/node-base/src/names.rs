@@ -19,7 +19,7 @@ struct Tables {
 }
 
 impl Names {
-    pub fn learn(&self, inventory: &Inventory, removed: &[RemovedShelf]) {
+    pub fn update(&self, inventory: &Inventory, removed: &[RemovedShelf]) {
         let Tables { nodes, shelves } = &mut *self.0.write().unwrap_or_else(PoisonError::into_inner);
         for node in &inventory.nodes {
             nodes.insert(node.id, node.name.clone());
@@ -56,7 +56,7 @@ impl Names {
     }
 
     /// Returns the cluster-wide name of a shelf, as `node/shelf`.
-    pub fn place(&self, id: ShelfId) -> String {
+    pub fn qualified_shelf(&self, id: ShelfId) -> String {
         let found = self.read().shelves.get(&id).cloned();
         found.map_or_else(|| id.to_string(), |(node, name)| format!("{}/{name}", self.node(node)))
     }

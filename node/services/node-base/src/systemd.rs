@@ -12,36 +12,36 @@ use tokio::time::{MissedTickBehavior, interval};
 use crate::limits::SIGNS_OF_LIFE_PER_WATCHDOG;
 
 /// Whether a service manager has started the node. It starts the node again after a failure.
-pub fn is_there() -> bool {
+pub fn is_managed() -> bool {
     std::env::var_os("NOTIFY_SOCKET").is_some()
 }
 
 /// Reports that the node is ready, and starts the watchdog pings if they are enabled.
 pub fn notify_ready(node: &str) {
-    tell(&[NotifyState::Ready, NotifyState::Status(&format!("node {node} serves"))]);
-    if let Some(within) = sd_notify::watchdog_enabled() {
-        tokio::spawn(show_life(within / SIGNS_OF_LIFE_PER_WATCHDOG));
+    send_notification(&[NotifyState::Ready, NotifyState::Status(&format!("node {node} serves"))]);
+    if let Some(watchdog_timeout) = sd_notify::watchdog_enabled() {
+        tokio::spawn(ping_watchdog(watchdog_timeout / SIGNS_OF_LIFE_PER_WATCHDOG));
     }
 }
 
 /// Reports that the node has begun to stop.
 pub fn notify_stopping() {
-    tell(&[NotifyState::Stopping]);
+    send_notification(&[NotifyState::Stopping]);
 }
 
-async fn show_life(every: Duration) {
-    if every.is_zero() {
+async fn ping_watchdog(period: Duration) {
+    if period.is_zero() {
         return;
     }
-    let mut turns = interval(every);
-    turns.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut ticks = interval(period);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
-        turns.tick().await;
-        tell(&[NotifyState::Watchdog]);
+        ticks.tick().await;
+        send_notification(&[NotifyState::Watchdog]);
     }
 }
 
-fn tell(state: &[NotifyState<'_>]) {
+fn send_notification(state: &[NotifyState<'_>]) {
     if let Err(error) = sd_notify::notify(state) {
         tracing::warn!(%error, "sd_notify failed");
     }

@@ -102,7 +102,7 @@ impl ZoneFollower {
         if let Some(name) = missing.as_ref().filter(|_| missing != *reported) {
             let text = format!("this machine lacks the time zone {name}, and dates new mail in UTC: install tzdata");
             self.journal
-                .note(EventKind::TimeZoneMissing, Subject::Node(self.node), text);
+                .record(EventKind::TimeZoneMissing, Subject::Node(self.node), text);
         }
         *reported = missing;
         self.zone.0.send_replace(zone.unwrap_or(TimeZone::UTC));
@@ -116,7 +116,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn the_offset_is_that_of_the_instant_and_a_missing_zone_is_reported_once() {
+    async fn offset_follows_the_instant_and_missing_zone_is_reported_once() {
         let (dir, node) = (tempfile::tempdir().unwrap(), NodeId([1; 16]));
         let follower = ZoneFollower {
             zone: ClusterZone::default(),
@@ -137,7 +137,7 @@ mod tests {
                 .map(|instant| follower.zone.date_at(instant.parse().unwrap()));
             assert_eq!(dates.map(|date| date.offset_minutes), offsets, "{name:?}");
             assert_eq!(dates[1].utc_seconds, 1_710_054_000);
-            assert_eq!(follower.journal.untold().len(), events);
+            assert_eq!(follower.journal.pending().len(), events);
         }
     }
 }

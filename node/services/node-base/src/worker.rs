@@ -81,7 +81,7 @@ impl Supervisor {
         });
         let task = tokio::spawn(async move {
             while let Err(panic) = AssertUnwindSafe(worker.work().boxed()).catch_unwind().await {
-                supervisor.note_panic(at, message(panic.as_ref()));
+                supervisor.record_panic(at, panic_message(panic.as_ref()));
                 sleep(WORKER_PAUSE).await;
             }
             supervisor.records()[at].is_done = true;
@@ -101,12 +101,12 @@ impl Supervisor {
     }
 
     /// Records a panic. Consecutive panics produce one event.
-    fn note_panic(&self, at: usize, message: String) {
+    fn record_panic(&self, at: usize, message: String) {
         let record = &mut self.records()[at];
         if record.state() != WorkerState::Failing {
             let text = format!("worker {} has panicked, and starts again: {message}", record.name);
             self.journal
-                .note(EventKind::WorkerFailed, Subject::Node(self.node), text);
+                .record(EventKind::WorkerFailed, Subject::Node(self.node), text);
         }
         record.panics += 1;
         record.last_panic = Some((Instant::now(), message));
@@ -118,7 +118,7 @@ impl Supervisor {
 }
 
 /// Returns the text of a panic on one line. It may quote a message, so control characters are replaced.
-fn message(panic: &(dyn Any + Send)) -> String {
+fn panic_message(panic: &(dyn Any + Send)) -> String {
     let formatted = panic.downcast_ref::<String>().map(String::as_str);
     let text = formatted.or_else(|| panic.downcast_ref::<&str>().copied());
     text.unwrap_or("no message").replace(char::is_control, " ")
@@ -132,9 +132,9 @@ mod tests {
     use super::*;
 
     /// Panics this many times, then runs forever.
-    struct Clumsy(AtomicU32);
+    struct PanickingWorker(AtomicU32);
 
-    impl Worker for Clumsy {
+    impl Worker for PanickingWorker {
         const NAME: &'static str = "clumsy";
 
         async fn work(&self) {
@@ -145,9 +145,9 @@ mod tests {
     }
 
     /// Finishes while the other worker panics.
-    struct Brief;
+    struct ShortLivedWorker;
 
-    impl Worker for Brief {
+    impl Worker for ShortLivedWorker {
         const NAME: &'static str = "brief";
 
         async fn work(&self) {
@@ -156,17 +156,17 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_worker_that_panics_starts_again_shows_it_and_stops_no_other() {
+    async fn panicking_worker_is_restarted_and_reported_without_stopping_others() {
         let (dir, node) = (tempfile::tempdir().unwrap(), NodeId([1; 16]));
         let journal = Journal::open(dir.path(), node);
         let supervisor = Supervisor::new(node, journal.clone());
-        supervisor.start(Clumsy(3.into()));
-        supervisor.start(Brief);
+        supervisor.start(PanickingWorker(3.into()));
+        supervisor.start(ShortLivedWorker);
         let states = || Vec::from_iter(supervisor.rows().iter().map(|row| (row.state, row.panics)));
         sleep(4 * WORKER_PAUSE).await;
         assert_eq!(states(), [(WorkerState::Failing, 3), (WorkerState::Done, 0)]);
         assert_eq!(supervisor.rows()[0].last_panic.as_deref(), Some("1 left"));
-        let told = Vec::from_iter(journal.untold().into_iter().map(|event| event.text));
+        let told = Vec::from_iter(journal.pending().into_iter().map(|event| event.text));
         assert_eq!(told, ["worker clumsy has panicked, and starts again: 3 left"]);
         sleep(WORKER_FAILING_FOR).await;
         assert_eq!(states()[0], (WorkerState::Running, 3));

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use auth::{Access, Authenticator};
 use cluster_config::{DkimConfig, InboundConfig, Networks, OutboundConfig};
-use cluster_directory::{AddDomain, Directory, DirectoryMachine, Found, NewNode, NewReplica, NewShelf};
+use cluster_directory::{AddDomain, BootstrapCluster, Directory, DirectoryMachine, NewNode, NewReplica, NewShelf};
 use delivery::log::DeliveryLog;
 use delivery::{DeliveryContext, RelayPolicy};
 use dkim::Dkim;
@@ -34,7 +34,7 @@ pub const MAIL_GROUPS: u32 = 2;
 /// The password of every test account.
 pub const PASSWORD: &str = "demo";
 /// Time for the node to be ready.
-const READY: Duration = Duration::from_secs(120);
+const READY_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The node; everything ends when it is dropped.
 pub struct TestNode {
@@ -138,7 +138,7 @@ pub async fn node_with_scram(accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::APP_PASSWORDS.0);
     let node = node_at(level, RelayPolicy::default(), Dkim::default(), None, accounts).await;
     let TestServices { auth, directory, .. } = &*node.services;
-    auth.look_for_scram(directory, &mut None).await;
+    auth.refresh_scram_offer(directory, &mut None).await;
     node
 }
 
@@ -159,28 +159,28 @@ pub async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestN
 pub async fn node_that_checks_senders(zone: &str, accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::SCREENING.0);
     let inbound = Some((InboundConfig::default(), zone));
-    node_at(level, way_out(), Dkim::default(), inbound, accounts).await
+    node_at(level, relay_policy(), Dkim::default(), inbound, accounts).await
 }
 
 /// The same with `[outbound]`, at its level. `10.1.0.0/16` may relay, `10.1.0.9` is a balancer, and an hour has 5 recipients.
 /// Nothing sends what is queued.
-pub async fn node_with_way_out(accounts: usize) -> TestNode {
+pub async fn node_with_outbound(accounts: usize) -> TestNode {
     node_that_signs(Dkim::default(), accounts).await
 }
 
 /// The same at the level that keeps undeliverable mail.
 pub async fn node_at_forwarding_level(accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::FORWARDING.0);
-    node_at(level, way_out(), Dkim::default(), None, accounts).await
+    node_at(level, relay_policy(), Dkim::default(), None, accounts).await
 }
 
 /// The same with DKIM keys.
 pub async fn node_that_signs(dkim: Dkim, accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::MAIL_OUT.0);
-    node_at(level, way_out(), dkim, None, accounts).await
+    node_at(level, relay_policy(), dkim, None, accounts).await
 }
 
-fn way_out() -> RelayPolicy {
+fn relay_policy() -> RelayPolicy {
     let networks = |text: &str| Networks::new(vec![text.parse().expect("a network")]).expect("leaves others out");
     let config = OutboundConfig {
         relay_from: networks("10.1.0.0/16"),
@@ -190,14 +190,14 @@ fn way_out() -> RelayPolicy {
         smarthosts: Vec::new(),
         dkim: DkimConfig::default(),
     };
-    let way_out = RelayPolicy::new(Some(config), networks("10.1.0.9"), NODE, true);
-    way_out.set_srs_keys(&[7; 32], 0);
-    way_out
+    let policy = RelayPolicy::new(Some(config), networks("10.1.0.9"), NODE, true);
+    policy.set_srs_keys(&[7; 32], 0);
+    policy
 }
 
 async fn node_at(
     level: LevelMark,
-    way_out: RelayPolicy,
+    relay_policy: RelayPolicy,
     dkim: Dkim,
     inbound: Option<(InboundConfig, &str)>,
     accounts: usize,
@@ -215,7 +215,7 @@ async fn node_at(
         groups: groups(),
         shelves: std::collections::BTreeSet::new(),
         clock: Arc::new(SystemClock),
-        knows: Level::KNOWN,
+        max_level: Level::MAX_SUPPORTED,
     });
     let engine = MemDisk::new("test").open();
     let shelf = Shelf::start(engine.label().clone(), Arc::new(engine)).expect("starts");
@@ -228,13 +228,13 @@ async fn node_at(
         };
         replicator.start_replica(store, place, app).await.expect("runs");
     }
-    replicator.found().await.expect("founds");
+    replicator.bootstrap().await.expect("founds");
     for plan in groups() {
-        replicator.read_index(plan.group, READY).await.expect("leads");
+        replicator.read_index(plan.group, READY_TIMEOUT).await.expect("leads");
     }
     let client: Arc<dyn GroupClient> = Arc::new(replicator.clone());
     let directory = Directory::new(client.clone());
-    let found = Found {
+    let found = BootstrapCluster {
         cluster: ClusterId([3; 16]),
         version: 1,
         nodes: vec![NewNode {
@@ -262,7 +262,7 @@ async fn node_at(
     };
     directory.change(found).await.expect("founds");
     for plan in groups() {
-        while replicator.take_up_level(plan.group, level.level).await.expect("rises") < Some(level.level) {}
+        while replicator.raise_level(plan.group, level.level).await.expect("rises") < Some(level.level) {}
     }
     let domain = Domain::new("demo.test").expect("a domain");
     directory
@@ -286,7 +286,7 @@ async fn node_at(
     let delivery = DeliveryContext {
         zone: ClusterZone::default(),
         dkim,
-        way_out,
+        relay_policy,
         screening: Screening::new(inbound.map(|(config, _)| config), senders, dir.path().to_owned()),
         store,
         directory,
@@ -327,7 +327,7 @@ impl OtherNode {
         let delivery = DeliveryContext {
             zone: first.zone.clone(),
             dkim: first.dkim.clone(),
-            way_out: first.way_out.clone(),
+            relay_policy: first.relay_policy.clone(),
             screening: first.screening.clone(),
             store: Mailstore::new(client),
             directory,

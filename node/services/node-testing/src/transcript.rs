@@ -4,12 +4,12 @@
 //! - `C= text` sends octets without an end of line, `\r`, `\n` and `\0` written so.
 //! - `S# number` skips so many lines; `S!` expects that the session has ended.
 
-use net::peer::Peer;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
 use net::connection::Connection;
+use net::peer::Peer;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer, ServerName};
 use rustls::{ClientConfig, RootCertStore, ServerConfig, SupportedProtocolVersion};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncWrite, AsyncWriteExt, BufReader};
@@ -20,7 +20,7 @@ use tokio_rustls::client::TlsStream;
 /// Bytes that a stream holds between the two ends: less than a message, so that nobody can send ahead of the other.
 const STREAM_BYTES: usize = 4 << 10;
 /// Timeout for one line.
-const PATIENCE: Duration = Duration::from_secs(60);
+const LINE_TIMEOUT: Duration = Duration::from_secs(60);
 /// The name in the certificate.
 const HOST: &str = "mail.demo.test";
 
@@ -68,14 +68,14 @@ impl TestTls {
     }
 
     /// Starts TLS at the client's end.
-    pub async fn shake(&self, stream: Box<dyn Stream>) -> Box<dyn Stream> {
+    pub async fn handshake(&self, stream: Box<dyn Stream>) -> Box<dyn Stream> {
         Box::new(self.connect(stream).await)
     }
 
     async fn connect(&self, stream: Box<dyn Stream>) -> TlsStream<Box<dyn Stream>> {
         let name = ServerName::try_from(HOST).expect("a name");
         let connector = TlsConnector::from(self.client.clone());
-        let stream = timeout(PATIENCE, connector.connect(name, stream)).await;
+        let stream = timeout(LINE_TIMEOUT, connector.connect(name, stream)).await;
         stream.expect("in time").expect("a handshake")
     }
 }
@@ -97,7 +97,7 @@ impl Client {
     /// Starts TLS, after the session has agreed to it.
     pub async fn start_tls(self, tls: &TestTls) -> Self {
         assert!(self.stream.buffer().is_empty(), "nothing is said before TLS");
-        let stream = BufReader::new(tls.shake(self.stream.into_inner()).await);
+        let stream = BufReader::new(tls.handshake(self.stream.into_inner()).await);
         Self { stream }
     }
 
@@ -117,14 +117,14 @@ impl Client {
     }
 
     pub async fn send(&mut self, octets: &[u8]) {
-        let sent = timeout(PATIENCE, self.try_send(octets)).await;
+        let sent = timeout(LINE_TIMEOUT, self.try_send(octets)).await;
         sent.expect("the session reads in time").expect("the session reads");
     }
 
     /// The next line without its end; `None` when the session has ended.
     pub async fn line(&mut self) -> Option<String> {
         let mut line = Vec::new();
-        let read = timeout(PATIENCE, self.stream.read_until(b'\n', &mut line)).await;
+        let read = timeout(LINE_TIMEOUT, self.stream.read_until(b'\n', &mut line)).await;
         read.expect("a line in time").expect("the stream does not fail");
         let line = line.strip_suffix(b"\r\n")?;
         Some(String::from_utf8_lossy(line).into_owned())
@@ -135,7 +135,7 @@ impl Client {
         let mut message = Vec::new();
         loop {
             let mut line = Vec::new();
-            let read = timeout(PATIENCE, self.stream.read_until(b'\n', &mut line)).await;
+            let read = timeout(LINE_TIMEOUT, self.stream.read_until(b'\n', &mut line)).await;
             let len = read.expect("a line in time").expect("the stream does not fail");
             assert!(len > 0, "the message breaks off");
             match line.as_slice() {

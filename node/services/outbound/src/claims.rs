@@ -7,14 +7,14 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use mail_model::LogIndex;
-use mailstore::record::OutboundName;
+use mailstore::record::OutboundRowId;
 use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio::time::Instant;
 
 use super::limits::{CLAIM_USED_FOR, RENEWED_WITH_LEFT};
 
 /// A row, and the entry that granted the claim on it.
-pub(super) type ClaimName = (OutboundName, LogIndex);
+pub(super) type ClaimName = (OutboundRowId, LogIndex);
 
 /// The claims that are to be renewed. Cheap to clone.
 #[derive(Clone, Default)]
@@ -25,24 +25,24 @@ pub(super) struct ClaimGuard {
     pub(super) name: ClaimName,
     end: watch::Sender<Instant>,
     claims: Claims,
-    _places: Option<OwnedSemaphorePermit>,
+    _permits: Option<OwnedSemaphorePermit>,
 }
 
 impl Claims {
     /// Registers a claim that was requested at `asked_at`.
-    pub(super) fn hold(&self, name: ClaimName, asked_at: Instant, places: Option<OwnedSemaphorePermit>) -> ClaimGuard {
+    pub(super) fn hold(&self, name: ClaimName, asked_at: Instant, permits: Option<OwnedSemaphorePermit>) -> ClaimGuard {
         let end = watch::Sender::new(asked_at + CLAIM_USED_FOR);
         self.lock().insert(name, end.clone());
         ClaimGuard {
             name,
             end,
             claims: self.clone(),
-            _places: places,
+            _permits: permits,
         }
     }
 
     /// The claims that need a renewal.
-    pub(super) fn ending(&self, now: Instant) -> Vec<ClaimName> {
+    pub(super) fn due_for_renewal(&self, now: Instant) -> Vec<ClaimName> {
         let claims = self.lock();
         let ending = claims
             .iter()
@@ -58,14 +58,14 @@ impl Claims {
     }
 
     /// Expires a claim now. It is not renewed again.
-    pub(super) fn end(&self, name: &ClaimName) {
+    pub(super) fn expire(&self, name: &ClaimName) {
         if let Some(end) = self.lock().remove(name) {
             end.send_replace(Instant::now());
         }
     }
 
     /// Expires all claims now. They are not renewed again.
-    pub(super) fn end_all(&self) {
+    pub(super) fn expire_all(&self) {
         for (_, end) in self.lock().drain() {
             end.send_replace(Instant::now());
         }

@@ -19,11 +19,11 @@ use dkim::{Dkim, Prefix};
 use futures::future::ready;
 use futures::stream::{self, BoxStream};
 use futures::{StreamExt, TryStreamExt};
-use mail_message::{Completion, HeaderFilter};
+use mail_message::{HeaderFilter, MessageRewriter};
 use mail_model::LogIndex;
 use mailstore::front::{BodyReader, OutboundQueue};
 
-use super::parcel::{Content, Form};
+use super::message::{Content, Form};
 
 type Pieces = BoxStream<'static, io::Result<Bytes>>;
 
@@ -67,13 +67,13 @@ impl Queued {
         let stored = Prefix::split(&self.prefix);
         let (prefix, body) = if form.is_seven_bit && self.needs_conversion().await? {
             let signatures = match stored.is_signed() && form.signatures != Signatures::None {
-                true => self.sign(self.rewritten(Completion::for_seven_bits())).await?,
+                true => self.sign(self.rewritten(MessageRewriter::for_seven_bits())).await?,
                 false => String::new(),
             };
             let prefix = Prefix::split(&[signatures.as_bytes(), stored.rest].concat()).with(form.signatures);
-            (prefix, self.rewritten(Completion::for_seven_bits()))
+            (prefix, self.rewritten(MessageRewriter::for_seven_bits()))
         } else if self.is_forwarded && !stored.is_signed() {
-            (stored.rest.to_vec(), self.rewritten(Completion::for_short_lines()))
+            (stored.rest.to_vec(), self.rewritten(MessageRewriter::for_short_lines()))
         } else {
             (stored.with(form.signatures), (self.body)())
         };
@@ -94,8 +94,8 @@ impl Queued {
         Ok(false)
     }
 
-    fn rewritten(&self, completion: Completion) -> Pieces {
-        let next = |state: Option<(Pieces, Completion)>| async move {
+    fn rewritten(&self, completion: MessageRewriter) -> Pieces {
+        let next = |state: Option<(Pieces, MessageRewriter)>| async move {
             let Some((mut pieces, mut completion)) = state else {
                 return io::Result::Ok(None);
             };
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_way_out_gets_only_the_signatures_that_it_wants() {
+    async fn route_gets_only_its_configured_signatures() {
         let queued = queued(&Dkim::signing_for(&["a.org"]), UMLAUTS).await;
         for (signatures, expected) in [
             (Signatures::Both, &["rsa-sha256", "ed25519-sha256"][..]),

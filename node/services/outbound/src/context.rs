@@ -10,7 +10,7 @@ use tokio::sync::{Semaphore, watch};
 
 /// The services and permits that queue runners and their tasks use.
 pub(super) struct OutboundContext<P> {
-    pub(super) post: P,
+    pub(super) env: P,
     pub(super) notifier: Notifier,
     pub(super) delivery_log: DeliveryLog,
     pub(super) settings: Settings,
@@ -18,7 +18,7 @@ pub(super) struct OutboundContext<P> {
     /// Turns true when the node stops.
     pub(super) stopping: watch::Receiver<bool>,
     /// One permit for each recipient under a claim.
-    pub(super) places: Arc<Semaphore>,
+    pub(super) recipient_permits: Arc<Semaphore>,
     /// One permit for each DSN that is being written.
-    pub(super) desks: Semaphore,
+    pub(super) dsn_permits: Semaphore,
 }

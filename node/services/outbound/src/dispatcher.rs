@@ -2,7 +2,6 @@
 //!
 //! Invariant: all queue runners share [`CLAIMED_RECIPIENTS_MAX`] permits, in FIFO order.
 
-use super::context::OutboundContext;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -17,14 +16,15 @@ use tokio::time::{sleep, timeout};
 use tokio_util::task::task_tracker::TaskTrackerToken;
 
 use super::Fitness;
-use super::courier::SmtpClient;
+use super::context::OutboundContext;
+use super::env::{NodeOutboundEnv, OutboundEnv};
 use super::limits::{CLAIMED_RECIPIENTS_MAX, CLAIMS_END_WITHIN, COUNTED_EVERY, NOTICES_AT_ONCE, ROSTER_EVERY};
-use super::post::{NodeOutboundEnv, OutboundEnv};
-use super::shift::QueueRunner;
+use super::runner::QueueRunner;
+use super::smtp_client::SmtpClient;
 
 /// Starts and supervises the queue runners. It exits when the node stops.
 pub(super) struct Dispatcher<P> {
-    pub(super) office: Arc<OutboundContext<P>>,
+    pub(super) context: Arc<OutboundContext<P>>,
     /// Shutdown waits for this worker as for a session, because releasing claims needs the groups.
     pub(super) _session: TaskTrackerToken,
 }
@@ -33,21 +33,21 @@ pub(super) struct Dispatcher<P> {
 pub fn dispatcher(
     delivery: &DeliveryContext,
     local: Arc<NodeContext>,
-    (courier, fitness): (SmtpClient, Fitness),
+    (client, fitness): (SmtpClient, Fitness),
     session: TaskTrackerToken,
 ) -> impl Worker + use<> {
-    let office = OutboundContext {
-        post: NodeOutboundEnv::new(local.clone(), fitness, delivery.directory.clone(), courier),
+    let context = OutboundContext {
+        env: NodeOutboundEnv::new(local.clone(), fitness, delivery.directory.clone(), client),
         notifier: Notifier::new(delivery),
         delivery_log: delivery.delivery_log.clone(),
         settings: delivery.settings.clone(),
         zone: delivery.zone.clone(),
         stopping: local.stopping.clone(),
-        places: Arc::new(Semaphore::new(CLAIMED_RECIPIENTS_MAX)),
-        desks: Semaphore::new(NOTICES_AT_ONCE),
+        recipient_permits: Arc::new(Semaphore::new(CLAIMED_RECIPIENTS_MAX)),
+        dsn_permits: Semaphore::new(NOTICES_AT_ONCE),
     };
     Dispatcher {
-        office: Arc::new(office),
+        context: Arc::new(context),
         _session: session,
     }
 }
@@ -57,13 +57,13 @@ impl<P: OutboundEnv> Worker for Dispatcher<P> {
 
     async fn work(&self) {
         describe_metrics();
-        let mut shifts = JoinSet::new();
+        let mut runners = JoinSet::new();
         tokio::select! {
-            () = self.office.stopped() => {}
-            () = self.start_runners(&mut shifts) => {}
-            () = self.count() => {}
+            () = self.context.stopped() => {}
+            () = self.start_runners(&mut runners) => {}
+            () = self.export_gauges() => {}
         }
-        if timeout(CLAIMS_END_WITHIN, shifts.join_all()).await.is_err() {
+        if timeout(CLAIMS_END_WITHIN, runners.join_all()).await.is_err() {
             tracing::warn!("timed out releasing this node's claims, some outbound mail waits until they expire");
         }
     }
@@ -71,24 +71,24 @@ impl<P: OutboundEnv> Worker for Dispatcher<P> {
 
 impl<P: OutboundEnv> Dispatcher<P> {
     /// Starts a queue runner for each group that has none, and keeps the sender view up to date. Runs forever.
-    async fn start_runners(&self, shifts: &mut JoinSet<()>) {
-        let OutboundContext { post, notifier, .. } = &*self.office;
-        let roster = loop {
-            match post.roster().await {
+    async fn start_runners(&self, runners: &mut JoinSet<()>) {
+        let OutboundContext { env, notifier, .. } = &*self.context;
+        let view = loop {
+            match env.sender_view().await {
                 Some(first) => break watch::Sender::new(first),
                 None => sleep(ROSTER_EVERY).await,
             }
         };
-        let mut staffed = BTreeSet::new();
+        let mut started = BTreeSet::new();
         loop {
             for group in notifier.store.outbound_groups() {
-                if staffed.insert(group) {
-                    let shift = QueueRunner::new(self.office.clone(), notifier.store.outbound(group));
-                    shifts.spawn(shift.run(roster.subscribe()));
+                if started.insert(group) {
+                    let runner = QueueRunner::new(self.context.clone(), notifier.store.outbound(group));
+                    runners.spawn(runner.run(view.subscribe()));
                 }
             }
             sleep(ROSTER_EVERY).await;
-            if let Some(Err(error)) = shifts.try_join_next() {
+            if let Some(Err(error)) = runners.try_join_next() {
                 // The supervisor reports the panic and restarts all queue runners.
                 std::panic::resume_unwind(
                     error
@@ -96,16 +96,16 @@ impl<P: OutboundEnv> Dispatcher<P> {
                         .unwrap_or_else(|error| Box::new(error.to_string())),
                 );
             }
-            if let Some(new) = post.roster().await.filter(|new| *new != *roster.borrow()) {
-                roster.send_replace(new);
+            if let Some(new) = env.sender_view().await.filter(|new| *new != *view.borrow()) {
+                view.send_replace(new);
             }
         }
     }
 
     /// Exports gauges for the queues that this node leads, so that a sum over all nodes counts each queue once. Runs forever.
     #[expect(clippy::cast_precision_loss, reason = "a gauge is a float")]
-    async fn count(&self) {
-        let OutboundContext { post, notifier, .. } = &*self.office;
+    async fn export_gauges(&self) {
+        let OutboundContext { env, notifier, .. } = &*self.context;
         loop {
             let (mut rows, mut held, mut age_ms) = (0, 0, 0);
             let queues = notifier
@@ -120,7 +120,7 @@ impl<P: OutboundEnv> Dispatcher<P> {
                 age_ms = age_ms.max(
                     summary
                         .oldest_ms
-                        .map_or(0, |oldest| post.now_ms().saturating_sub(oldest)),
+                        .map_or(0, |oldest| env.now_ms().saturating_sub(oldest)),
                 );
             }
             gauge!("holdfast_outbound_queued").set(rows as f64);

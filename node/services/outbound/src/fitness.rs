@@ -14,7 +14,7 @@ use cluster_directory::Subject;
 use futures::future::{join, join_all};
 use hickory_proto::rr::{Name, RData, RecordType};
 use membership::context::NodeContext;
-use net::resolver::{NoAnswer, Resolver, text_of};
+use net::resolver::{LookupError, Resolver, text_of};
 use node_base::events::EventKind;
 use node_base::worker::Worker;
 use tokio::sync::watch;
@@ -44,21 +44,21 @@ impl Fitness {
     }
 
     /// One sentence for each address that `node` does not use.
-    pub fn troubles(&self, node: &str) -> Vec<String> {
+    pub fn problems(&self, node: &str) -> Vec<String> {
         let verdicts = self.0.borrow();
-        let troubles = verdicts
+        let problems = verdicts
             .iter()
-            .map(|(address, verdict)| verdict.trouble(node, *address));
-        troubles.flatten().collect()
+            .map(|(address, verdict)| verdict.problem(node, *address));
+        problems.flatten().collect()
     }
 
     /// Stores the result of a check. Returns the verdict if it has changed.
-    fn learn(&self, address: IpAddr, found: Verdict) -> Option<Verdict> {
-        let is_news = match (self.0.borrow().get(&address), &found) {
+    fn update(&self, address: IpAddr, found: Verdict) -> Option<Verdict> {
+        let is_changed = match (self.0.borrow().get(&address), &found) {
             (Some(_), Verdict::Unknown(_)) => false,
             (old, _) => old != Some(&found),
         };
-        is_news.then(|| {
+        is_changed.then(|| {
             self.0.send_modify(|all| drop(all.insert(address, found.clone())));
             found
         })
@@ -66,7 +66,7 @@ impl Fitness {
 }
 
 impl Verdict {
-    fn trouble(&self, node: &str, address: IpAddr) -> Option<String> {
+    fn problem(&self, node: &str, address: IpAddr) -> Option<String> {
         match self {
             Self::Fit => None,
             Self::Unfit(why) | Self::Unknown(why) => Some(format!("node {node} sends no mail from {address}: {why}")),
@@ -74,7 +74,11 @@ impl Verdict {
     }
 
     /// `names` are those of the PTR records, `addresses` those of the HELO name.
-    fn of(sender: &Sender, names: Result<Vec<String>, NoAnswer>, addresses: Result<Vec<IpAddr>, NoAnswer>) -> Self {
+    fn of(
+        sender: &Sender,
+        names: Result<Vec<String>, LookupError>,
+        addresses: Result<Vec<IpAddr>, LookupError>,
+    ) -> Self {
         let ptr = names.map(|names| sender.ptr_problem(&names));
         match (ptr, addresses.map(|addresses| sender.helo_problem(&addresses))) {
             (Ok(Some(flaw)), _) | (_, Ok(Some(flaw))) => Self::Unfit(flaw),
@@ -102,10 +106,10 @@ impl Worker for SenderCheck {
         while !senders.is_empty() {
             let verdicts = join_all(senders.iter().map(|sender| self.check(sender))).await;
             for (sender, found) in senders.iter().zip(verdicts) {
-                let news = fitness.learn(sender.local, found);
-                if let Some(text) = news.and_then(|verdict| verdict.trouble(node, sender.local)) {
+                let changed = fitness.update(sender.local, found);
+                if let Some(text) = changed.and_then(|verdict| verdict.problem(node, sender.local)) {
                     let this = Subject::Node(self.local.id);
-                    self.local.journal.note(EventKind::SenderUnfit, this, text);
+                    self.local.journal.record(EventKind::SenderUnfit, this, text);
                 }
             }
             let is_fit = fitness.addresses().len() == senders.len();
@@ -126,8 +130,8 @@ impl SenderCheck {
             RecordType::AAAA
         };
         let (names, addresses) = join(
-            self.resolver.ask(&reverse, RecordType::PTR),
-            self.resolver.ask(sender.helo.as_str(), kind),
+            self.resolver.lookup(&reverse, RecordType::PTR),
+            self.resolver.lookup(sender.helo.as_str(), kind),
         )
         .await;
         let name = |record: &RData| match record {
@@ -163,13 +167,13 @@ mod tests {
             public: address,
             helo: domain("out.a.org"),
         };
-        let silence = || NoAnswer::Bogus {
+        let silence = || LookupError::Bogus {
             name: "a.org".to_owned(),
             kind: RecordType::A,
         };
         let fitness = Fitness::of(&[]);
         // One check after the other. `None` is a resolver that fails.
-        for (names, addresses, trouble) in [
+        for (names, addresses, problem) in [
             (None, Some(address), Some("bogus")),
             (Some(&["out.a.org"][..]), Some(address), None),
             (None, None, None),
@@ -194,12 +198,12 @@ mod tests {
         ] {
             let names = names.map(|names| names.iter().map(ToString::to_string).collect());
             let addresses = addresses.map(|one| vec![one]).ok_or_else(silence);
-            fitness.learn(address, Verdict::of(&sender, names.ok_or_else(silence), addresses));
-            let told = fitness.troubles("n1").concat();
-            assert!(told.contains(trouble.unwrap_or_default()), "{told}");
+            fitness.update(address, Verdict::of(&sender, names.ok_or_else(silence), addresses));
+            let told = fitness.problems("n1").concat();
+            assert!(told.contains(problem.unwrap_or_default()), "{told}");
             assert_eq!(
                 (fitness.addresses() == [address], told.is_empty()),
-                (trouble.is_none(), trouble.is_none())
+                (problem.is_none(), problem.is_none())
             );
         }
     }

@@ -14,16 +14,16 @@
 mod claims;
 mod content;
 mod context;
-pub mod courier;
 mod dispatcher;
-mod errand;
+mod dsn;
+mod env;
 pub mod fitness;
 pub mod limits;
-mod notice;
-mod parcel;
-mod post;
-mod roster;
-mod shift;
+mod message;
+mod runner;
+mod send_task;
+mod sender_view;
+pub mod smtp_client;
 #[cfg(test)]
 mod tests;
 

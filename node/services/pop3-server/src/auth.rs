@@ -11,7 +11,7 @@ use super::lock::LockedMaildrop;
 use super::session::{End, Session};
 
 impl Session {
-    fn applicant(&self) -> LoginClient<'_> {
+    fn login_client(&self) -> LoginClient<'_> {
         LoginClient {
             context: &self.context.session,
             protocol: "pop3",
@@ -21,13 +21,13 @@ impl Session {
 
     /// Tells the machine which mechanisms the connection has now.
     pub(super) fn offer_mechanisms(&mut self) {
-        let mechanisms = self.applicant().mechanisms();
+        let mechanisms = self.login_client().mechanisms();
         self.pump.machine.offer_mechanisms(mechanisms);
     }
 
     pub(super) async fn sasl_step(&mut self, step: SaslStep) -> Result<(), End> {
         let exchange = self.exchange.take();
-        match self.applicant().step(exchange, step).await {
+        match self.login_client().step(exchange, step).await {
             Outcome::Challenge(challenge, exchange) => {
                 self.exchange = Some(exchange);
                 Ok(self.pump.machine.challenge(&challenge)?)
@@ -38,7 +38,7 @@ impl Session {
     }
 
     pub(super) async fn auth(&mut self, credentials: &PlainCredentials) -> Result<(), End> {
-        let checked = self.applicant().log_in(credentials).await;
+        let checked = self.login_client().log_in(credentials).await;
         self.end_log_in(checked).await
     }
 

@@ -53,7 +53,7 @@ impl LockedMaildrop {
     }
 
     /// Stops renewing the lock, and returns the maildrop.
-    pub(super) async fn settle(self) -> Option<Maildrop> {
+    pub(super) async fn stop_renewing(self) -> Option<Maildrop> {
         let mut renewal = self.renewal;
         renewal.0.abort();
         // It ends at once, by the abort or because the lock was lost.
@@ -63,7 +63,7 @@ impl LockedMaildrop {
 
     /// Releases the lock.
     pub(super) async fn release(self) {
-        let Some(maildrop) = self.settle().await else {
+        let Some(maildrop) = self.stop_renewing().await else {
             return;
         };
         match timeout(RELEASE_WITHIN, maildrop.release()).await {
@@ -76,11 +76,11 @@ impl LockedMaildrop {
 
 /// Renews the lock until it is lost. A failed renewal is retried at the next tick.
 async fn renew(maildrop: Arc<Maildrop>) {
-    let mut turns = interval(MAILDROP_RENEW);
-    turns.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    turns.tick().await;
+    let mut ticker = interval(MAILDROP_RENEW);
+    ticker.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    ticker.tick().await;
     loop {
-        turns.tick().await;
+        ticker.tick().await;
         match maildrop.renew().await {
             Err(error) if error.rejection() == Some(Rejection::MaildropLockLost) => return,
             Err(error) => tracing::debug!(%error, "a maildrop lock was not renewed"),

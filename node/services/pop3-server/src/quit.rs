@@ -16,14 +16,14 @@ impl Session {
             .filter_map(|index| Some(items.get(*index)?.uid))
             .collect();
         // Stop the renewals first, so that none can overtake the QUIT.
-        let maildrop = locked.settle().await.ok_or(End)?;
+        let maildrop = locked.stop_renewing().await.ok_or(End)?;
         match maildrop.quit(&uids).await {
             Ok(()) => self.acknowledge(uids.len()),
             Err(error) => {
                 tracing::warn!(%error, "POP3 messages were not deleted");
                 // With several entries, the first may have been committed. An unreadable answer leaves the outcome unknown.
-                let is_told = matches!(error.class(), ErrorClass::User | ErrorClass::Temporary);
-                let is_nothing_done = is_told && uids.len() <= MESSAGES_PER_COPY;
+                let is_outcome_known = matches!(error.class(), ErrorClass::User | ErrorClass::Temporary);
+                let is_nothing_done = is_outcome_known && uids.len() <= MESSAGES_PER_COPY;
                 if is_nothing_done {
                     return Ok(self.pump.machine.refuse(Refusal::Temporary)?);
                 }

@@ -62,7 +62,7 @@ impl Outgoing {
             let rest = account.read_checked(&details, 0..u64::MAX).await?;
             return Ok(Self { start: None, rest });
         };
-        let start = account.read(&details, 0..TOP_BYTES).beginning(usize::MAX).await?;
+        let start = account.read(&details, 0..TOP_BYTES).read_head(usize::MAX).await?;
         let mut rest = start.len() as u64..start.len() as u64;
         let (mut reader, mut is_enough) = (account.read(&details, rest.start..u64::MAX), end.is_in(&start));
         while !is_enough && let Some(bytes) = reader.next().await? {

@@ -43,7 +43,7 @@ impl Session {
     pub(super) async fn run(mut self) {
         self.offer_mechanisms();
         while let Ok(event) = self.pump.next().await {
-            if self.take(event).await.is_err() {
+            if self.handle_event(event).await.is_err() {
                 break;
             }
         }
@@ -54,7 +54,7 @@ impl Session {
         self.pump.close().await;
     }
 
-    async fn take(&mut self, event: Event) -> Result<(), End> {
+    async fn handle_event(&mut self, event: Event) -> Result<(), End> {
         match event {
             Event::Auth(credentials) => self.auth(&credentials).await,
             Event::Sasl(step) => self.sasl_step(step).await,

@@ -97,7 +97,7 @@ pub struct ContentWriter {
     header_bytes: Option<usize>,
     size: u64,
     /// What is not in the file yet.
-    waiting: Vec<u8>,
+    buffered: Vec<u8>,
     rest: io::Result<Option<File>>,
 }
 
@@ -108,7 +108,7 @@ impl ContentWriter {
             front: Vec::new(),
             header_bytes: None,
             size: 0,
-            waiting: Vec::new(),
+            buffered: Vec::new(),
             rest: Ok(None),
         }
     }
@@ -124,15 +124,15 @@ impl ContentWriter {
         self.front.extend_from_slice(front);
         self.header_bytes = self.header_bytes.or_else(|| header_end(&self.front, had));
         if self.dir.is_some() {
-            self.waiting.extend_from_slice(rest);
+            self.buffered.extend_from_slice(rest);
         }
-        if self.waiting.len() >= SPOOL_CHUNK_BYTES {
+        if self.buffered.len() >= SPOOL_CHUNK_BYTES {
             self.spool().await;
         }
     }
 
     async fn spool(&mut self) {
-        let bytes = std::mem::take(&mut self.waiting);
+        let bytes = std::mem::take(&mut self.buffered);
         if let (Some(dir), Ok(file), false) = (self.dir.clone(), &mut self.rest, bytes.is_empty()) {
             let file = file.take();
             let written = spawn_blocking(move || append(file, &dir, &bytes).map(Some)).await;
@@ -143,7 +143,7 @@ impl ContentWriter {
     /// Returns the current memory and disk usage.
     pub fn footprint(&self) -> Footprint {
         Footprint {
-            memory_bytes: (self.front.len() + self.waiting.len()) as u64,
+            memory_bytes: (self.front.len() + self.buffered.len()) as u64,
             disk_bytes: self.dir.as_ref().map_or(0, |_| self.size - self.front.len() as u64),
         }
     }
@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_message_that_cannot_be_kept_whole_is_not_judged_by_a_part() {
+    async fn message_that_cannot_be_spooled_is_not_screened_in_part() {
         let gone = tempfile::tempdir().unwrap().path().to_owned();
         assert!(written(Some(&gone), &vec![b'a'; 3 * FRONT_BYTES], 4_099).await.is_err());
     }

@@ -72,7 +72,7 @@ impl Scope {
     pub fn has(&self, recipient: usize) -> bool {
         match self {
             Self::All => true,
-            Self::Only(places) => places.contains(&recipient),
+            Self::Only(indexes) => indexes.contains(&recipient),
         }
     }
 }
@@ -115,7 +115,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_filter_says_stays_one_field() {
+    fn filter_text_stays_within_one_header_field() {
         assert_eq!(field("X", "a\r\n\r\nBcc: é\0"), "X: a Bcc: ??\r\n");
         let long = field("X", &"word ".repeat(1_000));
         assert!(long.len() < 2 * FIELD_TEXT_BYTES_MAX);

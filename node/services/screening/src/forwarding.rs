@@ -6,18 +6,18 @@ use super::{Action, Finding, Recipient, Scope};
 
 /// For each finding that wants Junk, one that refuses the message for the addresses without an account.
 pub(super) fn refusals(findings: &[Finding], recipients: &[Recipient]) -> Vec<Finding> {
-    let kept = recipients.iter().filter(|recipient| recipient.account.is_some());
-    let kept = BTreeSet::from_iter(kept.map(|recipient| &recipient.address));
+    let with_account = recipients.iter().filter(|recipient| recipient.account.is_some());
+    let with_account = BTreeSet::from_iter(with_account.map(|recipient| &recipient.address));
     let refusal = |finding: &Finding| {
-        let is_meant = |at: &usize| finding.scope.has(*at) && !kept.contains(&recipients[*at].address);
-        let places = BTreeSet::from_iter((0..recipients.len()).filter(is_meant));
-        (!places.is_empty()).then(|| Finding {
+        let is_meant = |at: &usize| finding.scope.has(*at) && !with_account.contains(&recipients[*at].address);
+        let indexes = BTreeSet::from_iter((0..recipients.len()).filter(is_meant));
+        (!indexes.is_empty()).then(|| Finding {
             step: "forwarding".to_owned(),
             action: Action::Refuse,
             ground: finding.ground,
             reason: format!("{} calls it Junk, and the address only forwards", finding.step),
             fields: String::new(),
-            scope: Scope::Only(places),
+            scope: Scope::Only(indexes),
         })
     };
     let junk = findings.iter().filter(|finding| finding.action == Action::Junk);

@@ -95,7 +95,7 @@ impl Recipient {
 
 /// What all steps have found in a message.
 #[derive(Default)]
-pub struct Judged {
+pub struct ScreeningResult {
     pub findings: Vec<Finding>,
     /// Whether SPF or DKIM confirms the domain of the reverse path.
     pub is_sender_confirmed: bool,
@@ -159,13 +159,13 @@ impl Screening {
 
     /// Returns the problems that need an administrator, except those of filter hosts. `level` is the one that the cluster may
     /// use.
-    pub fn troubles(&self, node: &str, level: Option<Level>) -> Vec<String> {
+    pub fn problems(&self, node: &str, level: Option<Level>) -> Vec<String> {
         let is_early = self.0.config.is_some() && level.is_some_and(|level| level < Level::SCREENING);
-        let mut troubles =
+        let mut problems =
             Vec::from_iter(is_early.then(|| "no mail is screened until holdfast upgrade finish".to_owned()));
-        troubles.extend(self.0.senders.iter().flat_map(Senders::troubles));
-        troubles.extend(self.0.lists.troubles(node));
-        troubles
+        problems.extend(self.0.senders.iter().flat_map(Senders::problems));
+        problems.extend(self.0.lists.problems(node));
+        problems
     }
 
     /// Whether the level is reached.
@@ -208,7 +208,7 @@ impl Screening {
         envelope: &Envelope,
         received: &Received<'_>,
         content: &Content,
-    ) -> Judged {
+    ) -> ScreeningResult {
         let (checked, (client_name, filtered)) = self.check_and_filter(pending, envelope, received, content).await;
         let (identity, findings) = checked.unzip();
         let mut findings = findings.unwrap_or_default();
@@ -220,7 +220,7 @@ impl Screening {
         );
         findings.extend(filtered);
         findings.extend(forwarding::refusals(&findings, &envelope.recipients));
-        Judged {
+        ScreeningResult {
             findings,
             is_sender_confirmed: identity.is_some_and(|identity| identity.is_sender_confirmed),
             client_name,

@@ -18,7 +18,7 @@ pub const JUNK_FIELD: &str = "X-Spam-Flag: YES\r\n";
 /// The screening result for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
-    pub fate: Disposition,
+    pub disposition: Disposition,
     /// Whole header lines for this recipient, at most [`FIELDS_BYTES_MAX`].
     pub fields: String,
     /// The disposition and all findings for this recipient, in one line. The deciding step comes first.
@@ -50,12 +50,12 @@ impl Disposition {
 
 /// Returns the verdicts for the recipients at these indexes of the envelope, who share one reply.
 pub fn verdicts(findings: &[Finding], recipients: Range<usize>) -> Vec<Verdict> {
-    let is_refused = |at| counting(findings, at).any(|finding| finding.action == Action::Refuse);
+    let is_refused = |at| effective(findings, at).any(|finding| finding.action == Action::Refuse);
     let may_refuse = recipients.clone().all(is_refused);
     let mut all = Vec::from_iter(recipients.map(|at| verdict(findings, at, may_refuse)));
     if let Some(deferred) = all
         .iter()
-        .find(|verdict| verdict.fate == Disposition::Deferred)
+        .find(|verdict| verdict.disposition == Disposition::Deferred)
         .cloned()
     {
         all.fill(deferred);
@@ -68,7 +68,7 @@ fn applying(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Fin
 }
 
 /// The findings for a recipient that request an action and are not overridden.
-fn counting(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Finding> {
+fn effective(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Finding> {
     let is_allowed = applying(findings, recipient).any(|finding| finding.action == Action::Allow);
     applying(findings, recipient).filter(move |finding| match finding.action {
         Action::Pass => false,
@@ -83,21 +83,21 @@ fn verdict(findings: &[Finding], recipient: usize, may_refuse: bool) -> Verdict 
         action => action,
     };
     let decisive =
-        counting(findings, recipient).max_by_key(|finding| (action(finding), finding.ground == Ground::Virus));
-    let fate = decisive.map_or(Disposition::Inbox, |finding| match action(finding) {
+        effective(findings, recipient).max_by_key(|finding| (action(finding), finding.ground == Ground::Virus));
+    let disposition = decisive.map_or(Disposition::Inbox, |finding| match action(finding) {
         Action::Allow | Action::Pass => Disposition::Inbox,
         Action::Junk => Disposition::Junk,
         Action::Defer => Disposition::Deferred,
         Action::Refuse => Disposition::Refused(finding.ground),
     });
-    let said = |finding: &Finding| format!("{}: {}", finding.step, finding.reason);
-    let reason = decisive.map(said);
+    let describe = |finding: &Finding| format!("{}: {}", finding.step, finding.reason);
+    let reason = decisive.map(describe);
     let mut fields = String::new();
-    if fate == Disposition::Junk {
+    if disposition == Disposition::Junk {
         fields += JUNK_FIELD;
     }
     if let Some(reason) = &reason {
-        fields += &field("X-Holdfast-Verdict", &format!("{}; {reason}", fate.name()));
+        fields += &field("X-Holdfast-Verdict", &format!("{}; {reason}", disposition.name()));
     }
     for finding in applying(findings, recipient) {
         if fields.len() + finding.fields.len() <= FIELDS_BYTES_MAX {
@@ -107,18 +107,18 @@ fn verdict(findings: &[Finding], recipient: usize, may_refuse: bool) -> Verdict 
     let others =
         applying(findings, recipient).filter(|finding| Some(*finding) != decisive && !finding.reason.is_empty());
     let summary = Vec::from_iter(
-        [fate.name().to_owned()]
+        [disposition.name().to_owned()]
             .into_iter()
             .chain(reason)
-            .chain(others.map(said)),
+            .chain(others.map(describe)),
     )
     .join("; ");
-    let unwanted_by = counting(findings, recipient).find_map(|finding| match finding.ground {
+    let unwanted_by = effective(findings, recipient).find_map(|finding| match finding.ground {
         Ground::OwnRule(account) if finding.action != Action::Allow => Some(account),
         _ => None,
     });
     Verdict {
-        fate,
+        disposition,
         fields,
         summary,
         unwanted_by,
@@ -135,14 +135,14 @@ mod tests {
     const BOTH: &[usize] = &[0, 1];
     const FIRST: &[usize] = &[0];
 
-    fn finding(action: Action, ground: Ground, places: &[usize]) -> Finding {
+    fn finding(action: Action, ground: Ground, indexes: &[usize]) -> Finding {
         Finding {
             step: "step".to_owned(),
             action,
             ground,
             reason: action.name().to_owned(),
             fields: format!("X: {}\r\n", action.name()),
-            scope: Scope::Only(places.iter().copied().collect()),
+            scope: Scope::Only(indexes.iter().copied().collect()),
         }
     }
 
@@ -162,13 +162,17 @@ mod tests {
             (vec![(Refuse, Spam, FIRST), (Defer, Virus, FIRST)], "deferred deferred"),
         ] {
             let findings = Vec::from_iter(found.iter().map(|one| finding(one.0, one.1, one.2)));
-            let fates = Vec::from_iter(verdicts(&findings, 0..2).iter().map(|verdict| verdict.fate.name()));
+            let fates = Vec::from_iter(
+                verdicts(&findings, 0..2)
+                    .iter()
+                    .map(|verdict| verdict.disposition.name()),
+            );
             assert_eq!(fates.join(" "), expected, "{found:?}");
         }
     }
 
     #[test]
-    fn a_recipient_sees_only_what_was_found_for_them_and_as_much_as_fits() {
+    fn recipient_gets_only_its_own_findings_up_to_the_size_limit() {
         let mut large = finding(Pass, Spam, BOTH);
         large.fields = "x".repeat(FIELDS_BYTES_MAX + 1);
         let both = verdicts(&[large, finding(Refuse, Rule, FIRST)], 0..2);

@@ -1,13 +1,13 @@
 //! Charges the message of a transaction to the budgets of the node, and defers it when one of them is used up.
 
-use super::charge::{Charge, reply};
 use mail_session::channel::now;
-use net::budget::{Client, Reached};
-use smtp_wire::limits::MESSAGE_TIMEOUT;
+use net::budget::{Client, ReachedLimit};
 use smtp_wire::Profile;
+use smtp_wire::limits::MESSAGE_TIMEOUT;
 
+use super::charge::{Charge, reply};
+use super::reply_map;
 use super::session::Session;
-use super::words;
 
 impl Session {
     /// The client to charge. Only hosts that the operator named can speak LMTP.
@@ -42,8 +42,8 @@ impl Session {
             return;
         };
         self.context.budgets.senders.count_bytes(client, bytes as u64);
-        upload.count_arrived(bytes);
-        if let Err(limit) = upload.hold(message.footprint()) {
+        upload.record_received(bytes);
+        if let Err(limit) = upload.charge(message.footprint()) {
             self.defer(limit);
         }
     }
@@ -52,18 +52,18 @@ impl Session {
     pub(super) fn charge_end(&mut self) {
         if self.charge.deadline().is_some_and(|deadline| deadline <= now()) {
             let client = self.pump.channel.connection.peer().ip();
-            self.context.session.refusals.report(Reached::UploadTime, client);
+            self.context.session.refusals.report(ReachedLimit::UploadTime, client);
         }
     }
 
-    fn defer(&mut self, limit: Reached) {
+    fn defer(&mut self, limit: ReachedLimit) {
         self.context
             .session
             .refusals
             .report(limit, self.pump.channel.connection.peer().ip());
         self.charge = Charge::Deferred(limit);
         if let Some(transaction) = self.transaction.take() {
-            transaction.refuse(self.message.take(), &words::logged(&reply(limit)));
+            transaction.refuse(self.message.take(), &reply_map::logged(&reply(limit)));
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The state of a message in the budgets of the node.
 
-use net::budget::{Reached, Upload};
+use net::budget::{ReachedLimit, Upload};
 use smtp_wire::{Reply, replies};
 
 /// The budget state of the current transaction's message.
@@ -12,7 +12,7 @@ pub(super) enum Charge {
     /// The message is being received.
     Open(Box<Upload>),
     /// The transaction is aborted. All its further steps get the reply for this limit.
-    Deferred(Reached),
+    Deferred(ReachedLimit),
 }
 
 impl Charge {
@@ -28,9 +28,9 @@ impl Charge {
 }
 
 /// The reply that defers a message because of `limit`.
-pub(super) fn reply(limit: Reached) -> Reply {
+pub(super) fn reply(limit: ReachedLimit) -> Reply {
     match limit {
-        Reached::Messages | Reached::MessageBytes => replies::too_much_mail(),
+        ReachedLimit::Messages | ReachedLimit::MessageBytes => replies::too_much_mail(),
         _ => replies::too_many_messages_at_once(),
     }
 }

@@ -5,13 +5,13 @@
 //! - An acknowledged delivery is closed once the client has seen the reply. One without a Message-ID is closed when the reply is
 //!   sent. All others stay open, so that a retry of the message is recognized (DESIGN M14).
 
-use super::charge::Charge;
 use bytes::Bytes;
 use delivery::Answer;
 use smtp_wire::{Fault, MessageFacts};
 
+use super::charge::Charge;
+use super::reply_map;
 use super::session::{End, Session};
-use super::words;
 
 impl Session {
     pub(super) async fn data_start(&mut self) -> Result<(), End> {
@@ -35,7 +35,7 @@ impl Session {
     pub(super) fn data_refused(&mut self, fault: Fault) {
         self.charge = Charge::None;
         if let Some(transaction) = self.transaction.take() {
-            transaction.refuse(self.message.take(), &words::logged(&fault.reply()));
+            transaction.refuse(self.message.take(), &reply_map::logged(&fault.reply()));
         }
     }
 
@@ -53,7 +53,7 @@ impl Session {
         self.acknowledge(&delivered.answers)?;
         let Some(open) = delivered.open else { return Ok(()) };
         if delivered.has_message_id {
-            self.unheard.push(open);
+            self.unconfirmed.push(open);
         } else {
             // Automated senders repeat identical messages and disconnect without QUIT. Only the reply can separate two such
             // messages.
@@ -68,7 +68,7 @@ impl Session {
     /// stands for was committed and applied by the group that answered for it.
     fn acknowledge(&mut self, answers: &[Answer]) -> Result<(), End> {
         for answer in answers {
-            self.pump.machine.conclude(&words::answer(answer))?;
+            self.pump.machine.conclude(&reply_map::answer(answer))?;
         }
         Ok(())
     }

@@ -14,11 +14,11 @@ mod context;
 mod data;
 mod mail;
 mod rcpt;
+mod reply_map;
 #[allow(clippy::module_inception)]
 mod session;
 #[cfg(test)]
 mod tests;
-mod words;
 
 use std::sync::Arc;
 

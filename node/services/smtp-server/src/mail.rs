@@ -1,12 +1,12 @@
 //! MAIL (RFC 5321 3.3): a transaction begins.
 
-use super::charge::Charge;
 use delivery::{Origin, Refusal, Relayer, Transaction, check_sender};
 use mail_model::ReversePath;
 use smtp_wire::{MailRequest, Profile};
 
+use super::charge::Charge;
+use super::reply_map;
 use super::session::{End, Session};
-use super::words;
 
 impl Session {
     pub(super) async fn mail(&mut self, request: MailRequest) -> Result<(), End> {
@@ -17,7 +17,7 @@ impl Session {
             ..
         } = request;
         if let Err(refusal) = self.check_sender(&sender).await {
-            return Ok(self.pump.machine.refuse(words::refusal(refusal))?);
+            return Ok(self.pump.machine.refuse(reply_map::refusal(refusal))?);
         }
         let transaction = Transaction::new(
             self.context.delivery.clone(),
@@ -48,7 +48,11 @@ impl Session {
     pub(super) fn relayer(&self) -> Option<Relayer> {
         match (self.profile, &self.user) {
             (Profile::Submission, Some(user)) => Some(Relayer::Account(user.account, user.group)),
-            (Profile::Smtp, _) => self.context.delivery.way_out.host(self.pump.channel.connection.peer()),
+            (Profile::Smtp, _) => self
+                .context
+                .delivery
+                .relay_policy
+                .relay_host(self.pump.channel.connection.peer()),
             (Profile::Submission, None) | (Profile::Lmtp, _) => None,
         }
     }
@@ -68,7 +72,7 @@ impl Session {
             is_secure: connection.is_secure(),
             hello: machine.hello().map(|hello| hello.name.clone()),
             answers_each: self.profile == Profile::Lmtp,
-            words: |refusal| words::logged(&words::refusal(refusal)),
+            refusal_outcome: |refusal| reply_map::logged(&reply_map::refusal(refusal)),
         }
     }
 }

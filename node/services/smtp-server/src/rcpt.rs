@@ -1,11 +1,11 @@
 //! RCPT (RFC 5321 3.3).
 
 use mail_model::{ForwardPath, RecipientDsn};
-use net::budget::Reached;
+use net::budget::ReachedLimit;
 use tokio::time::timeout;
 
+use super::reply_map;
 use super::session::{End, Session};
-use super::words;
 
 impl Session {
     pub(super) async fn rcpt(&mut self, recipient: ForwardPath, dsn: RecipientDsn) -> Result<(), End> {
@@ -13,10 +13,10 @@ impl Session {
             return Ok(self.pump.machine.refuse(reply)?);
         }
         let transaction = self.transaction.as_mut().ok_or(End)?;
-        let Err(refusal) = transaction.take(recipient, dsn).await else {
+        let Err(refusal) = transaction.add_recipient(recipient, dsn).await else {
             return Ok(self.pump.machine.accept()?);
         };
-        let reply = words::refusal(refusal);
+        let reply = reply_map::refusal(refusal);
         let is_permanent = reply.is_permanent();
         self.pump.machine.refuse(reply)?;
         if is_permanent {
@@ -38,7 +38,7 @@ impl Session {
         self.context
             .session
             .refusals
-            .report(Reached::RefusedRecipients, peer.ip());
+            .report(ReachedLimit::RefusedRecipients, peer.ip());
         let sent = self.pump.flush().await;
         let mut stopping = self.context.session.stopping.clone();
         if timeout(pause, stopping.wait_for(|stopping| *stopping)).await.is_ok() {

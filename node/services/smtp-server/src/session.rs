@@ -1,6 +1,5 @@
 //! The state of an SMTP session, and the dispatch of its events.
 
-use super::charge::Charge;
 use std::sync::Arc;
 
 use auth::LoggedIn;
@@ -15,6 +14,7 @@ use net::connection::Connection;
 use smtp_wire::limits::{CHUNK_BYTES_MAX, FINAL_REPLY_TIME_MAX, HELLO_BYTES_MAX, RECIPIENTS_MAX};
 use smtp_wire::{AuthPolicy, Config, Event, Profile, Server, replies};
 
+use super::charge::Charge;
 use crate::SmtpContext;
 pub(super) use mail_session::pump::End;
 
@@ -42,7 +42,7 @@ pub(super) struct Session {
     /// The part of its message received so far.
     pub(super) message: Option<Message>,
     /// Acknowledged deliveries, until the client shows that it has seen the reply (DESIGN M14).
-    pub(super) unheard: Vec<OpenDeliveries>,
+    pub(super) unconfirmed: Vec<OpenDeliveries>,
     /// The client was still waiting when the last of these replies was ready. A proxy acknowledges a reply also for a client that
     /// has left.
     was_waiting: bool,
@@ -71,7 +71,7 @@ impl Session {
             transaction: None,
             charge: Charge::None,
             message: None,
-            unheard: Vec::new(),
+            unconfirmed: Vec::new(),
             was_waiting: false,
         }
     }
@@ -82,16 +82,16 @@ impl Session {
         self.offer_dsn().await;
         while let Ok(event) = self.pump.next().await {
             self.close_seen_deliveries();
-            if self.take(event).await.is_err() {
+            if self.handle_event(event).await.is_err() {
                 break;
             }
-            self.pump.due = self.charge.deadline();
+            self.pump.deadline = self.charge.deadline();
         }
         // The client's last input may have caused no event.
         self.close_seen_deliveries();
         self.reset();
         if self.has_left_after_reply().await {
-            self.unheard.drain(..).for_each(OpenDeliveries::close);
+            self.unconfirmed.drain(..).for_each(OpenDeliveries::close);
         }
         self.pump.close().await;
     }
@@ -99,14 +99,18 @@ impl Session {
     /// Offers DSN only to clients that may relay. A DSN for any other client could go to a forged sender, and that client's own
     /// server confirms the handover.
     async fn offer_dsn(&mut self) {
-        let DeliveryContext { way_out, directory, .. } = &*self.context.delivery;
+        let DeliveryContext {
+            relay_policy,
+            directory,
+            ..
+        } = &*self.context.delivery;
         let may_relay = self.profile == Profile::Submission || self.relayer().is_some();
-        if may_relay && way_out.is_open(directory, Read::Local).await == Ok(true) {
+        if may_relay && relay_policy.is_enabled(directory, Read::Local).await == Ok(true) {
             self.pump.machine.offer_dsn();
         }
     }
 
-    async fn take(&mut self, event: Event) -> Result<(), End> {
+    async fn handle_event(&mut self, event: Event) -> Result<(), End> {
         match event {
             Event::Hello(_) => Ok(()),
             Event::Mail(request) => self.mail(request).await,
@@ -158,17 +162,17 @@ impl Session {
     /// Once the client continues after our `250`, an identical message counts as a new one (DESIGN M14).
     fn close_seen_deliveries(&mut self) {
         if !self.pump.machine.is_final_reply_unseen() {
-            self.unheard.drain(..).for_each(OpenDeliveries::close);
+            self.unconfirmed.drain(..).for_each(OpenDeliveries::close);
         }
     }
 
     /// Whether the client closes the connection cleanly after it has received our `250`. The reply then counts as seen (DESIGN
     /// M14).
     async fn has_left_after_reply(&mut self) -> bool {
-        !self.unheard.is_empty()
+        !self.unconfirmed.is_empty()
             && self.was_waiting
             && self.pump.flush().await.is_ok()
-            && self.pump.channel.connection.ends_in_order().await
+            && self.pump.channel.connection.ends_cleanly().await
     }
 
     /// Aborts the transaction.

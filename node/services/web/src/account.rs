@@ -26,8 +26,8 @@ use mail_model::{Level, SASL_TEXT_BYTES_MAX, Secret};
 use serde::Deserialize;
 
 use self::change::Owner;
-use super::server::Visitor;
-use super::{Refusal, rendered};
+use super::server::ClientAddress;
+use super::{ErrorPage, rendered};
 use crate::WebContext;
 
 /// The state of the page's handlers.
@@ -116,8 +116,8 @@ impl IntoResponse for Page {
     }
 }
 
-async fn sign_in(State(desk): State<AccountPageState>) -> Page {
-    desk.page(String::new(), None, None)
+async fn sign_in(State(state): State<AccountPageState>) -> Page {
+    state.page(String::new(), None, None)
 }
 
 /// Browsers that send no `Sec-Fetch-Site` send `Origin`. A request with neither is not from a browser.
@@ -134,33 +134,33 @@ fn is_from_another_site(headers: &HeaderMap, uri: &Uri) -> bool {
 }
 
 async fn submit(
-    State(desk): State<AccountPageState>,
-    Extension(Visitor(client)): Extension<Visitor>,
+    State(state): State<AccountPageState>,
+    Extension(ClientAddress(client)): Extension<ClientAddress>,
     uri: Uri,
     headers: HeaderMap,
     form: Result<Form<Fields>, FormRejection>,
-) -> Result<Page, Refusal> {
+) -> Result<Page, ErrorPage> {
     // Another site could use up the login attempts of its visitor's network.
     if is_from_another_site(&headers, &uri) {
-        return Err(Refusal::new(
+        return Err(ErrorPage::new(
             StatusCode::FORBIDDEN,
             "This form came from another site. Nothing was changed.",
         ));
     }
-    let Form(mut fields) = form.map_err(|error| Refusal::new(error.status(), "This form cannot be read."))?;
+    let Form(mut fields) = form.map_err(|error| ErrorPage::new(error.status(), "This form cannot be read."))?;
     if fields.address.len().max(fields.password.len()) > SASL_TEXT_BYTES_MAX {
-        return Ok(desk.page(String::new(), Some(refusal(&LoginError::Denied)), None));
+        return Ok(state.page(String::new(), Some(refusal(&LoginError::Denied)), None));
     }
     let password = Secret::new(std::mem::take(&mut fields.password));
-    let (user, account, level) = match desk.check(&fields.address, &password, client).await {
+    let (user, account, level) = match state.check(&fields.address, &password, client).await {
         Ok(checked) => checked,
         Err(error) => {
-            report_denial(&desk.context.refusals, "https", client, &fields.address, &error);
-            return Ok(desk.page(fields.address, Some(refusal(&error)), None));
+            report_denial(&state.context.refusals, "https", client, &fields.address, &error);
+            return Ok(state.page(fields.address, Some(refusal(&error)), None));
         }
     };
     let owner = Owner {
-        desk,
+        state,
         user,
         account,
         client,
@@ -168,7 +168,7 @@ async fn submit(
     };
     // Spawn a task, so that the change is logged even if the client disconnects.
     let failed = |_| {
-        Refusal::new(
+        ErrorPage::new(
             StatusCode::INTERNAL_SERVER_ERROR,
             "Something went wrong on this server.",
         )
@@ -203,7 +203,7 @@ impl AccountPageState {
         Row {
             id: app.id,
             name: app.name,
-            made: day(app.made_ms),
+            made: day(app.created_ms),
             used: app.used_ms.map_or_else(|| "never".to_owned(), day),
         }
     }

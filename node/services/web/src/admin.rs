@@ -16,8 +16,8 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{Html, IntoResponse, Redirect};
 use axum::routing::{get, post};
 use cluster_config::admin::{RuleRow, ShelfState, SubscriptionRow};
-use cluster_config::tls::Pass;
-use cluster_directory::{Read, WhichLists};
+use cluster_config::tls::SignInToken;
+use cluster_directory::{ListSelector, Read};
 use futures::{StreamExt, stream};
 use inspect::amounts;
 use inspect::cluster_status::{ClusterStatus, NodeState, ReplicaState};
@@ -28,7 +28,7 @@ use serde::Deserialize;
 use tokio::time::{Instant, timeout_at};
 
 use super::limits::{GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE};
-use super::{Refusal, Site, Time, rendered};
+use super::{ErrorPage, Site, Time, rendered};
 
 /// With this prefix, browsers take the cookie from no other host of the domain.
 const COOKIE: &str = "__Host-pass=";
@@ -47,9 +47,9 @@ struct Link {
 }
 
 /// Moves the pass from the URL into a cookie.
-async fn sign_in(State(site): State<Arc<Site>>, Query(link): Query<Link>) -> Result<impl IntoResponse, Refusal> {
+async fn sign_in(State(site): State<Arc<Site>>, Query(link): Query<Link>) -> Result<impl IntoResponse, ErrorPage> {
     let text = "This link is incomplete, or its time is over. Run holdfast sign-in for a new one.";
-    let pass = check(&site, &link.pass).ok_or_else(|| Refusal::new(StatusCode::FORBIDDEN, text))?;
+    let pass = check(&site, &link.pass).ok_or_else(|| ErrorPage::new(StatusCode::FORBIDDEN, text))?;
     tracing::info!(administrator = pass.administrator, "signed in to the service page");
     Ok(with_cookie(&link.pass, pass.left_s, "/admin"))
 }
@@ -59,12 +59,12 @@ fn with_cookie(pass: &str, left_s: u64, next: &str) -> impl IntoResponse + use<>
     ([(header::SET_COOKIE, cookie)], Redirect::to(next))
 }
 
-fn check(site: &Site, pass: &str) -> Option<Pass> {
+fn check(site: &Site, pass: &str) -> Option<SignInToken> {
     let pass = site.passes.check(pass, now_ms() / 1_000)?;
     (!site.local.config.refuses_admin(&pass.administrator)).then_some(pass)
 }
 
-fn signed_in(site: &Site, headers: &HeaderMap) -> Option<Pass> {
+fn signed_in(site: &Site, headers: &HeaderMap) -> Option<SignInToken> {
     let lines = headers
         .get_all(header::COOKIE)
         .iter()
@@ -85,7 +85,7 @@ struct Queue {
 struct Page<'a> {
     name: &'a Domain,
     node: &'a str,
-    pass: Pass,
+    pass: SignInToken,
     now: Time,
     status: ClusterStatus,
     queues: Vec<Queue>,
@@ -94,9 +94,9 @@ struct Page<'a> {
     subscriptions: Vec<SubscriptionRow>,
 }
 
-async fn page(State(site): State<Arc<Site>>, headers: HeaderMap) -> Result<Html<String>, Refusal> {
+async fn page(State(site): State<Arc<Site>>, headers: HeaderMap) -> Result<Html<String>, ErrorPage> {
     let text = "This page is for administrators. Run holdfast sign-in, and open the link that it prints.";
-    let pass = signed_in(&site, &headers).ok_or_else(|| Refusal::new(StatusCode::FORBIDDEN, text))?;
+    let pass = signed_in(&site, &headers).ok_or_else(|| ErrorPage::new(StatusCode::FORBIDDEN, text))?;
     let (cluster, end) = (site.local.cluster(), Instant::now() + GROUPS_ANSWER_WITHIN);
     let queues = stream::iter(site.mail_groups()).map(|group| queue(&site, group, end));
     let queues = queues.buffered(GROUPS_ASKED_AT_ONCE).collect::<Vec<_>>();
@@ -118,7 +118,7 @@ async fn rules(site: &Site, end: Instant) -> Option<Vec<RuleRow>> {
     if !site.local.machines.has_reached(Level::SCREENING) {
         return Some(Vec::new());
     }
-    let rules = rule_rows(&site.context.directory, WhichLists::All, Read::Local);
+    let rules = rule_rows(&site.context.directory, ListSelector::All, Read::Local);
     let mut rules = timeout_at(end, rules).await.ok()?.ok()?;
     rules.sort_by_key(|rule| Reverse(rule.hits));
     rules.truncate(RULES_SHOWN_MAX);
@@ -146,7 +146,10 @@ async fn queue(site: &Site, group: GroupId, end: Instant) -> Option<Queue> {
 impl Page<'_> {
     /// The CSS class and text of the headline.
     fn headline(&self) -> (&'static str, &'static str) {
-        match (self.status.is_well(), self.status.is_led()) {
+        match (
+            self.status.is_healthy_without_warnings(),
+            self.status.all_groups_have_leader(),
+        ) {
             (true, _) => ("good", "All is in order"),
             (false, true) => ("warning", "Something needs a look, but every group has a leader"),
             (false, false) => ("bad", "A group has no leader"),

@@ -12,7 +12,7 @@ use mail_model::Domain;
 use rustls::pki_types::CertificateDer;
 use x509_parser::parse_x509_certificate;
 
-use super::{Refusal, Site};
+use super::{ErrorPage, Site};
 
 /// The certificate of the cluster's CA.
 pub(super) struct Authority {
@@ -51,9 +51,9 @@ impl Site {
     }
 }
 
-pub(super) async fn download(State(site): State<Arc<Site>>) -> Result<impl IntoResponse, Refusal> {
+pub(super) async fn download(State(site): State<Arc<Site>>) -> Result<impl IntoResponse, ErrorPage> {
     let unneeded = || {
-        Refusal::new(
+        ErrorPage::new(
             StatusCode::NOT_FOUND,
             "You need not install a certificate for this service.",
         )

@@ -24,7 +24,7 @@ use super::authority::Authority;
 use super::history::{self, HistoryItem};
 use super::limits::{ANNOUNCEMENT_ON_TOP_FOR, GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE, HISTORY_EVENTS_MAX};
 use super::settings::Server;
-use super::{Refusal, Site, Time, rendered};
+use super::{ErrorPage, Site, Time, rendered};
 
 /// Measurements that are too expensive to repeat for each visitor.
 pub(super) struct Measured {
@@ -66,9 +66,9 @@ struct Page<'a> {
     is_history_whole: bool,
 }
 
-pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, Refusal> {
+pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, ErrorPage> {
     let (measured, announcements) = tokio::join!(site.measured.get(measure(site.clone())), announcements(&site));
-    let failed = || Refusal::new(StatusCode::INTERNAL_SERVER_ERROR, "The services could not be measured.");
+    let failed = || ErrorPage::new(StatusCode::INTERNAL_SERVER_ERROR, "The services could not be measured.");
     let measured = measured.ok_or_else(failed)?;
     let item = |(time_ms, text, is_announcement)| Item {
         time: site.time(time_ms),
@@ -79,12 +79,12 @@ pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, 
         .iter()
         .flatten()
         .map(|one| (one.time_ms, one.text.as_str(), true));
-    let happened = measured
+    let history_items = measured
         .history
         .iter()
         .flatten()
         .map(|one| (one.time_ms, one.text.as_str(), false));
-    let mut items = Vec::from_iter(announced.clone().chain(happened).rev());
+    let mut items = Vec::from_iter(announced.clone().chain(history_items).rev());
     items.sort_by_key(|(time_ms, ..)| Reverse(*time_ms));
     let is_new = |time_ms| u128::from(now_ms().saturating_sub(time_ms)) < ANNOUNCEMENT_ON_TOP_FOR.as_millis();
     Ok(Html(rendered(&Page {
@@ -92,7 +92,7 @@ pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, 
         node: &site.local.name,
         measured: &measured,
         measured_at: site.time(measured.time_ms),
-        absent_filters: absent(
+        absent_filters: filter_warnings(
             &[
                 site.context.screening.filters().rows(&site.local.name),
                 measured.filters.clone(),
@@ -164,13 +164,16 @@ async fn filters(site: &Site, cluster: &ClusterConfig) -> Vec<FilterRow> {
 }
 
 /// Describes for users the effect of filters that some node cannot reach. Names no host and no cause.
-fn absent(rows: &[FilterRow]) -> BTreeSet<&'static str> {
+fn filter_warnings(rows: &[FilterRow]) -> BTreeSet<&'static str> {
     let sentence = |row: &FilterRow| match (row.defers, row.is_scanner) {
         (true, _) => "A mail filter does not work. Mail from other sites may arrive late.",
         (false, true) => "The virus scanner does not work. Take care with attachments.",
         (false, false) => "The spam filter does not work. You may get more spam.",
     };
-    rows.iter().filter(|row| row.is_absent(rows)).map(sentence).collect()
+    rows.iter()
+        .filter(|row| row.all_hosts_down(rows))
+        .map(sentence)
+        .collect()
 }
 
 /// The newest events, including those not yet in the journal.
@@ -178,7 +181,7 @@ async fn events(site: &Site) -> Result<Vec<Event>, Unavailable> {
     let directory = &site.context.directory;
     let newest = directory.events(None, 1, Read::Local).await?.rows.pop();
     let mut after = newest.map_or(0, |entry| entry.number.saturating_sub(HISTORY_EVENTS_MAX.into()));
-    let mut events = site.local.journal.untold();
+    let mut events = site.local.journal.pending();
     loop {
         let page = directory.events(Some(after), HISTORY_EVENTS_MAX, Read::Local).await?;
         after = page.rows.last().map_or(after, |entry| entry.number);
@@ -192,8 +195,8 @@ async fn events(site: &Site) -> Result<Vec<Event>, Unavailable> {
 impl Site {
     /// The groups that hold accounts.
     pub(super) fn mail_groups(&self) -> Vec<GroupId> {
-        let known = self.local.known.borrow();
-        known.open_groups().filter(|group| *group != GroupId::SYSTEM).collect()
+        let view = self.local.directory_view.borrow();
+        view.open_groups().filter(|group| *group != GroupId::SYSTEM).collect()
     }
 }
 

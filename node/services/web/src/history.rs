@@ -23,43 +23,43 @@ pub(super) struct HistoryItem {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Topic {
-    Away(NodeId),
+    NodeDown(NodeId),
     Disk(NodeId, Subject),
     Started(NodeId),
     Recovered,
     Upgraded,
 }
 
-struct Episode {
+struct Incident {
     topic: Topic,
     began_ms: u64,
     ended_ms: Option<u64>,
     /// Whether the shutdown was requested.
     is_planned: bool,
     /// The nodes that report it, while they are too few to confirm it.
-    only_said_by: Option<BTreeSet<NodeId>>,
+    unconfirmed_reporters: Option<BTreeSet<NodeId>>,
 }
 
 #[derive(Default)]
-struct Episodes(Vec<Episode>);
+struct Incidents(Vec<Incident>);
 
 /// Summarizes `events` for the users of a cluster with this many nodes, oldest first.
 pub(super) fn of(mut events: Vec<Event>, nodes: usize, name_of: impl Fn(NodeId) -> String) -> Vec<HistoryItem> {
     events.sort_by_key(|event| event.time_ms);
-    let mut episodes = Episodes::default();
-    events.iter().for_each(|event| episodes.note(event, nodes));
-    episodes.0.retain(|episode| episode.only_said_by.is_none());
-    let newest = &episodes.0[episodes.0.len().saturating_sub(HISTORY_ITEMS_MAX)..];
+    let mut incidents = Incidents::default();
+    events.iter().for_each(|event| incidents.record(event, nodes));
+    incidents.0.retain(|episode| episode.unconfirmed_reporters.is_none());
+    let newest = &incidents.0[incidents.0.len().saturating_sub(HISTORY_ITEMS_MAX)..];
     let name_of = |node| name_of(node).trim_start_matches("former:").to_owned();
-    let happening = |episode: &Episode| HistoryItem {
+    let to_item = |episode: &Incident| HistoryItem {
         time_ms: episode.began_ms,
         text: episode.text(name_of),
     };
-    newest.iter().map(happening).collect()
+    newest.iter().map(to_item).collect()
 }
 
-impl Episodes {
-    fn note(&mut self, event: &Event, nodes: usize) {
+impl Incidents {
+    fn record(&mut self, event: &Event, nodes: usize) {
         use EventKind::{
             GroupRecovered, LevelRaised, NodeBack, NodeSilent, NodeStarted, NodeStops, ShelfBack, ShelfDamaged,
             ShelfFailed, ShelfHealthy, ShelfLinkDown, ShelfStalled,
@@ -71,18 +71,18 @@ impl Episodes {
         match (kind, event.subject) {
             (NodeStops, Subject::Node(node)) => {
                 self.0
-                    .retain(|old| old.topic != Topic::Away(node) || old.only_said_by.is_none());
-                let away = self.begin(Topic::Away(node), now_ms, None);
+                    .retain(|old| old.topic != Topic::NodeDown(node) || old.unconfirmed_reporters.is_none());
+                let away = self.begin(Topic::NodeDown(node), now_ms, None);
                 away.is_planned |= away.began_ms == now_ms;
             }
             (NodeSilent, Subject::Node(node)) => {
-                let away = self.begin(Topic::Away(node), now_ms, Some(BTreeSet::new()));
-                away.only_said_by.take_if(|witnesses| {
+                let away = self.begin(Topic::NodeDown(node), now_ms, Some(BTreeSet::new()));
+                away.unconfirmed_reporters.take_if(|witnesses| {
                     witnesses.insert(event.node);
                     2 * witnesses.len() >= nodes
                 });
             }
-            (NodeBack, Subject::Node(node)) => self.end(Topic::Away(node), now_ms),
+            (NodeBack, Subject::Node(node)) => self.end(Topic::NodeDown(node), now_ms),
             (NodeStarted, Subject::Node(node)) => self.started(node, now_ms),
             (ShelfFailed | ShelfStalled | ShelfLinkDown | ShelfDamaged, _) => drop(self.begin(disk, now_ms, None)),
             (ShelfBack | ShelfHealthy, _) => self.end(disk, now_ms),
@@ -93,20 +93,20 @@ impl Episodes {
     }
 
     /// The index of the topic's incident that is ongoing or has just ended.
-    fn present(&self, topic: Topic, now_ms: u64) -> Option<usize> {
+    fn current(&self, topic: Topic, now_ms: u64) -> Option<usize> {
         let is_recent = |ended_ms| u128::from(now_ms - ended_ms) < TROUBLES_JOINED_WITHIN.as_millis();
         let last = self.0.iter().rposition(|episode| episode.topic == topic);
         last.filter(|at| self.0[*at].ended_ms.is_none_or(is_recent))
     }
 
-    fn begin(&mut self, topic: Topic, now_ms: u64, only_said_by: Option<BTreeSet<NodeId>>) -> &mut Episode {
-        let at = self.present(topic, now_ms).unwrap_or_else(|| {
-            self.0.push(Episode {
+    fn begin(&mut self, topic: Topic, now_ms: u64, unconfirmed_reporters: Option<BTreeSet<NodeId>>) -> &mut Incident {
+        let at = self.current(topic, now_ms).unwrap_or_else(|| {
+            self.0.push(Incident {
                 topic,
                 began_ms: now_ms,
                 ended_ms: None,
                 is_planned: false,
-                only_said_by,
+                unconfirmed_reporters,
             });
             self.0.len() - 1
         });
@@ -115,31 +115,32 @@ impl Episodes {
     }
 
     fn end(&mut self, topic: Topic, now_ms: u64) {
-        if let Some(at) = self.present(topic, now_ms) {
+        if let Some(at) = self.current(topic, now_ms) {
             self.0[at].ended_ms.get_or_insert(now_ms);
         }
     }
 
     fn started(&mut self, node: NodeId, now_ms: u64) {
         // A restarted node never retracts what its previous process reported about others.
-        let is_its_word = |witnesses: &BTreeSet<NodeId>| witnesses.iter().eq([&node]);
-        self.0.retain(|old| !old.only_said_by.as_ref().is_some_and(is_its_word));
-        let topic = match self.present(Topic::Away(node), now_ms) {
-            Some(_) => Topic::Away(node),
+        let is_sole_reporter = |witnesses: &BTreeSet<NodeId>| witnesses.iter().eq([&node]);
+        self.0
+            .retain(|old| !old.unconfirmed_reporters.as_ref().is_some_and(is_sole_reporter));
+        let topic = match self.current(Topic::NodeDown(node), now_ms) {
+            Some(_) => Topic::NodeDown(node),
             None => Topic::Started(node),
         };
         let episode = self.begin(topic, now_ms, None);
-        (episode.ended_ms, episode.only_said_by) = (Some(now_ms), None);
+        (episode.ended_ms, episode.unconfirmed_reporters) = (Some(now_ms), None);
     }
 }
 
-impl Episode {
+impl Incident {
     fn text(&self, name_of: impl Fn(NodeId) -> String) -> String {
         let what = match self.topic {
-            Topic::Away(node) if self.is_planned => {
+            Topic::NodeDown(node) if self.is_planned => {
                 format!("Server {} was shut down in an orderly way.", name_of(node))
             }
-            Topic::Away(node) => format!("Server {} stopped answering.", name_of(node)),
+            Topic::NodeDown(node) => format!("Server {} stopped answering.", name_of(node)),
             Topic::Disk(node, _) => format!("A disk of server {} went out of service.", name_of(node)),
             Topic::Started(node) => return format!("Server {} started.", name_of(node)),
             Topic::Upgraded => return "An upgrade of the mail software was completed.".to_owned(),
@@ -172,7 +173,7 @@ mod tests {
     use super::*;
 
     /// Events of three nodes, each given as its second, the reporting node, its kind, and the node or shelf that it is about.
-    fn told(events: &[(u64, u8, &str, u8)]) -> Vec<String> {
+    fn history_texts(events: &[(u64, u8, &str, u8)]) -> Vec<String> {
         let event = |&(time_s, node, kind, about): &(u64, u8, &str, u8)| Event {
             time_ms: time_s * 1_000,
             node: NodeId([node; 16]),
@@ -189,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn i33_the_journal_writes_itself_with_one_item_for_each_trouble() {
+    fn i33_history_is_generated_with_one_item_per_incident() {
         let events = [
             (0, 2, "node-stops", 2),
             (2, 1, "node-silent", 2),
@@ -209,28 +210,28 @@ mod tests {
             "A disk of server n1 went out of service. It was back after 3 hours.",
             "A disk of server n1 went out of service.",
         ];
-        assert_eq!(told(&events), expected);
+        assert_eq!(history_texts(&events), expected);
     }
 
     #[test]
-    fn a_node_that_is_cut_off_is_not_believed_about_the_others() {
+    fn partitioned_node_reports_about_others_are_ignored() {
         let cut = [(1, 3), (2, 3), (3, 1), (3, 2)];
         let events = [(0, "node-silent"), (30, "node-back")].map(|(at, kind)| cut.map(|(by, of)| (at, by, kind, of)));
         assert_eq!(
-            told(&events.concat()),
+            history_texts(&events.concat()),
             ["Server n3 stopped answering. It was back within a minute."]
         );
     }
 
     #[test]
-    fn one_witness_is_enough_once_the_node_starts_again() {
+    fn restart_confirms_an_outage_reported_by_one_node() {
         let events = [
             (0, 1, "node-silent", 2),
             (0, 1, "node-silent", 3),
             (600, 2, "node-started", 2),
         ];
         assert_eq!(
-            told(&events),
+            history_texts(&events),
             ["Server n2 stopped answering. It was back after 10 minutes."]
         );
     }

@@ -45,7 +45,7 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn visitors_share_one_measurement_even_if_they_hang_up() {
+    async fn requests_share_one_measurement_even_if_clients_disconnect() {
         static BEGUN: AtomicU32 = AtomicU32::new(0);
         let measure = async || {
             let number = BEGUN.fetch_add(1, Ordering::Relaxed);

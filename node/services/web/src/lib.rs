@@ -32,7 +32,7 @@ use axum::http::{HeaderValue, StatusCode, header};
 use axum::middleware::map_response;
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::get;
-use cluster_config::tls::{Credentials, PassChecker};
+use cluster_config::tls::{Credentials, SignInTokenVerifier};
 use cluster_config::{Listener, NodeConfig};
 use ingress::acme::{self, Acme};
 use inspect::selftest::Selftest;
@@ -51,7 +51,7 @@ pub use self::server::WebServer;
 use self::settings::Server;
 
 /// HSTS: browsers use only HTTPS for this name, for half a year.
-const ONLY_HTTPS: HeaderValue = HeaderValue::from_static("max-age=15552000");
+const HSTS_VALUE: HeaderValue = HeaderValue::from_static("max-age=15552000");
 
 /// State shared by all pages.
 struct Site {
@@ -62,7 +62,7 @@ struct Site {
     authority: Authority,
     selftest: Selftest,
     measured: Latest<front::Measured>,
-    passes: PassChecker,
+    passes: SignInTokenVerifier,
     reports: Reports,
 }
 
@@ -104,7 +104,7 @@ impl Site {
             authority: Authority::load(&node.authority())?,
             selftest: Selftest::new(&node.authority())?,
             measured: Latest::default(),
-            passes: PassChecker::new(credentials)?,
+            passes: SignInTokenVerifier::new(credentials)?,
             reports: Reports {
                 local: local.clone(),
                 report,
@@ -129,7 +129,7 @@ impl Site {
             ))
             .merge(settings::routes())
             .merge(mta_sts::routes(self.local.config.service.mta_sts.as_ref()))
-            .fallback(async || Refusal::new(StatusCode::NOT_FOUND, "There is no such page."))
+            .fallback(async || ErrorPage::new(StatusCode::NOT_FOUND, "There is no such page."))
             .with_state(Arc::new(self));
         // A browser applies the header to all ports of a name. A demo must not do that to localhost.
         if port != Listener::Https.standard_port() {
@@ -137,7 +137,7 @@ impl Site {
         }
         routes.layer(map_response(async |mut response: Response| {
             let headers = response.headers_mut();
-            headers.insert(header::STRICT_TRANSPORT_SECURITY, ONLY_HTTPS);
+            headers.insert(header::STRICT_TRANSPORT_SECURITY, HSTS_VALUE);
             response
         }))
     }
@@ -171,19 +171,19 @@ struct Time {
 /// An error page.
 #[derive(Debug, Template)]
 #[template(path = "refusal.html")]
-struct Refusal {
+struct ErrorPage {
     status: StatusCode,
     text: String,
 }
 
-impl Refusal {
+impl ErrorPage {
     fn new(status: StatusCode, text: impl Into<String>) -> Self {
         let text = text.into();
         Self { status, text }
     }
 }
 
-impl IntoResponse for Refusal {
+impl IntoResponse for ErrorPage {
     fn into_response(self) -> Response {
         (self.status, Html(rendered(&self))).into_response()
     }

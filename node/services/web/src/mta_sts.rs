@@ -9,7 +9,7 @@ use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::routing::get;
 use cluster_config::mta_sts::{PATH, Policy};
 
-use super::redirect::asked_name;
+use super::redirect::requested_host;
 
 /// Without a policy there is no route.
 pub(super) fn routes<S: Clone + Send + Sync + 'static>(policy: Option<&Policy>) -> Router<S> {
@@ -18,7 +18,7 @@ pub(super) fn routes<S: Clone + Send + Sync + 'static>(policy: Option<&Policy>) 
     };
     let (hosts, text) = (Arc::<[_]>::from_iter(policy.hosts()), policy.text());
     let answer = move |uri: Uri, headers: HeaderMap| async move {
-        let (result, status, body) = match asked_name(&uri, &headers).is_some_and(|name| hosts.contains(&name)) {
+        let (result, status, body) = match requested_host(&uri, &headers).is_some_and(|name| hosts.contains(&name)) {
             true => ("served", StatusCode::OK, text),
             false => (
                 "unknown-host",

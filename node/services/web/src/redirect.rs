@@ -22,8 +22,8 @@ impl Origin {
         Self { names, port }
     }
 
-    fn location(&self, asked: Option<&Domain>, uri: &Uri) -> String {
-        let name = asked.filter(|name| self.names.contains(name));
+    fn location(&self, requested: Option<&Domain>, uri: &Uri) -> String {
+        let name = requested.filter(|name| self.names.contains(name));
         let origin = cluster_config::https_origin(name.unwrap_or(&self.names[0]), self.port);
         let path = uri.path_and_query().map(|path| path.as_str());
         format!("{origin}{}", path.filter(|path| path.starts_with('/')).unwrap_or("/"))
@@ -31,7 +31,7 @@ impl Origin {
 }
 
 /// The host name of the request, without the port.
-pub(super) fn asked_name(uri: &Uri, headers: &HeaderMap) -> Option<Domain> {
+pub(super) fn requested_host(uri: &Uri, headers: &HeaderMap) -> Option<Domain> {
     let of_header = || Authority::try_from(headers.get(header::HOST)?.as_bytes()).ok();
     let authority = uri.authority().cloned().or_else(of_header)?;
 
@@ -42,7 +42,7 @@ pub(super) fn asked_name(uri: &Uri, headers: &HeaderMap) -> Option<Domain> {
 pub(super) fn routes(origin: Option<Origin>) -> Router {
     Router::new().fallback(
         async move |method: Method, uri: Uri, headers: HeaderMap| match &origin {
-            Some(origin) => redirect(&method, origin.location(asked_name(&uri, &headers).as_ref(), &uri)),
+            Some(origin) => redirect(&method, origin.location(requested_host(&uri, &headers).as_ref(), &uri)),
             None => (StatusCode::NOT_FOUND, "This server has no pages.\n").into_response(),
         },
     )
@@ -64,12 +64,12 @@ mod tests {
     fn location(host: &str, target: &str, port: u16) -> String {
         let names = ["mail.a.org", "old.a.org"].map(|name| Domain::new(name).unwrap());
         let (uri, headers) = (target.parse().unwrap(), [(header::HOST, host.parse().unwrap())]);
-        let asked = asked_name(&uri, &headers.into_iter().collect());
+        let asked = requested_host(&uri, &headers.into_iter().collect());
         Origin::new(names.into(), port).location(asked.as_ref(), &uri)
     }
 
     #[test]
-    fn i27_every_request_in_clear_leads_to_https_at_a_name_of_the_service() {
+    fn i27_http_redirects_to_https_at_a_service_name() {
         for (host, target, expected) in [
             ("mail.a.org", "/", "https://mail.a.org/"),
             ("OLD.a.org.:80", "/x?y=z", "https://old.a.org/x?y=z"),

@@ -23,21 +23,21 @@ pub(super) struct Reports {
 impl Reports {
     /// Returns the current status of `cluster`, from the reports of its nodes.
     pub(super) async fn status(&self, cluster: &ClusterConfig) -> ClusterStatus {
-        let answers = join_all(cluster.nodes.iter().map(|node| self.answer(node))).await;
-        ClusterStatus::of(answers, cluster.groups)
+        let answers = join_all(cluster.nodes.iter().map(|node| self.node_report(node))).await;
+        ClusterStatus::from_reports(answers, cluster.groups)
     }
 
-    async fn answer(&self, node: &NodeConfig) -> (String, Result<NodeReport, String>) {
-        let answer = timeout(REPORT_WITHIN, Box::pin(self.ask(node))).await;
+    async fn node_report(&self, node: &NodeConfig) -> (String, Result<NodeReport, String>) {
+        let answer = timeout(REPORT_WITHIN, Box::pin(self.fetch_report(node))).await;
         let answer = answer.context("timed out").flatten();
         let silent = |error: anyhow::Error| format!("it does not answer {}: {}", self.local.name, error.root_cause());
         (node.name.to_string(), answer.map_err(silent))
     }
 
-    async fn ask(&self, node: &NodeConfig) -> anyhow::Result<NodeReport> {
+    async fn fetch_report(&self, node: &NodeConfig) -> anyhow::Result<NodeReport> {
         if node.name.as_str() == self.local.name {
             return Ok((self.report)());
         }
-        self.calls.ask(node, &GetNode {}).await
+        self.calls.call(node, &GetNode {}).await
     }
 }

@@ -19,7 +19,7 @@ use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
 use hyper_util::service::TowerToHyperService;
-use net::budget::{Client, Rate};
+use net::budget::{Client, RateLimiter};
 use net::limits::HANDSHAKE_WITHIN;
 use rustls::ServerConfig;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -33,7 +33,7 @@ use super::limits::{
 
 const HTTP_2: &[u8] = b"h2";
 
-const EVERY_ANSWER: [(HeaderName, &str); 4] = [
+const COMMON_RESPONSE_HEADERS: [(HeaderName, &str); 4] = [
     (header::CACHE_CONTROL, "no-store"),
     (
         header::CONTENT_SECURITY_POLICY,
@@ -46,7 +46,7 @@ const EVERY_ANSWER: [(HeaderName, &str); 4] = [
 
 /// The address of the client, as an extension of its requests.
 #[derive(Clone, Copy)]
-pub(super) struct Visitor(pub(super) IpAddr);
+pub(super) struct ClientAddress(pub(super) IpAddr);
 
 /// The HTTP and HTTPS server. Cheap to clone.
 #[derive(Clone)]
@@ -55,7 +55,7 @@ pub struct WebServer {
     secure: Router,
     tls: TlsAcceptor,
     trusted: Arc<Networks>,
-    requests: Arc<Mutex<Rate>>,
+    requests: Arc<Mutex<RateLimiter>>,
 }
 
 impl WebServer {
@@ -63,7 +63,7 @@ impl WebServer {
     pub(super) fn new(plain: Router, secure: Router, mut tls: ServerConfig, trusted: Networks) -> Self {
         tls.alpn_protocols = vec![HTTP_2.to_vec(), b"http/1.1".to_vec()];
         let [plain, secure] = [plain, secure].map(|routes| routes.layer(DefaultBodyLimit::max(WEB_BODY_BYTES_MAX)));
-        let requests = Rate::new(WEB_REQUESTS_AT_ONCE, WEB_REQUESTS_REFILLED_AFTER);
+        let requests = RateLimiter::new(WEB_REQUESTS_AT_ONCE, WEB_REQUESTS_REFILLED_AFTER);
         Self {
             plain,
             secure,
@@ -79,7 +79,9 @@ impl WebServer {
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
         if !is_secure {
-            return self.speak(builder().http1_only(), stream, &self.plain, client).await;
+            return self
+                .serve_http(builder().http1_only(), stream, &self.plain, client)
+                .await;
         }
         let stream = match timeout(HANDSHAKE_WITHIN, Box::pin(self.tls.accept(stream))).await {
             Ok(Ok(stream)) => stream,
@@ -90,17 +92,17 @@ impl WebServer {
             Some(HTTP_2) => builder().http2_only(),
             _ => builder().http1_only(),
         };
-        Box::pin(self.speak(builder, stream, &self.secure, client)).await;
+        Box::pin(self.serve_http(builder, stream, &self.secure, client)).await;
     }
 
-    async fn speak<S>(&self, builder: Builder<TokioExecutor>, stream: S, routes: &Router, address: IpAddr)
+    async fn serve_http<S>(&self, builder: Builder<TokioExecutor>, stream: S, routes: &Router, address: IpAddr)
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
         let client = Client::at(address, &self.trusted);
         let service = service_fn(|mut request: Request<Incoming>| {
-            request.extensions_mut().insert(Visitor(address.to_canonical()));
-            answer(routes.clone(), request, self.admit_request(client))
+            request.extensions_mut().insert(ClientAddress(address.to_canonical()));
+            handle_request(routes.clone(), request, self.admit_request(client))
         });
         let mut connection = pin!(builder.serve_connection(TokioIo::new(stream), service));
         if timeout(WEB_CONNECTION_KEPT, connection.as_mut()).await.is_err() {
@@ -113,7 +115,7 @@ impl WebServer {
     /// Applies the request rate limit. Returns whether the request is admitted.
     fn admit_request(&self, client: Client) -> bool {
         let mut requests = self.requests.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_admitted = requests.wait(client).is_zero();
+        let is_admitted = requests.wait_time(client).is_zero();
         if is_admitted {
             requests.charge(client, 1);
         }
@@ -137,7 +139,7 @@ fn builder() -> Builder<TokioExecutor> {
     builder
 }
 
-async fn answer(routes: Router, request: Request<Incoming>, is_admitted: bool) -> Result<Response, Infallible> {
+async fn handle_request(routes: Router, request: Request<Incoming>, is_admitted: bool) -> Result<Response, Infallible> {
     let mut response = if is_admitted {
         let late = (StatusCode::REQUEST_TIMEOUT, "This took too long. Try again.\n");
         let answered = timeout(WEB_ANSWER_WITHIN, TowerToHyperService::new(routes).call(request)).await;
@@ -146,7 +148,7 @@ async fn answer(routes: Router, request: Request<Incoming>, is_admitted: bool) -
         let text = "Your network has sent too many requests. Try again in a few seconds.\n";
         (StatusCode::TOO_MANY_REQUESTS, text).into_response()
     };
-    let headers = EVERY_ANSWER.map(|(name, value)| (name, HeaderValue::from_static(value)));
+    let headers = COMMON_RESPONSE_HEADERS.map(|(name, value)| (name, HeaderValue::from_static(value)));
     response.headers_mut().extend(headers);
     Ok(response)
 }
@@ -168,7 +170,7 @@ mod tests {
     }
 
     /// Returns what a client reads if it sends this and then waits.
-    async fn heard(server: &WebServer, sent: &str) -> String {
+    async fn response_to(server: &WebServer, sent: &str) -> String {
         let (mut near, far) = tokio::io::duplex(1 << 20);
         near.write_all(sent.as_bytes()).await.unwrap();
         server.serve(far, [192, 0, 2, 1].into(), false).await;
@@ -185,7 +187,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn i16_no_answer_may_be_cached_whatever_its_status() {
+    async fn i16_every_response_forbids_caching() {
         let large = WEB_BODY_BYTES_MAX + 1;
         for (sent, status) in [
             (posting(1, 1), "200"),
@@ -193,23 +195,23 @@ mod tests {
             (posting(2, 1), "408"),
             (posting(large, large), "413"),
         ] {
-            let heard = heard(&server(), &sent).await;
+            let heard = response_to(&server(), &sent).await;
             assert_eq!(&heard[9..12], status);
             assert!(heard.contains("cache-control: no-store\r\n") && heard.contains("default-src 'none'"));
         }
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_stranger_is_bounded_in_time_bytes_and_requests() {
+    async fn unauthenticated_client_is_limited_in_time_bytes_and_requests() {
         let (server, began) = (server(), Instant::now());
-        heard(&server, "GET / HT").await;
+        response_to(&server, "GET / HT").await;
         assert_eq!(began.elapsed(), WEB_HEAD_WITHIN);
         let long = format!(
             "GET / HTTP/1.1\r\nx: {}\r\n\r\n",
             "x".repeat(4 * WEB_HEAD_BYTES_MAX as usize)
         );
-        assert_eq!(&heard(&server, &long).await[9..12], "431");
-        let heard = heard(&server, &posting(0, 0).repeat(WEB_REQUESTS_AT_ONCE as usize + 5)).await;
+        assert_eq!(&response_to(&server, &long).await[9..12], "431");
+        let heard = response_to(&server, &posting(0, 0).repeat(WEB_REQUESTS_AT_ONCE as usize + 5)).await;
         assert_eq!(heard.matches("HTTP/1.1 429").count(), 5);
     }
 }

@@ -15,9 +15,9 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
-use crate::admin_client::shown_at;
+use crate::admin_client::format_admin_address;
+use crate::bootstrap::LostNodeState;
 use crate::command::ca::AuthorityData;
-use crate::found::Lost;
 use crate::limits::CONNECT_WITHIN;
 
 /// In CBOR, the first byte of a string of 16 bytes.
@@ -56,13 +56,13 @@ pub(super) fn ensure_own_shelves(node: &NodeConfig, inventory: &Inventory) -> an
 }
 
 /// Fails if the node authenticates on its admin port. This needs no administrator certificate, which a new machine lacks.
-pub(super) async fn ensure_silent(node: &NodeConfig, id: NodeId, kept: &AuthorityData) -> anyhow::Result<()> {
+pub(super) async fn ensure_not_running(node: &NodeConfig, id: NodeId, ca_data: &AuthorityData) -> anyhow::Result<()> {
     let Some(at) = node.listeners.get(&Listener::Admin) else {
         return Ok(());
     };
     let known = KnownKeys::default();
-    known.set(&kept.inventory.keys);
-    let config = tls::anonymous_client_config(CertificateDer::from_pem_slice(kept.certificate.as_bytes())?, known)?;
+    known.set(&ca_data.inventory.keys);
+    let config = tls::anonymous_client_config(CertificateDer::from_pem_slice(ca_data.certificate.as_bytes())?, known)?;
     let handshake = async {
         let stream = TcpStream::connect((node.host.as_str(), at.port)).await?;
         TlsConnector::from(Arc::new(config))
@@ -76,20 +76,24 @@ pub(super) async fn ensure_silent(node: &NodeConfig, id: NodeId, kept: &Authorit
         !answers,
         "node {name} still answers at {}, and a restored {name} would lock it out. Check the name. If it is right, stop \
          {name} first, or add --accept-risk",
-        shown_at(node),
+        format_admin_address(node),
         name = node.name
     );
     Ok(())
 }
 
 /// Fails if the state directory already has node files. The error names their owner and says what to do.
-pub(super) fn ensure_no_files(config: &ClusterConfig, lost: Lost<'_>, inventory: &Inventory) -> anyhow::Result<()> {
-    let there = lost.in_the_way(config);
-    if there.is_empty() {
+pub(super) fn ensure_no_files(
+    config: &ClusterConfig,
+    lost: LostNodeState<'_>,
+    inventory: &Inventory,
+) -> anyhow::Result<()> {
+    let existing = lost.conflicting_files(config);
+    if existing.is_empty() {
         return Ok(());
     }
     let (name, dir) = (lost.node.name.as_str(), lost.state_dir.display());
-    let files = Vec::from_iter(there.iter().map(|path| path.display().to_string())).join(" ");
+    let files = Vec::from_iter(existing.iter().map(|path| path.display().to_string())).join(" ");
     let delete = format!("delete these files, and repeat this: {files}");
     let chain = CertificateFiles::named(lost.state_dir, "node").read().ok();
     let id = chain.and_then(|(chain, _)| tls::peer_node(&chain).ok());

@@ -9,7 +9,7 @@ use std::str::FromStr;
 
 use crate::limits::PLACE_ADDRESS_BYTES_MAX;
 
-const FORMS: &str =
+const ACCEPTED_FORMS: &str =
     "write a place as /DIRECTORY, USER@HOST:DIRECTORY, ssh://USER@HOST:PORT/DIRECTORY or s3://BUCKET/PREFIX";
 
 /// The location of an archive. It contains no secret, and its text parses back to the same address.
@@ -52,7 +52,7 @@ fn require(holds: bool, rule: &'static str) -> Result<(), InvalidAddress> {
 }
 
 /// Whether a text has only letters, digits, dots, dashes and underscores, and begins with neither dot nor dash.
-pub(super) fn is_word(text: &str) -> bool {
+pub(super) fn is_safe_name(text: &str) -> bool {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
     !text.is_empty() && !text.starts_with(['-', '.']) && text.bytes().all(is_plain)
 }
@@ -73,13 +73,13 @@ impl FromStr for Address {
             return Ok(Self::Dir(Path::new(text).components().collect()));
         }
         match text.split_once("://") {
-            Some((scheme, rest)) if scheme.eq_ignore_ascii_case("ssh") => SshAddress::of_url(rest).map(Self::Ssh),
-            Some((scheme, rest)) if scheme.eq_ignore_ascii_case("s3") => S3Address::of_url(rest).map(Self::S3),
-            Some(_) => Err(InvalidAddress(FORMS)),
+            Some((scheme, rest)) if scheme.eq_ignore_ascii_case("ssh") => SshAddress::from_url(rest).map(Self::Ssh),
+            Some((scheme, rest)) if scheme.eq_ignore_ascii_case("s3") => S3Address::from_url(rest).map(Self::S3),
+            Some(_) => Err(InvalidAddress(ACCEPTED_FORMS)),
             None => {
-                let (login, dir) = split_login(text).ok_or(InvalidAddress(FORMS))?;
+                let (login, dir) = split_login(text).ok_or(InvalidAddress(ACCEPTED_FORMS))?;
                 // These are mistyped URLs, not host names.
-                require(!["s3", "ssh"].contains(&login) && !login.contains('/'), FORMS)?;
+                require(!["s3", "ssh"].contains(&login) && !login.contains('/'), ACCEPTED_FORMS)?;
                 SshAddress::new(login, None, dir).map(Self::Ssh)
             }
         }
@@ -97,8 +97,8 @@ fn split_login(text: &str) -> Option<(&str, &str)> {
 }
 
 impl SshAddress {
-    fn of_url(rest: &str) -> Result<Self, InvalidAddress> {
-        let (authority, path) = rest.split_at(rest.find('/').ok_or(InvalidAddress(FORMS))?);
+    fn from_url(rest: &str) -> Result<Self, InvalidAddress> {
+        let (authority, path) = rest.split_at(rest.find('/').ok_or(InvalidAddress(ACCEPTED_FORMS))?);
         let dir = if path.starts_with("/~/") { &path[1..] } else { path };
         let Some((login, port)) = split_login(authority) else {
             return Self::new(authority, None, dir);
@@ -119,7 +119,7 @@ impl SshAddress {
         let ip = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
         let ip = ip.filter(|ip| ip.parse::<Ipv6Addr>().is_ok());
         require(
-            user.is_none_or(is_word) && (ip.is_some() || is_word(host)),
+            user.is_none_or(is_safe_name) && (ip.is_some() || is_safe_name(host)),
             "user and host may contain only letters, digits, '.', '-' and '_', and must not begin with '.' or '-'",
         )?;
         let dir = dir.strip_prefix("~/").map_or(dir, |dir| dir.trim_start_matches('/'));
@@ -148,7 +148,7 @@ impl SshAddress {
 
     /// The names under which `ssh` looks for the host in `known_hosts`, in its order.
     #[must_use]
-    pub fn known_as(&self) -> Vec<String> {
+    pub fn known_hosts_names(&self) -> Vec<String> {
         let with_port = self.port.filter(|port| *port != 22);
         let with_port = with_port.map(|port| format!("[{}]:{port}", self.host));
         with_port.into_iter().chain([self.host.clone()]).collect()
@@ -156,11 +156,11 @@ impl SshAddress {
 }
 
 impl S3Address {
-    fn of_url(rest: &str) -> Result<Self, InvalidAddress> {
+    fn from_url(rest: &str) -> Result<Self, InvalidAddress> {
         let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
         let prefix = prefix.trim_matches('/');
         require(
-            is_word(bucket) && (prefix.is_empty() || prefix.split('/').all(is_word)),
+            is_safe_name(bucket) && (prefix.is_empty() || prefix.split('/').all(is_safe_name)),
             "a bucket and the parts of a prefix may contain only letters, digits, '.', '-' and '_'; the server is named by --s3-endpoint",
         )?;
         let (bucket, prefix) = (bucket.to_owned(), prefix.to_owned());
@@ -200,7 +200,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_reads_back_from_its_text() {
+    fn address_round_trips_through_text() {
         for (typed, shown) in [
             ("/mnt//my backup/", "/mnt/my backup"),
             ("ann@Vault.example:mail", "ssh://ann@vault.example/~/mail"),
@@ -217,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn what_could_mean_something_else_is_no_address() {
+    fn ambiguous_addresses_are_rejected() {
         let texts = "|backup|./a:b|/a\nb|https://a/b|s3:bucket|ssh:/a/b|vault:|vault:~|vault:a'b|-oX=y:a|-l@vault:a|a b@vault:a|\
             a@b@c:d|a@$(b):c|a@[b]:c|ssh://vault|ssh://a:secret@vault/b|ssh://vault:0/a|ssh://vault:70000/a|s3://|s3://a:9000/b|\
             s3://a/../b|s3://a/b?c";

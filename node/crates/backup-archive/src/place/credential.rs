@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn its_bytes_stay_as_they_are_and_its_secrets_are_not_shown() {
+    fn encoding_is_stable_and_debug_hides_secrets() {
         let credential = Credential {
             ssh_key: Some("key".to_owned()),
             s3_secret: Some("s".to_owned()),

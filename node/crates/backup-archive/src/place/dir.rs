@@ -19,14 +19,14 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use tokio::sync::Semaphore;
 
-use super::pulse::IdleTimer;
-use super::{LABELS, Listing, Place, PlaceError, PlaceErrorKind, Stored, Verb};
+use super::idle_timer::IdleTimer;
+use super::{FileMetadata, LABELS, Listing, Operation, Place, PlaceError, PlaceErrorKind};
 use crate::limits::{
     ARCHIVE_FILE_BYTES_MAX, DIRECTORY_SILENT_MAX, DIRECTORY_STEP_BYTES, PART_KEPT, PLACE_CALLS_AT_ONCE,
 };
 
 /// The name prefix of a file while it is being written.
-const PART: &str = ".part";
+const PARTIAL_FILE_PREFIX: &str = ".part";
 
 /// The directories in use. A new [`Dir`] shares the thread limit with the hung threads of an earlier one.
 static ROOTS: Mutex<BTreeMap<PathBuf, Weak<Root>>> = Mutex::new(BTreeMap::new());
@@ -40,9 +40,9 @@ struct Root {
     path: PathBuf,
     threads: Arc<Semaphore>,
     /// Signals progress when a thread becomes free.
-    turns: IdleTimer,
+    thread_progress: IdleTimer,
     /// Folders whose directory entries are synced.
-    durable: Mutex<BTreeSet<PathBuf>>,
+    synced_folders: Mutex<BTreeSet<PathBuf>>,
 }
 
 impl Dir {
@@ -55,8 +55,8 @@ impl Dir {
             Arc::new(Root {
                 path: path.clone(),
                 threads: Arc::new(Semaphore::new(PLACE_CALLS_AT_ONCE)),
-                turns: IdleTimer::new(),
-                durable: Mutex::default(),
+                thread_progress: IdleTimer::new(),
+                synced_folders: Mutex::default(),
             })
         });
         roots.insert(path, Arc::downgrade(&root));
@@ -65,22 +65,25 @@ impl Dir {
 
     async fn run<T: Send + 'static>(
         &self,
-        (verb, name): (Verb, &str),
+        (verb, name): (Operation, &str),
         work: impl FnOnce(&Root, &Path, &IdleTimer) -> io::Result<T> + Send + 'static,
     ) -> Result<T, PlaceError> {
-        verb.expect_name(name)?;
-        let (root, path, pulse) = (self.0.clone(), self.0.path.join(name), IdleTimer::new());
+        verb.validate_name(name)?;
+        let (root, path, idle_timer) = (self.0.clone(), self.0.path.join(name), IdleTimer::new());
         let done = async {
-            let turn = root.threads.clone().acquire_owned();
-            let turn = root.turns.watch(DIRECTORY_SILENT_MAX, turn).await?;
-            let (path, steps) = (path.clone(), pulse.clone());
+            let permit = root.threads.clone().acquire_owned();
+            let permit = root
+                .thread_progress
+                .run_with_timeout(DIRECTORY_SILENT_MAX, permit)
+                .await?;
+            let (path, steps) = (path.clone(), idle_timer.clone());
             let thread = tokio::task::spawn_blocking(move || {
                 let done = work(&root, &path, &steps);
-                root.turns.beat();
-                drop(turn);
+                root.thread_progress.record_progress();
+                drop(permit);
                 done
             });
-            let done = pulse.watch(DIRECTORY_SILENT_MAX, thread).await?;
+            let done = idle_timer.run_with_timeout(DIRECTORY_SILENT_MAX, thread).await?;
             Some(done.unwrap_or_else(|error| Err(error.into())))
         };
         let done = done.await;
@@ -93,32 +96,32 @@ impl Dir {
                 ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => PlaceErrorKind::Denied,
                 _ => PlaceErrorKind::Other,
             };
-            kind.because(format!("{verb} {}: {error}", path.display()))
+            kind.with_cause(format!("{verb} {}: {error}", path.display()))
         })
     }
 }
 
 impl Root {
-    fn durable(&self) -> MutexGuard<'_, BTreeSet<PathBuf>> {
-        self.durable.lock().unwrap_or_else(PoisonError::into_inner)
+    fn synced_folders(&self) -> MutexGuard<'_, BTreeSet<PathBuf>> {
+        self.synced_folders.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Creates a folder and its parents. Always syncs them, since another writer may have created one and not synced it yet.
     fn make_folder(&self, folder: &Path, like: &Metadata) -> io::Result<()> {
-        let is_known = self.durable().contains(folder);
-        if folder == self.path || is_known && folder.exists() {
+        let is_synced = self.synced_folders().contains(folder);
+        if folder == self.path || is_synced && folder.exists() {
             return Ok(());
         }
-        let above = folder.parent().unwrap_or(&self.path);
-        self.make_folder(above, like)?;
+        let parent_folder = folder.parent().unwrap_or(&self.path);
+        self.make_folder(parent_folder, like)?;
         match DirBuilder::new().mode(0o700).create(folder) {
             // The node's systemd unit forbids setting the setgid bit, so `copy_owner_and_mode` sets the group instead.
-            Ok(()) => adopt(&File::open(folder)?, like, 0o1777),
+            Ok(()) => copy_owner_and_mode(&File::open(folder)?, like, 0o1777),
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             Err(error) => return Err(error),
         }
-        File::open(above)?.sync_all()?;
-        self.durable().insert(folder.to_owned());
+        File::open(parent_folder)?.sync_all()?;
+        self.synced_folders().insert(folder.to_owned());
         Ok(())
     }
 
@@ -126,7 +129,7 @@ impl Root {
     fn walk(
         &self,
         folder: &Path,
-        pulse: &IdleTimer,
+        idle_timer: &IdleTimer,
         mut visit: impl FnMut(&DirEntry, String) -> io::Result<()>,
     ) -> io::Result<()> {
         let entries = match fs::read_dir(folder) {
@@ -137,7 +140,7 @@ impl Root {
             let entry = entry?;
             match visit(&entry, entry.file_name().to_string_lossy().into_owned()) {
                 Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
-                _ => pulse.beat(),
+                _ => idle_timer.record_progress(),
             }
         }
         Ok(())
@@ -146,7 +149,7 @@ impl Root {
 
 /// Gives a new file the owner and group of `like`, and its mode masked by `bits`. Only root may change the owner, and some file
 /// systems have no owners. In those cases the writer remains the owner.
-fn adopt(file: &File, like: &Metadata, bits: u32) {
+fn copy_owner_and_mode(file: &File, like: &Metadata, bits: u32) {
     let _ = fchown(file, Some(like.uid()), Some(like.gid())).or_else(|_| fchown(file, None, Some(like.gid())));
     let _ = file.set_permissions(Permissions::from_mode(like.mode() & bits));
 }
@@ -155,19 +158,21 @@ fn adopt(file: &File, like: &Metadata, bits: u32) {
 impl Place for Dir {
     async fn create(&self, name: &str, bytes: Bytes) -> Result<(), PlaceError> {
         let is_label = LABELS.contains(&name);
-        self.run((Verb::Write, name), move |root, path, pulse| {
+        self.run((Operation::Write, name), move |root, path, idle_timer| {
             let mut labels = LABELS.iter().map(|label| root.path.join(label).try_exists());
             if !is_label && labels.find(|found| !matches!(found, Ok(false))).transpose()?.is_none() {
                 return Err(io::Error::other("the archive is not there: is its disk mounted?"));
             }
             let (folder, like) = (path.parent().unwrap_or(&root.path), fs::metadata(&root.path)?);
             root.make_folder(folder, &like)?;
-            let mut file = tempfile::Builder::new().prefix(PART).tempfile_in(folder)?;
-            adopt(file.as_file(), &like, 0o644);
+            let mut file = tempfile::Builder::new()
+                .prefix(PARTIAL_FILE_PREFIX)
+                .tempfile_in(folder)?;
+            copy_owner_and_mode(file.as_file(), &like, 0o644);
             for step in bytes.chunks(DIRECTORY_STEP_BYTES) {
                 // The error of the temporary file itself would repeat the path.
                 file.as_file_mut().write_all(step)?;
-                pulse.beat();
+                idle_timer.record_progress();
             }
             file.as_file().sync_all()?;
             let named = file.persist_noclobber(path).map(drop).map_err(|failed| failed.error);
@@ -179,7 +184,7 @@ impl Place for Dir {
     }
 
     async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, PlaceError> {
-        self.run((Verb::Read, name), move |_, path, pulse| {
+        self.run((Operation::Read, name), move |_, path, idle_timer| {
             let mut file = File::open(path)?;
             let Range { start, end } = range.unwrap_or(0..u64::MAX);
             let len = end.min(file.metadata()?.len()).saturating_sub(start);
@@ -188,7 +193,7 @@ impl Place for Dir {
             file.seek(SeekFrom::Start(start))?;
             let mut rest = file.take(len);
             while (&mut rest).take(DIRECTORY_STEP_BYTES as u64).read_to_end(&mut bytes)? > 0 {
-                pulse.beat();
+                idle_timer.record_progress();
             }
             Ok(bytes.into())
         })
@@ -196,12 +201,12 @@ impl Place for Dir {
     }
 
     async fn list(&self, folder: &str) -> Result<Listing, PlaceError> {
-        self.run((Verb::List, folder), |root, path, pulse| {
+        self.run((Operation::List, folder), |root, path, idle_timer| {
             let mut listing = Listing::default();
-            root.walk(path, pulse, |entry, name| {
+            root.walk(path, idle_timer, |entry, name| {
                 let found = entry.metadata()?;
                 let written = found.modified()?.duration_since(UNIX_EPOCH).unwrap_or_default();
-                let file = Stored {
+                let file = FileMetadata {
                     bytes: found.len(),
                     written_ms: u64::try_from(written.as_millis()).unwrap_or(u64::MAX),
                 };
@@ -214,13 +219,16 @@ impl Place for Dir {
     }
 
     async fn delete(&self, name: &str) -> Result<(), PlaceError> {
-        self.run((Verb::Delete, name), |_, path, _| fs::remove_file(path)).await
+        self.run((Operation::Delete, name), |_, path, _| fs::remove_file(path))
+            .await
     }
 
     async fn sweep(&self, folder: &str) -> Result<(), PlaceError> {
-        self.run((Verb::Sweep, folder), |root, path, pulse| {
-            root.walk(path, pulse, |entry, name| {
-                if name.starts_with(PART) && entry.metadata()?.modified()?.elapsed().is_ok_and(|age| age > PART_KEPT) {
+        self.run((Operation::Sweep, folder), |root, path, idle_timer| {
+            root.walk(path, idle_timer, |entry, name| {
+                if name.starts_with(PARTIAL_FILE_PREFIX)
+                    && entry.metadata()?.modified()?.elapsed().is_ok_and(|age| age > PART_KEPT)
+                {
                     fs::remove_file(entry.path())?;
                 }
                 Ok(())

@@ -5,7 +5,7 @@
 mod address;
 mod credential;
 mod dir;
-mod pulse;
+mod idle_timer;
 mod s3;
 mod ssh;
 #[cfg(test)]
@@ -78,7 +78,7 @@ pub trait Place: Send + Sync + 'static {
 
 /// An operation of [`Place`], for error messages.
 #[derive(Clone, Copy, Debug)]
-enum Verb {
+enum Operation {
     Write,
     Read,
     List,
@@ -86,20 +86,20 @@ enum Verb {
     Sweep,
 }
 
-impl Verb {
+impl Operation {
     /// Rejects an invalid name. Every place calls this first, so no name can escape from a place.
-    fn expect_name(self, name: &str) -> Result<(), PlaceError> {
+    fn validate_name(self, name: &str) -> Result<(), PlaceError> {
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-".contains(&byte);
         let is_part = |part: &str| !part.is_empty() && !part.starts_with('.') && part.bytes().all(is_plain);
         let is_top = name.is_empty() && matches!(self, Self::List | Self::Sweep);
         match is_top || name.len() <= PLACE_NAME_BYTES_MAX && name.split('/').all(is_part) {
             true => Ok(()),
-            false => Err(PlaceErrorKind::Other.because(format!("{self}: invalid archive file name: {name:?}"))),
+            false => Err(PlaceErrorKind::Other.with_cause(format!("{self}: invalid archive file name: {name:?}"))),
         }
     }
 }
 
-impl fmt::Display for Verb {
+impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Write => "write",
@@ -115,14 +115,14 @@ impl fmt::Display for Verb {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Listing {
     /// The last part of each name, and the file's metadata.
-    pub files: Vec<(String, Stored)>,
+    pub files: Vec<(String, FileMetadata)>,
     /// The last part of each name.
     pub folders: Vec<String>,
 }
 
 /// The metadata of a stored file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Stored {
+pub struct FileMetadata {
     /// Its length in bytes.
     pub bytes: u64,
     /// When it was written, in milliseconds since 1970 by the clock of the place. A writer cannot choose this time.
@@ -131,7 +131,7 @@ pub struct Stored {
 
 impl Listing {
     /// Adds a file, or a folder if `file` is `None`. Skips hidden names.
-    fn add(&mut self, name: String, file: Option<Stored>) -> Result<(), &'static str> {
+    fn add(&mut self, name: String, file: Option<FileMetadata>) -> Result<(), &'static str> {
         match file {
             _ if self.files.len() + self.folders.len() >= LISTED_MAX => return Err("the folder has too many files"),
             _ if name.starts_with('.') => {}
@@ -170,7 +170,7 @@ pub enum PlaceErrorKind {
 impl PlaceErrorKind {
     /// Creates an error of this kind. The text may come from another machine, so it is escaped into one line that is safe for
     /// terminals and logs.
-    fn because(self, cause: impl AsRef<str>) -> PlaceError {
+    fn with_cause(self, cause: impl AsRef<str>) -> PlaceError {
         let lines = cause.as_ref().lines().map(str::trim).filter(|line| !line.is_empty());
         let mut text = String::new();
         for letter in lines.collect::<Vec<_>>().join("; ").chars() {

@@ -10,14 +10,14 @@ const END: u64 = 36;
 const STRIDE: usize = 29;
 
 #[derive(Clone, Copy, Debug)]
-enum Harm {
+enum Damage {
     Missing,
     Cut(usize),
     Flipped(usize),
 }
 
 /// Three bases that share packs, with the log between and after them.
-async fn filled() -> (Rig, Arc<Memory>) {
+async fn populated_archive() -> (Rig, Arc<Memory>) {
     let (rig, place) = Rig::in_memory().await;
     for (at, log) in [(10, [15, 20]), (20, [25, 30]), (30, [33, END])] {
         let (base, _) = rig.fill(Rig::start(at), &state_at(at)).await;
@@ -37,21 +37,21 @@ fn state_at(at: u64) -> State {
 }
 
 /// Every kind of damage to every file, at every `stride`th byte and the last one.
-fn cases(files: &Files, stride: usize) -> Vec<(String, Harm)> {
+fn cases(files: &Files, stride: usize) -> Vec<(String, Damage)> {
     let of_file = |(name, bytes): (&String, &Bytes)| {
         let places = (0..bytes.len()).step_by(stride).chain([bytes.len() - 1]);
-        let harms = places.flat_map(|at| [Harm::Cut(at), Harm::Flipped(at)]);
-        Vec::from_iter(harms.chain([Harm::Missing]).map(|harm| (name.clone(), harm)))
+        let harms = places.flat_map(|at| [Damage::Cut(at), Damage::Flipped(at)]);
+        Vec::from_iter(harms.chain([Damage::Missing]).map(|harm| (name.clone(), harm)))
     };
     files.iter().flat_map(of_file).collect()
 }
 
-fn apply(place: &Memory, whole: &Files, (name, harm): &(String, Harm)) {
+fn apply(place: &Memory, whole: &Files, (name, harm): &(String, Damage)) {
     place.files().clone_from(whole);
     match *harm {
-        Harm::Missing => drop(place.files().remove(name)),
-        Harm::Cut(len) => place.files().get_mut(name).unwrap().truncate(len),
-        Harm::Flipped(at) => place.flip(name, at),
+        Damage::Missing => drop(place.files().remove(name)),
+        Damage::Cut(len) => place.files().get_mut(name).unwrap().truncate(len),
+        Damage::Flipped(at) => place.flip(name, at),
     }
 }
 
@@ -91,8 +91,8 @@ async fn restore(rig: &Rig, end: u64, state_at: impl Fn(u64) -> State) -> bool {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_check_finds_each_harm_and_a_restore_is_whole_or_says_so() {
-    let (rig, place) = filled().await;
+async fn check_finds_all_damage_and_restore_is_complete_or_reports_loss() {
+    let (rig, place) = populated_archive().await;
     let whole = place.files().clone();
     let (cases, mut restored) = (cases(&whole, STRIDE), 0);
     for case in &cases {
@@ -101,7 +101,7 @@ async fn a_check_finds_each_harm_and_a_restore_is_whole_or_says_so() {
         let found = crate::check(&archive, None, &|_| ()).await.unwrap();
         let is_named = found.faults.iter().any(|fault| fault.file == case.0);
         assert!(
-            is_named || matches!(case.1, Harm::Missing) && !found.faults.is_empty(),
+            is_named || matches!(case.1, Damage::Missing) && !found.faults.is_empty(),
             "{case:?}"
         );
         restored += usize::from(restore(&rig, END, state_at).await);
@@ -110,8 +110,8 @@ async fn a_check_finds_each_harm_and_a_restore_is_whole_or_says_so() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn after_each_harm_the_stated_number_of_runs_makes_the_latest_state_whole() {
-    let (rig, place) = filled().await;
+async fn latest_state_is_repaired_within_the_documented_number_of_runs() {
+    let (rig, place) = populated_archive().await;
     let whole = place.files().clone();
     for case in &cases(&whole, 20 * STRIDE) {
         apply(&place, &whole, case);
@@ -123,6 +123,6 @@ async fn after_each_harm_the_stated_number_of_runs_makes_the_latest_state_whole(
         assert!(restore(&rig, last, |_| state_at(END)).await, "{case:?}");
         // No file can be replaced, so a bad label has to be reported.
         let is_label = crate::place::LABELS.contains(&case.0.as_str());
-        assert_eq!(rig.writer.read_back(GROUP, position(last)).await.is_err(), is_label);
+        assert_eq!(rig.writer.verify_base(GROUP, position(last)).await.is_err(), is_label);
     }
 }

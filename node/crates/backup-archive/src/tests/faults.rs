@@ -11,7 +11,7 @@ use crate::place::LABELS;
 use crate::{Flaw, SealingKey, segment};
 
 /// Two bases, each with a pack of its own, and the log around the second.
-async fn filled() -> Rig {
+async fn populated_archive() -> Rig {
     let rig = Rig::new().await;
     rig.base(10, &State::of(1..=10)).await;
     for after in [10, 15, 20, 25] {
@@ -41,10 +41,10 @@ fn leaf(file: &Path) -> &str {
 }
 
 #[tokio::test]
-async fn a_check_names_each_damaged_or_cut_file() {
+async fn check_reports_each_damaged_or_truncated_file() {
     for folder in ["bases", "log", "packs"] {
         for (spoil, words) in [(damage as fn(&Path), "is damaged"), (cut, "is cut off after 99 bytes")] {
-            let rig = filled().await;
+            let rig = populated_archive().await;
             let file = rig.files(folder).remove(1);
             spoil(&file);
             assert_eq!(
@@ -56,8 +56,8 @@ async fn a_check_names_each_damaged_or_cut_file() {
 }
 
 #[tokio::test]
-async fn a_check_names_what_is_missing() {
-    let rig = filled().await;
+async fn check_reports_missing_files() {
+    let rig = populated_archive().await;
     let pack = rig.files("packs").remove(1);
     remove(&pack);
     remove(&rig.files("log")[1]);
@@ -72,8 +72,8 @@ async fn a_check_names_what_is_missing() {
 }
 
 #[tokio::test]
-async fn a_gap_that_the_cluster_left_is_shown_and_is_no_fault() {
-    let rig = filled().await;
+async fn gap_caused_by_the_cluster_is_reported_but_is_not_a_fault() {
+    let rig = populated_archive().await;
     let mut start = Rig::start(40);
     start.ends_gap = true;
     rig.fill(start, &State::of([1])).await.0.finish().await.unwrap();
@@ -86,8 +86,8 @@ async fn a_gap_that_the_cluster_left_is_shown_and_is_no_fault() {
 }
 
 #[tokio::test]
-async fn a_reader_goes_around_a_base_that_is_not_complete_and_the_next_base_mends_it() {
-    let rig = filled().await;
+async fn reader_skips_an_incomplete_base_and_the_next_base_repairs_it() {
+    let rig = populated_archive().await;
     cut(&rig.files("packs")[1]);
     assert_eq!(rig.read(30).await, Ok((10, State::of(1..=10))));
     rig.base(25, &State::of(1..=25)).await;
@@ -95,7 +95,7 @@ async fn a_reader_goes_around_a_base_that_is_not_complete_and_the_next_base_mend
 }
 
 #[tokio::test]
-async fn a_lost_pack_of_bodies_that_the_later_bases_share_costs_no_other_mail() {
+async fn losing_a_shared_pack_of_bodies_does_not_affect_other_mail() {
     let rig = Rig::new().await;
     let mut state = State::default();
     // This base is complete, and no log continues from it.
@@ -111,12 +111,12 @@ async fn a_lost_pack_of_bodies_that_the_later_bases_share_costs_no_other_mail() 
     }
     remove(&large);
     assert_eq!(rig.read(30).await, Ok((20, State::of(2..=20))));
-    assert_eq!(rig.reader.route(GROUP, 30).await.unwrap().1.lacking(), 1);
+    assert_eq!(rig.reader.route(GROUP, 30).await.unwrap().1.missing_piece_count(), 1);
 }
 
 #[tokio::test]
-async fn either_copy_of_the_label_is_enough_to_go_on_and_a_missing_one_comes_back() {
-    let rig = filled().await;
+async fn either_label_copy_suffices_and_a_missing_copy_is_rewritten() {
+    let rig = populated_archive().await;
     let (place, first) = (Arc::new(Dir::new(rig.dir.path().to_owned())), LABELS[0]);
     for (spoil, faults) in [(damage as fn(&Path), 1), (remove, 0)] {
         spoil(&rig.dir.path().join(first));
@@ -127,7 +127,7 @@ async fn either_copy_of_the_label_is_enough_to_go_on_and_a_missing_one_comes_bac
 
 #[tokio::test]
 async fn a_reader_never_returns_changed_bytes() {
-    let rig = filled().await;
+    let rig = populated_archive().await;
     let pack = rig.files("packs").remove(0);
     let mut bytes = fs::read(&pack).unwrap();
     let middle = bytes.len() / 2;
@@ -138,7 +138,7 @@ async fn a_reader_never_returns_changed_bytes() {
 }
 
 #[tokio::test]
-async fn whoever_has_only_the_place_and_the_public_key_forges_nothing() {
+async fn files_cannot_be_forged_with_only_the_public_key() {
     let rig = Rig::new().await;
     rig.base(1, &State::of([1])).await;
     let name = rig.log(1, 2).await;
@@ -147,8 +147,11 @@ async fn whoever_has_only_the_place_and_the_public_key_forges_nothing() {
     let write = |file: &str, bytes: Bytes| fs::write(rig.dir.path().join(file), bytes).unwrap();
 
     let file = name.file(GROUP);
-    write(&file, segment::make(&file, &[], &forger).unwrap());
-    assert_eq!(rig.reader.segment(GROUP, name).await, Err(Flaw::Forged.of(&file)));
+    write(&file, segment::encode(&file, &[], &forger).unwrap());
+    assert_eq!(
+        rig.reader.segment(GROUP, name).await,
+        Err(Flaw::Forged.into_error(&file))
+    );
 
     let (mut packer, file) = (Packer::default(), PackName::new(9).file(GROUP));
     packer
@@ -161,7 +164,7 @@ async fn whoever_has_only_the_place_and_the_public_key_forges_nothing() {
     let (front, _) = Front::read_whole(rig.archive.place(), &file).await.unwrap();
     write(
         &file,
-        frame::make(&file, &front.head::<Head>().unwrap(), &[], Some(&forger)).unwrap(),
+        frame::encode(&file, &front.head::<Head>().unwrap(), &[], Some(&forger)).unwrap(),
     );
-    assert_eq!(rig.read(1).await, Err(Flaw::Forged.of(&file)));
+    assert_eq!(rig.read(1).await, Err(Flaw::Forged.into_error(&file)));
 }

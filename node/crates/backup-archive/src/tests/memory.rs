@@ -7,7 +7,7 @@ use std::sync::{Mutex, MutexGuard};
 use async_trait::async_trait;
 use bytes::Bytes;
 
-use crate::place::{Listing, Place, PlaceError, PlaceErrorKind, Stored};
+use crate::place::{FileMetadata, Listing, Place, PlaceError, PlaceErrorKind};
 
 pub(super) type Files = BTreeMap<String, Bytes>;
 
@@ -75,7 +75,9 @@ impl Place for Memory {
             let (bytes, written_ms) = (bytes.len() as u64, 0);
             match rest.split_once('/') {
                 Some((folder, _)) => listing.folders.push(folder.to_owned()),
-                None => listing.files.push((rest.to_owned(), Stored { bytes, written_ms })),
+                None => listing
+                    .files
+                    .push((rest.to_owned(), FileMetadata { bytes, written_ms })),
             }
         }
         listing.folders.dedup();

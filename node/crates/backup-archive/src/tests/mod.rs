@@ -86,7 +86,7 @@ impl Rig {
 
     async fn at(place: Arc<dyn Place>, dir: TempDir) -> Self {
         // The key decides where rows are cut.
-        let key = BackupKey::of_test(1);
+        let key = BackupKey::for_test(1);
         let sealing = key.sealing_key().unwrap();
         let label = Label {
             cluster: ClusterId([1; 16]),
@@ -108,7 +108,7 @@ impl Rig {
         BaseStart {
             group: GROUP,
             position: position(at),
-            level: LevelMark::of(Level::KNOWN),
+            level: LevelMark::of(Level::MAX_SUPPORTED),
             groups: vec![GROUP],
             ends_gap: false,
         }

@@ -3,10 +3,10 @@
 use super::*;
 use crate::names::PackName;
 use crate::pack::Packer;
-use crate::{Pruned, frame, prune};
+use crate::{PruneReport, frame, prune};
 
 /// Bases at 100, 200 and 300. Between them fifty blobs are deleted, and a hundred are added.
-async fn filled() -> (Rig, [State; 3]) {
+async fn populated_archive() -> (Rig, [State; 3]) {
     let rig = Rig::new().await;
     let states = [0, 1, 2].map(|number| State::of(50 * number + 1..=100 * (number + 1)));
     for (at, state) in [100, 200, 300].into_iter().zip(&states) {
@@ -17,9 +17,9 @@ async fn filled() -> (Rig, [State; 3]) {
 }
 
 #[tokio::test]
-async fn every_kept_moment_stays_and_deleted_mail_goes() {
-    let (rig, [_, second, third]) = filled().await;
-    assert_eq!(prune(&rig.archive, GROUP, 199, false).await, Ok(Pruned::default()));
+async fn prune_keeps_retained_states_and_removes_deleted_mail() {
+    let (rig, [_, second, third]) = populated_archive().await;
+    assert_eq!(prune(&rig.archive, GROUP, 199, false).await, Ok(PruneReport::default()));
     let before = rig.archive.usage(GROUP).await.unwrap();
     let trial = prune(&rig.archive, GROUP, 250, true).await.unwrap();
     assert_eq!(rig.archive.usage(GROUP).await, Ok(before));
@@ -27,7 +27,7 @@ async fn every_kept_moment_stays_and_deleted_mail_goes() {
     assert_eq!((trial.bases, trial.segments, trial.packs), (1, 1, 1));
     assert!(rig.archive.usage(GROUP).await.unwrap().base_bytes + 50_000 < before.base_bytes);
     assert_eq!(rig.read(250).await, Ok((200, second)));
-    assert_eq!(prune(&rig.archive, GROUP, 250, false).await, Ok(Pruned::default()));
+    assert_eq!(prune(&rig.archive, GROUP, 250, false).await, Ok(PruneReport::default()));
 
     prune(&rig.archive, GROUP, u64::MAX, false).await.unwrap();
     assert_eq!(rig.read(400).await, Ok((300, third)));
@@ -35,8 +35,8 @@ async fn every_kept_moment_stays_and_deleted_mail_goes() {
 }
 
 #[tokio::test]
-async fn a_base_that_is_not_complete_takes_the_place_of_no_other() {
-    let (rig, [_, second, _]) = filled().await;
+async fn incomplete_base_does_not_supersede_older_bases() {
+    let (rig, [_, second, _]) = populated_archive().await;
     fs::remove_file(&rig.files("packs")[2]).unwrap();
     assert!(prune(&rig.archive, GROUP, u64::MAX, false).await.is_err());
     fs::remove_file(&rig.files("bases")[2]).unwrap();
@@ -45,8 +45,8 @@ async fn a_base_that_is_not_complete_takes_the_place_of_no_other() {
 }
 
 #[tokio::test]
-async fn a_base_that_lacks_only_a_body_does_not_either() {
-    let (rig, [_, _, mut state]) = filled().await;
+async fn base_missing_one_body_does_not_supersede_older_bases() {
+    let (rig, [_, _, mut state]) = populated_archive().await;
     let third = state.clone();
     state.blobs.insert(LogIndex(399), noise(0, crate::limits::PACK_BYTES));
     rig.base(400, &state).await;
@@ -60,8 +60,8 @@ async fn a_base_that_lacks_only_a_body_does_not_either() {
 }
 
 #[tokio::test]
-async fn a_base_in_the_making_survives_a_prune() {
-    let (rig, [first, _, mut state]) = filled().await;
+async fn unfinished_base_survives_a_prune() {
+    let (rig, [first, _, mut state]) = populated_archive().await;
     // A blob that only the first base has is stored again. Large blobs fill packs that no base names yet.
     state.blobs.insert(LogIndex(390), first.blobs[&LogIndex(1)].clone());
     let large = (391..=392).map(|index| (LogIndex(index), noise(index, crate::limits::PACK_BYTES)));
@@ -73,8 +73,8 @@ async fn a_base_in_the_making_survives_a_prune() {
 }
 
 #[tokio::test]
-async fn whoever_can_only_add_files_gets_nothing_deleted() {
-    let (rig, [_, second, _]) = filled().await;
+async fn forged_files_cannot_make_prune_delete_needed_data() {
+    let (rig, [_, second, _]) = populated_archive().await;
     // An empty base that claims to be old, and a pack that claims to hold a needed body.
     let mut start = Rig::start(900);
     start.position.time_ms = 240;
@@ -94,7 +94,7 @@ async fn whoever_can_only_add_files_gets_nothing_deleted() {
 }
 
 #[tokio::test]
-async fn mail_that_stays_is_not_copied_with_each_deletion() {
+async fn retained_mail_is_not_copied_again_by_every_prune() {
     let rig = Rig::new().await;
     for day in 1..=4 {
         rig.base(100 * day, &State::of(day..=100)).await;
@@ -114,8 +114,8 @@ async fn mail_that_stays_is_not_copied_with_each_deletion() {
 }
 
 #[tokio::test]
-async fn a_reader_follows_pieces_that_move_and_takes_none_for_lost_that_goes() {
-    let (rig, [_, _, third]) = filled().await;
+async fn reader_follows_moved_pieces_and_never_counts_vanished_ones_as_lost() {
+    let (rig, [_, _, third]) = populated_archive().await;
     let (_, base) = rig.reader.route(GROUP, 300).await.unwrap();
     assert_ne!(prune(&rig.archive, GROUP, u64::MAX, false).await.unwrap().packs, 0);
     let index = LogIndex(150);

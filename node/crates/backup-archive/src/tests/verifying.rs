@@ -20,7 +20,7 @@ fn flip_middle(place: &Memory, name: &str) {
 }
 
 #[tokio::test]
-async fn each_run_reads_a_share_and_the_stated_number_reads_each_pack_once() {
+async fn each_run_verifies_a_subset_and_a_full_rotation_covers_each_pack_once() {
     let (rig, place) = Rig::in_memory().await;
     first_base(&rig, 1, &State::of([1])).await;
     for at in 2..=40 {
@@ -54,7 +54,7 @@ async fn a_small_group_is_repaired_by_the_next_run_and_only_once() {
 }
 
 #[tokio::test]
-async fn the_pack_of_an_interrupted_base_counts_only_once_it_is_verified() {
+async fn pack_of_an_interrupted_base_is_verified_before_reuse() {
     let (rig, place) = Rig::in_memory().await;
     first_base(&rig, 1, &State::of([1])).await;
     let before = place.files().clone();
@@ -70,7 +70,7 @@ async fn the_pack_of_an_interrupted_base_counts_only_once_it_is_verified() {
 }
 
 #[tokio::test]
-async fn a_reader_takes_an_older_copy_of_a_piece_that_is_damaged_or_gone() {
+async fn reader_falls_back_to_an_older_copy_of_a_damaged_or_missing_piece() {
     let ((rig, place), state) = (Rig::in_memory().await, State::of(1..=10));
     first_base(&rig, 10, &state).await;
     let older = place.files().clone();
@@ -88,11 +88,11 @@ async fn a_reader_takes_an_older_copy_of_a_piece_that_is_damaged_or_gone() {
     assert_eq!(base.blobs(&[LogIndex(1)]).await, Ok(vec![Some(noise(1, 1_000))]));
     place.files().insert(later.clone(), gone);
     flip_middle(&place, &older);
-    assert_eq!(rig.read(11).await, Err(Flaw::Damaged.of(&later)));
+    assert_eq!(rig.read(11).await, Err(Flaw::Damaged.into_error(&later)));
 }
 
 #[tokio::test]
-async fn a_file_that_has_the_name_already_counts_only_if_it_is_whole_and_the_same() {
+async fn existing_file_is_accepted_only_if_intact_and_identical() {
     let ((rig, place), state) = (Rig::in_memory().await, State::of(1..=3));
     first_base(&rig, 3, &state).await;
     let name = rig.log(3, 4).await;
@@ -104,14 +104,14 @@ async fn a_file_that_has_the_name_already_counts_only_if_it_is_whole_and_the_sam
 
     place.files().get_mut(&base).unwrap().truncate(50);
     flip_last(&place, &segment);
-    assert_eq!(again(&state).await, Err(Flaw::CutOff(50).of(&base)));
+    assert_eq!(again(&state).await, Err(Flaw::CutOff(50).into_error(&base)));
     assert_eq!(
-        rig.writer.read_back(GROUP, position(3)).await,
-        Err(Flaw::CutOff(50).of(&base))
+        rig.writer.verify_base(GROUP, position(3)).await,
+        Err(Flaw::CutOff(50).into_error(&base))
     );
     assert_eq!(
         rig.writer.segment(GROUP, name, Vec::new()).await,
-        Err(Flaw::Damaged.of(&segment))
+        Err(Flaw::Damaged.into_error(&segment))
     );
 }
 
@@ -121,16 +121,16 @@ async fn a_body_that_no_replica_had_is_a_fault_until_a_base_has_it() {
     let (mut base, _) = rig.fill(Rig::start(2), &State::of([1])).await;
     base.add_blobs(vec![(LogIndex(2), None)]).await.unwrap();
     base.finish().await.unwrap();
-    assert_eq!(rig.writer.read_back(GROUP, position(2)).await, Ok(1));
+    assert_eq!(rig.writer.verify_base(GROUP, position(2)).await, Ok(1));
     assert_eq!(
         rig.faults().await,
-        [Flaw::LacksBodies(1).of("groups/0/bases/1.1.2-2").to_string()]
+        [Flaw::LacksBodies(1).into_error("groups/0/bases/1.1.2-2").to_string()]
     );
     rig.log(2, 3).await;
     let next = rig.writer.base(Rig::start(3), &|| ()).await.unwrap();
     assert!(next.was_lost(LogIndex(2)) && !next.was_lost(LogIndex(1)));
     rig.run(3, &State::of([1, 2])).await.unwrap();
-    assert_eq!(rig.writer.read_back(GROUP, position(3)).await, Ok(0));
+    assert_eq!(rig.writer.verify_base(GROUP, position(3)).await, Ok(0));
     assert_eq!(rig.faults().await, [""; 0]);
 }
 
@@ -148,7 +148,7 @@ async fn a_damaged_pack_keeps_the_last_copy_of_a_body_that_no_replica_has() {
         let record = |index: LogIndex| (index, (index.0 != 1).then(|| state.blobs[&index].clone()));
         base.add_blobs(lacking.into_iter().map(record).collect()).await.unwrap();
         base.finish().await.unwrap();
-        lost_blobs.push(rig.writer.read_back(GROUP, position(at)).await.unwrap());
+        lost_blobs.push(rig.writer.verify_base(GROUP, position(at)).await.unwrap());
     }
     assert!(
         lost_blobs.is_sorted() && lost_blobs.ends_with(&[1, 1]),
@@ -178,12 +178,15 @@ async fn segments_that_overlap_need_one_receipt_and_may_be_pruned_without_it() {
 }
 
 #[tokio::test]
-async fn a_stalled_log_ends_early_until_it_goes_on() {
+async fn stalled_log_is_reported_until_archiving_resumes() {
     let (rig, _) = Rig::in_memory().await;
     first_base(&rig, 1, &State::of([1])).await;
     rig.log(1, 5).await;
-    rig.writer.note_stall(GROUP, position(5)).await.unwrap();
-    assert_eq!(rig.faults().await, [Flaw::EndsEarly(5).of("groups/0/log").to_string()]);
+    rig.writer.record_stall(GROUP, position(5)).await.unwrap();
+    assert_eq!(
+        rig.faults().await,
+        [Flaw::EndsEarly(5).into_error("groups/0/log").to_string()]
+    );
     rig.log(5, 6).await;
     assert_eq!(rig.faults().await, [""; 0]);
 }
@@ -200,7 +203,7 @@ async fn a_damaged_base_after_a_gap_is_not_replaced_silently_by_an_older_one() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_run_adds_lost_receipts_and_those_of_pruned_files_go_or_are_ignored() {
+async fn lost_receipts_are_rewritten_and_obsolete_ones_deleted_or_ignored() {
     let (rig, place) = Rig::in_memory().await;
     first_base(&rig, 1, &State::of([1])).await;
     rig.run(2, &State::of([2])).await.unwrap();

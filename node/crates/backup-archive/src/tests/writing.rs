@@ -4,7 +4,7 @@ use super::*;
 use crate::limits::PACK_BYTES;
 
 #[tokio::test]
-async fn a_base_and_the_log_come_back_and_the_place_sees_none_of_it() {
+async fn base_and_log_round_trip_and_are_stored_encrypted() {
     let (rig, mut state) = (Rig::new().await, State::of(1..=300));
     let secret = Bytes::from_static(b"a sentence that only its readers know");
     state.rows.insert(secret.clone(), secret.clone());
@@ -31,7 +31,7 @@ async fn a_base_and_the_log_come_back_and_the_place_sees_none_of_it() {
 }
 
 #[tokio::test]
-async fn the_second_base_reads_and_writes_what_has_changed() {
+async fn second_base_reads_and_writes_only_changes() {
     let rig = Rig::new().await;
     let (first, _) = rig.base(5_000, &State::of(1..=5_000)).await;
     rig.log(5_000, 5_010).await;
@@ -57,7 +57,7 @@ async fn after_a_recovery_an_index_may_have_another_blob() {
 }
 
 #[tokio::test]
-async fn a_base_that_was_interrupted_is_not_there_and_its_packs_serve_the_next() {
+async fn interrupted_base_is_not_listed_and_its_packs_are_reused() {
     let (rig, mut state) = (Rig::new().await, State::default());
     let blobs = (1..=5).map(|index| (LogIndex(index), noise(index, PACK_BYTES / 2)));
     state.blobs = blobs.collect();
@@ -69,7 +69,7 @@ async fn a_base_that_was_interrupted_is_not_there_and_its_packs_serve_the_next()
 }
 
 #[tokio::test]
-async fn a_place_takes_one_archive_and_an_archive_one_key() {
+async fn second_archive_in_a_place_and_wrong_key_are_rejected() {
     let rig = Rig::new().await;
     let place = Arc::new(Dir::new(rig.dir.path().to_owned()));
     let mut label = rig.archive.label().clone();
@@ -79,7 +79,7 @@ async fn a_place_takes_one_archive_and_an_archive_one_key() {
         Archive::create(place.clone(), label).await.err(),
         Some(ArchiveError::NotEmpty)
     );
-    let other = Reader::new(rig.archive.clone(), BackupKey::make());
+    let other = Reader::new(rig.archive.clone(), BackupKey::generate());
     assert!(matches!(other, Err(ArchiveError::OtherKey { .. })));
 
     fs::remove_file(rig.dir.path().join("holdfast-archive")).unwrap();

@@ -4,10 +4,10 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, existing};
+use super::{ChangeReply, existing_account};
 use crate::key;
 use crate::record::AccountState;
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Completes the creation of an account.
@@ -19,9 +19,9 @@ pub struct ActivateAccount {
 }
 
 impl ActivateAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
         let account = self.account;
-        let mut record = existing(txn, account)?;
+        let mut record = existing_account(txn, account)?;
         match record.state {
             AccountState::Creating => {
                 record.state = AccountState::Active;
@@ -47,23 +47,23 @@ mod tests {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.add("ann@a.org");
         assert_eq!(replica.resolve("ann@a.org"), Resolution::NotReady);
-        replica.done(ActivateAccount { account });
-        replica.done(ActivateAccount { account });
+        replica.apply_ok(ActivateAccount { account });
+        replica.apply_ok(ActivateAccount { account });
         assert_eq!(replica.accounts_of("ann@a.org"), [account]);
     }
 
     #[test]
-    fn a_disabled_account_is_not_opened_by_it() {
+    fn activation_does_not_enable_a_disabled_account() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.active("ann@a.org");
-        replica.done(DisableAccount { account });
+        replica.apply_ok(DisableAccount { account });
         assert!(matches!(
-            replica.refusal(ActivateAccount { account }),
+            replica.apply_rejected(ActivateAccount { account }),
             Rejection::WrongState { .. }
         ));
         let account = AccountId(99);
         assert_eq!(
-            replica.refusal(ActivateAccount { account }),
+            replica.apply_rejected(ActivateAccount { account }),
             Rejection::NoSuchAccount { account }
         );
     }

@@ -5,11 +5,11 @@ use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, KeyRange, StateTxn};
 
-use super::{ChangeReply, ensure_credentials, ensure_free, ensure_own_domain, founded};
+use super::{ChangeReply, ensure_address_unused, ensure_credentials, ensure_own_domain, require_cluster};
 use crate::key;
 use crate::limits::FOUND_ROWS_MAX;
 use crate::record::{Account, AccountState, AddressOwner, Cluster, Credential, Group};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows::{self, Rows};
 
 /// Adds an account in state `Creating`, in the mail group with the fewest accounts.
@@ -27,15 +27,15 @@ pub struct AddAccount {
 }
 
 impl AddAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let cluster = founded(txn)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let cluster = require_cluster(txn)?;
         ensure_own_domain(txn, self.address.domain())?;
         ensure_credentials(&self.credentials)?;
-        if let Some((account, record)) = self.unfinished(txn)? {
+        if let Some((account, record)) = self.unfinished_account(txn)? {
             return Ok(self.resume(txn, at, account, record));
         }
-        ensure_free(txn, &self.address)?;
-        let (group, mut record) = emptiest_group(txn)?;
+        ensure_address_unused(txn, &self.address)?;
+        let (group, mut record) = least_populated_group(txn)?;
         let account = cluster.next_account;
         // 2^64 accounts are unreachable in practice; fail rather than reuse an id.
         let next_account = account.0.checked_add(1).map(AccountId).ok_or(Rejection::NoMailGroup)?;
@@ -72,7 +72,7 @@ impl AddAccount {
     }
 
     /// The account that an earlier attempt left behind.
-    fn unfinished(&self, rows: &dyn Rows) -> Result<Option<(AccountId, Account)>, Refused> {
+    fn unfinished_account(&self, rows: &dyn Rows) -> Result<Option<(AccountId, Account)>, CommandError> {
         let Some(id) = rows::owner(rows, &self.address)? else {
             return Ok(None);
         };
@@ -100,7 +100,7 @@ impl AddAccount {
 }
 
 /// The open mail group with the fewest accounts. The lowest id breaks ties.
-fn emptiest_group(rows: &dyn Rows) -> Result<(GroupId, Group), Refused> {
+fn least_populated_group(rows: &dyn Rows) -> Result<(GroupId, Group), CommandError> {
     let groups = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), FOUND_ROWS_MAX)?;
     let numbered = groups
         .into_iter()
@@ -116,7 +116,7 @@ mod tests {
     use super::*;
     use crate::command::{ActivateAccount, RemoveAccount};
     use crate::limits::{CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX};
-    use crate::testing::{Replica, address, credential, founding};
+    use crate::testing::{Replica, address, bootstrap_command, credential};
 
     fn add(name: &str) -> AddAccount {
         AddAccount {
@@ -127,16 +127,16 @@ mod tests {
     }
 
     #[test]
-    fn accounts_go_to_the_group_with_the_fewest() {
+    fn new_account_goes_to_the_group_with_fewest_accounts() {
         let mut replica = Replica::with_domain("a.org");
         let groups: Vec<_> = (0..4).map(|n| replica.added(add(&format!("u{n}@a.org"))).1).collect();
         assert_eq!(groups, [1, 2, 1, 2].map(GroupId));
-        replica.done(RemoveAccount { account: AccountId(1) });
+        replica.apply_ok(RemoveAccount { account: AccountId(1) });
         assert_eq!(replica.added(add("u9@a.org")).1, GroupId(1));
     }
 
     #[test]
-    fn an_interrupted_making_goes_on_with_the_same_id_and_the_last_password() {
+    fn interrupted_creation_resumes_with_same_id_and_latest_password() {
         let mut replica = Replica::with_domain("a.org");
         let (account, group) = replica.added(add("ann@a.org"));
         let again = AddAccount {
@@ -155,65 +155,68 @@ mod tests {
             (record.quota_bytes, &record.credentials[0]),
             (Some(7), &credential("second"))
         );
-        replica.done(ActivateAccount { account });
+        replica.apply_ok(ActivateAccount { account });
         assert!(matches!(
-            replica.refusal(add("ann@a.org")),
+            replica.apply_rejected(add("ann@a.org")),
             Rejection::AddressTaken { .. }
         ));
     }
 
     #[test]
-    fn ids_are_not_given_twice() {
+    fn account_ids_are_never_reused() {
         let mut replica = Replica::with_domain("a.org");
         let first = replica.add("ann@a.org");
-        replica.done(RemoveAccount { account: first });
+        replica.apply_ok(RemoveAccount { account: first });
         assert_eq!(replica.add("ann@a.org"), AccountId(first.0 + 1));
     }
 
     #[test]
-    fn an_address_outside_of_the_cluster_or_in_use_is_refused() {
+    fn foreign_or_used_address_is_rejected() {
         let mut replica = Replica::with_domain("a.org");
         replica.active("ann@a.org");
         replica.alias("all@a.org", &["ann@a.org"]);
         assert!(matches!(
-            replica.refusal(add("ann@b.org")),
+            replica.apply_rejected(add("ann@b.org")),
             Rejection::NoSuchDomain { .. }
         ));
         assert!(matches!(
-            replica.refusal(add("ANN@a.org")),
+            replica.apply_rejected(add("ANN@a.org")),
             Rejection::AddressTaken { .. }
         ));
         assert!(matches!(
-            replica.refusal(add("all@a.org")),
+            replica.apply_rejected(add("all@a.org")),
             Rejection::AddressTaken { .. }
         ));
     }
 
     #[test]
-    fn credentials_have_bounds() {
+    fn credential_limits_are_enforced() {
         let mut replica = Replica::with_domain("a.org");
         let with = |credentials| AddAccount {
             credentials,
             ..add("ann@a.org")
         };
         let many = vec![credential("x"); CREDENTIALS_MAX + 1];
-        assert!(matches!(replica.refusal(with(many)), Rejection::TooMany { .. }));
+        assert!(matches!(replica.apply_rejected(with(many)), Rejection::TooMany { .. }));
         let long = vec![credential(&"x".repeat(CREDENTIAL_BYTES_MAX + 1))];
-        assert!(matches!(replica.refusal(with(long)), Rejection::BadCredential { .. }));
         assert!(matches!(
-            replica.refusal(with(vec![credential("")])),
+            replica.apply_rejected(with(long)),
+            Rejection::BadCredential { .. }
+        ));
+        assert!(matches!(
+            replica.apply_rejected(with(vec![credential("")])),
             Rejection::BadCredential { .. }
         ));
     }
 
     #[test]
-    fn a_cluster_without_mail_groups_holds_no_account() {
-        let mut found = founding();
+    fn adding_an_account_requires_a_mail_group() {
+        let mut found = bootstrap_command();
         found.groups = vec![GroupId::SYSTEM];
         found.replicas.retain(|replica| replica.group == GroupId::SYSTEM);
         let mut replica = Replica::new();
-        replica.done(found);
+        replica.apply_ok(found);
         replica.domain("a.org");
-        assert_eq!(replica.refusal(add("ann@a.org")), Rejection::NoMailGroup);
+        assert_eq!(replica.apply_rejected(add("ann@a.org")), Rejection::NoMailGroup);
     }
 }

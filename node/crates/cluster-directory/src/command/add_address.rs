@@ -4,11 +4,11 @@ use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, ensure_free, ensure_own_domain, existing};
+use super::{ChangeReply, ensure_address_unused, ensure_own_domain, existing_account};
 use crate::key;
 use crate::limits::ACCOUNT_ADDRESSES_MAX;
 use crate::record::AddressOwner;
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Gives an account an address, by which it receives, sends and logs in.
@@ -23,14 +23,14 @@ pub struct AddAddress {
 }
 
 impl AddAddress {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
         let account = self.account;
-        let mut record = existing(txn, account)?;
+        let mut record = existing_account(txn, account)?;
         ensure_own_domain(txn, self.address.domain())?;
         if record.addresses.contains(&self.address) {
             return Ok(ChangeReply::Done);
         }
-        ensure_free(txn, &self.address)?;
+        ensure_address_unused(txn, &self.address)?;
         if record.addresses.len() >= ACCOUNT_ADDRESSES_MAX {
             return Err(Rejection::too_many("addresses of an account", ACCOUNT_ADDRESSES_MAX).into());
         }
@@ -47,35 +47,35 @@ mod tests {
     use crate::testing::{Replica, address};
 
     #[test]
-    fn an_account_is_reached_by_all_its_addresses_and_keeps_its_first_name() {
+    fn added_address_resolves_and_primary_address_is_unchanged() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
-        replica.also(ann, "ann.b@a.org");
-        replica.also(ann, "ann.b@a.org");
+        replica.add_address(ann, "ann.b@a.org");
+        replica.add_address(ann, "ann.b@a.org");
         assert_eq!(replica.accounts_of("ann.b@a.org"), [ann]);
         let names = ["ann@a.org", "ann.b@a.org"].map(address);
         assert_eq!(replica.account(ann).addresses, names);
     }
 
     #[test]
-    fn an_address_belongs_to_one_account() {
+    fn address_of_another_account_is_rejected() {
         let mut replica = Replica::with_domain("a.org");
         replica.active("ann@a.org");
         let account = replica.active("bob@a.org");
         let address = address("ann@a.org");
-        let refused = replica.refusal(AddAddress { account, address });
+        let refused = replica.apply_rejected(AddAddress { account, address });
         assert!(matches!(refused, Rejection::AddressTaken { .. }));
     }
 
     #[test]
-    fn an_account_has_no_more_addresses_than_it_may() {
+    fn addresses_per_account_are_limited() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.active("ann@a.org");
         for n in 1..ACCOUNT_ADDRESSES_MAX {
-            replica.also(account, &format!("ann{n}@a.org"));
+            replica.add_address(account, &format!("ann{n}@a.org"));
         }
         let address = address("ann.last@a.org");
-        let refused = replica.refusal(AddAddress { account, address });
+        let refused = replica.apply_rejected(AddAddress { account, address });
         assert!(matches!(refused, Rejection::TooMany { .. }));
     }
 }

@@ -4,10 +4,10 @@ use mail_model::Domain;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, founded};
+use super::{ChangeReply, require_cluster};
 use crate::key;
 use crate::record::{DomainRecord, Policy};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Adds a domain, with `+detail` and without a catch-all.
@@ -19,8 +19,8 @@ pub struct AddDomain {
 }
 
 impl AddDomain {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
-        founded(txn)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
+        require_cluster(txn)?;
         let domain = self.domain.clone();
         if rows::domain(txn, &domain)?.is_some() {
             return Err(Rejection::DomainExists { domain }.into());
@@ -45,7 +45,7 @@ impl AddDomain {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{Replica, domain, founding};
+    use crate::testing::{Replica, bootstrap_command, domain};
 
     fn add(name: &str) -> AddDomain {
         AddDomain { domain: domain(name) }
@@ -53,26 +53,29 @@ mod tests {
 
     #[test]
     fn the_first_domain_becomes_the_default_and_later_ones_do_not() {
-        let mut replica = Replica::founded();
-        replica.done(add("first.org"));
-        replica.done(add("second.org"));
+        let mut replica = Replica::bootstrapped();
+        replica.apply_ok(add("first.org"));
+        replica.apply_ok(add("second.org"));
         assert_eq!(replica.policy().default_domain, Some(domain("first.org")));
         assert_eq!(replica.domains(), ["first.org", "second.org"]);
     }
 
     #[test]
-    fn a_domain_is_added_once() {
-        let mut replica = Replica::founded();
-        replica.done(add("a.org"));
+    fn duplicate_domain_is_rejected() {
+        let mut replica = Replica::bootstrapped();
+        replica.apply_ok(add("a.org"));
         let domain = domain("a.org");
-        assert_eq!(replica.refusal(add("A.org.")), Rejection::DomainExists { domain });
+        assert_eq!(
+            replica.apply_rejected(add("A.org.")),
+            Rejection::DomainExists { domain }
+        );
     }
 
     #[test]
-    fn nothing_comes_before_the_founding() {
+    fn adding_a_domain_before_bootstrap_is_rejected() {
         let mut replica = Replica::new();
-        assert_eq!(replica.refusal(add("a.org")), Rejection::NotFounded);
-        replica.done(founding());
-        replica.done(add("a.org"));
+        assert_eq!(replica.apply_rejected(add("a.org")), Rejection::NotBootstrapped);
+        replica.apply_ok(bootstrap_command());
+        replica.apply_ok(add("a.org"));
     }
 }

@@ -4,10 +4,10 @@ use mail_model::Domain;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, ensure_own_domain, founded};
+use super::{ChangeReply, ensure_own_domain, require_cluster};
 use crate::key;
 use crate::record::{DomainKind, DomainRecord};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Makes every address of `of` reachable, with the same local part, in `alias`.
@@ -22,8 +22,8 @@ pub struct AddDomainAlias {
 }
 
 impl AddDomainAlias {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
-        founded(txn)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
+        require_cluster(txn)?;
         ensure_own_domain(txn, &self.of)?;
         if rows::domain(txn, &self.alias)?.is_some() {
             let domain = self.alias.clone();
@@ -50,32 +50,32 @@ mod tests {
     }
 
     #[test]
-    fn every_address_is_reached_by_the_other_name_too() {
+    fn addresses_resolve_through_a_domain_alias() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
-        replica.done(add("a.net", "a.org"));
+        replica.apply_ok(add("a.net", "a.org"));
         assert_eq!(replica.accounts_of("ann@a.net"), [ann]);
         assert_eq!(replica.recipients("ann+x@a.net")[0].address, address("ann@a.org"));
     }
 
     #[test]
-    fn an_alias_of_an_alias_is_refused_and_so_is_a_used_name() {
+    fn alias_of_an_alias_and_existing_domain_are_rejected() {
         let mut replica = Replica::with_domain("a.org");
-        replica.done(add("a.net", "a.org"));
+        replica.apply_ok(add("a.net", "a.org"));
         assert!(matches!(
-            replica.refusal(add("b.net", "a.net")),
+            replica.apply_rejected(add("b.net", "a.net")),
             Rejection::DomainIsAlias { .. }
         ));
         assert!(matches!(
-            replica.refusal(add("a.net", "a.org")),
+            replica.apply_rejected(add("a.net", "a.org")),
             Rejection::DomainExists { .. }
         ));
         assert!(matches!(
-            replica.refusal(add("a.org", "a.org")),
+            replica.apply_rejected(add("a.org", "a.org")),
             Rejection::DomainExists { .. }
         ));
         assert!(matches!(
-            replica.refusal(add("x.org", "y.org")),
+            replica.apply_rejected(add("x.org", "y.org")),
             Rejection::NoSuchDomain { .. }
         ));
     }

@@ -6,9 +6,9 @@ use placement::Stage;
 use replication::StateTxn;
 
 use super::steer_rebalance::count_move;
-use super::{ChangeReply, founded};
+use super::{ChangeReply, require_cluster};
 use crate::key;
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Records the stage of a replica. Stages only advance, and repeating one changes nothing.
@@ -23,8 +23,8 @@ pub struct AdvanceReplica {
 }
 
 impl AdvanceReplica {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
-        founded(txn)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
+        require_cluster(txn)?;
         let replica = self.replica;
         let Some(mut record) = rows::replica(txn, replica)? else {
             return Err(Rejection::NoSuchReplica { replica }.into());
@@ -41,11 +41,11 @@ impl AdvanceReplica {
             count_move(txn)?;
         }
         // The replica that it replaces is no longer needed, whether lost or not.
-        if let Some(before) = record.succeeds.filter(|_| self.stage == Stage::Member)
-            && let Some(mut succeeded) = rows::replica(txn, before)?
+        if let Some(predecessor_id) = record.succeeds.filter(|_| self.stage == Stage::Member)
+            && let Some(mut predecessor) = rows::replica(txn, predecessor_id)?
         {
-            succeeded.retired = true;
-            rows::write(txn, key::replica(before), &succeeded);
+            predecessor.retired = true;
+            rows::write(txn, key::replica(predecessor_id), &predecessor);
         }
         Ok(ChangeReply::Done)
     }
@@ -60,8 +60,8 @@ mod tests {
     use crate::testing::Replica;
 
     #[test]
-    fn a_successor_that_is_a_member_retires_the_one_before_and_one_that_is_lost_comes_no_further() {
-        let mut directory = Replica::founded();
+    fn joined_successor_retires_predecessor_and_lost_one_cannot_advance() {
+        let mut directory = Replica::bootstrapped();
         let lose = |replica| RetireReplicas {
             replicas: vec![ReplicaId(replica)],
             accept_data_loss: false,
@@ -74,18 +74,18 @@ mod tests {
             replica: ReplicaId(1),
             shelf: ShelfId([0x11; 16]),
         };
-        directory.done(lose(1));
+        directory.apply_ok(lose(1));
         directory.apply(replace.clone());
-        directory.done(advance(10, Stage::Joining));
-        directory.done(lose(10));
+        directory.apply_ok(advance(10, Stage::Joining));
+        directory.apply_ok(lose(10));
         let replica = ReplicaId(10);
         assert_eq!(
-            directory.refusal(advance(10, Stage::Member)),
+            directory.apply_rejected(advance(10, Stage::Member)),
             Rejection::ReplicaRetired { replica }
         );
         directory.apply(replace);
-        directory.done(advance(11, Stage::Member));
-        directory.done(advance(11, Stage::Joining));
+        directory.apply_ok(advance(11, Stage::Member));
+        directory.apply_ok(advance(11, Stage::Joining));
         let rows = directory.topology().replicas;
         let row = |id| {
             rows.iter()

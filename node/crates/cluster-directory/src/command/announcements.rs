@@ -6,10 +6,10 @@ use mail_model::Level;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, founded};
+use super::{ChangeReply, require_cluster};
 use crate::limits::{ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_KEPT};
 use crate::record::{Announcement, Announcements};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Adds an announcement. Drops the oldest one if there are too many.
@@ -29,8 +29,8 @@ pub struct WithdrawAnnouncement {
 }
 
 impl AddAnnouncement {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut all = present(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut all = load_announcements(txn, at)?;
         if self.text.len() > ANNOUNCEMENT_BYTES_MAX {
             return Err(Rejection::too_many("octets of an announcement", ANNOUNCEMENT_BYTES_MAX).into());
         }
@@ -47,8 +47,8 @@ impl AddAnnouncement {
 }
 
 impl WithdrawAnnouncement {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let (mut all, number) = (present(txn, at)?, self.number);
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let (mut all, number) = (load_announcements(txn, at)?, self.number);
         let found = all.list.iter().position(|one| one.number == number);
         all.list.remove(found.ok_or(Rejection::NoSuchAnnouncement { number })?);
         rows::write(txn, key::ANNOUNCEMENTS.to_vec(), &all);
@@ -56,11 +56,11 @@ impl WithdrawAnnouncement {
     }
 }
 
-fn present(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Announcements, Refused> {
+fn load_announcements(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Announcements, CommandError> {
     if at.level < Level::ONE_NAME {
         let reason = format!("it needs level {}", Level::ONE_NAME);
         return Err(Rejection::Unreadable { reason }.into());
     }
-    founded(txn)?;
+    require_cluster(txn)?;
     Ok(rows::announcements(txn)?)
 }

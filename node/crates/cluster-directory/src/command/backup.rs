@@ -10,19 +10,21 @@ use replication::{AppliedAt, KeyRange, StateTxn};
 
 use super::ChangeReply;
 use crate::limits::{BACKUP_DAYS_MAX, BACKUP_ERROR_BYTES_MAX, BACKUP_LOG_EVERY_S_MAX, BACKUP_PLACE_BYTES_MAX};
-use crate::record::{Backup, BackupBase, BackupError, BackupGap, BackupPlace, GroupBackup, ReportEntries, RunningBase};
-use crate::rejection::{Refused, Rejection};
+use crate::record::{
+    Backup, BackupBase, BackupDestination, BackupError, BackupGap, GroupBackup, ReportEntries, RunningBase,
+};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Sets the backup destination. A new address starts a new epoch; the same address only updates the key and credential.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct SetBackupPlace {
+pub struct SetBackupDestination {
     /// The current destination, as the sender read it.
     #[n(0)]
-    pub replaces: Option<BackupPlace>,
+    pub replaces: Option<BackupDestination>,
     /// The new destination.
     #[n(1)]
-    pub place: BackupPlace,
+    pub place: BackupDestination,
     /// Whether to start a run, too.
     #[n(2)]
     pub begins_run: bool,
@@ -103,9 +105,9 @@ pub struct BackupProgress {
     pub error: Option<(u64, String)>,
 }
 
-impl SetBackupPlace {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut backup = settings(txn, at)?;
+impl SetBackupDestination {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut backup = load_settings(txn, at)?;
         if self.place.address.len() + self.place.wrapped.len() > BACKUP_PLACE_BYTES_MAX {
             return Err(Rejection::too_many("octets of a place with its credential", BACKUP_PLACE_BYTES_MAX).into());
         }
@@ -128,8 +130,8 @@ impl SetBackupPlace {
 }
 
 impl StopBackup {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut backup = settings(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut backup = load_settings(txn, at)?;
         backup.place.take().ok_or(Rejection::NoBackup)?;
         begin_epoch(txn, &mut backup, at)?;
         Ok(store(txn, &backup))
@@ -137,8 +139,8 @@ impl StopBackup {
 }
 
 impl ScheduleBackup {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut backup = settings(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut backup = load_settings(txn, at)?;
         let schedule = &mut backup.schedule;
         let (minutes, days, seconds) = (0..=24 * 60 - 1, 1..=BACKUP_DAYS_MAX, 1..=BACKUP_LOG_EVERY_S_MAX);
         for (field, new, range, what) in [
@@ -167,8 +169,8 @@ impl ScheduleBackup {
 }
 
 impl BeginBackupRun {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut backup = settings(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut backup = load_settings(txn, at)?;
         backup.place.as_ref().ok_or(Rejection::NoBackup)?;
         if self.after_ms.is_some_and(|after_ms| after_ms != backup.run_ms) {
             return Err(Rejection::BackupChanged.into());
@@ -179,7 +181,7 @@ impl BeginBackupRun {
 }
 
 impl ResumeBackupLog {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
         ensure_epoch(txn, at, self.epoch_ms)?;
         let row = group_row(txn, self.group)?.filter(|row| row.archived <= self.after && self.after < Some(self.at));
         let mut row = row.ok_or(Rejection::BackupChanged)?;
@@ -194,21 +196,21 @@ impl ResumeBackupLog {
 }
 
 impl ReportBackup {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
         ensure_epoch(txn, at, self.epoch_ms)?;
         let node = self.node;
-        for (group, news) in &self.groups {
+        for (group, progress) in &self.groups {
             let Some(mut row) = group_row(txn, *group)? else {
                 continue;
             };
-            row.advance(news.archived, news.base);
-            let running = news.running_bytes.map(|added_bytes| RunningBase {
+            row.advance(progress.archived, progress.base);
+            let running = progress.running_bytes.map(|added_bytes| RunningBase {
                 node,
                 added_bytes,
-                told_ms: at.log_time_ms,
+                reported_ms: at.log_time_ms,
             });
             row.running = running.or(row.running.filter(|old| old.node != node));
-            let error = news.error.as_ref().map(|(run_ms, text)| BackupError {
+            let error = progress.error.as_ref().map(|(run_ms, text)| BackupError {
                 node,
                 run_ms: *run_ms,
                 text: text[..text.floor_char_boundary(BACKUP_ERROR_BYTES_MAX)].to_owned(),
@@ -224,7 +226,7 @@ impl ReportBackup {
     }
 }
 
-fn settings(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Backup, Refused> {
+fn load_settings(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Backup, CommandError> {
     if at.level < Level::BACKUP {
         let reason = format!("it needs level {}", Level::BACKUP);
         return Err(Rejection::Unreadable { reason }.into());
@@ -232,8 +234,8 @@ fn settings(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Backup, Refused> {
     Ok(rows::read(txn, key::BACKUP)?.unwrap_or_default())
 }
 
-fn ensure_epoch(txn: &StateTxn<'_>, at: &AppliedAt, epoch_ms: u64) -> Result<(), Refused> {
-    let backup = settings(txn, at)?;
+fn ensure_epoch(txn: &StateTxn<'_>, at: &AppliedAt, epoch_ms: u64) -> Result<(), CommandError> {
+    let backup = load_settings(txn, at)?;
     match backup.place.is_some() && backup.epoch_ms == epoch_ms {
         true => Ok(()),
         false => Err(Rejection::BackupChanged.into()),
@@ -241,12 +243,12 @@ fn ensure_epoch(txn: &StateTxn<'_>, at: &AppliedAt, epoch_ms: u64) -> Result<(),
 }
 
 /// `None` if there is no such group.
-fn group_row(txn: &StateTxn<'_>, group: GroupId) -> Result<Option<GroupBackup>, Refused> {
+fn group_row(txn: &StateTxn<'_>, group: GroupId) -> Result<Option<GroupBackup>, CommandError> {
     let row = rows::read(txn, &key::group_backup(group))?;
     Ok(rows::group(txn, group)?.map(|_| row.unwrap_or_default()))
 }
 
-fn begin_epoch(txn: &mut StateTxn<'_>, backup: &mut Backup, at: &AppliedAt) -> Result<(), Refused> {
+fn begin_epoch(txn: &mut StateTxn<'_>, backup: &mut Backup, at: &AppliedAt) -> Result<(), CommandError> {
     for (row, _) in rows::list::<GroupBackup>(txn, &KeyRange::prefix(key::GROUP_BACKUPS), usize::MAX)? {
         txn.delete(row);
     }
@@ -289,18 +291,18 @@ mod tests {
         LogPosition { entry, time_ms: index }
     }
 
-    fn set(replica: &Replica, address: &str, wrapped: u8) -> SetBackupPlace {
+    fn set(replica: &Replica, address: &str, wrapped: u8) -> SetBackupDestination {
         let (address, wrapped) = (address.to_owned(), vec![wrapped]);
-        SetBackupPlace {
+        SetBackupDestination {
             replaces: state(replica).backup.place,
-            place: BackupPlace { address, wrapped },
+            place: BackupDestination { address, wrapped },
             begins_run: true,
         }
     }
 
     fn with_place() -> Replica {
-        let mut replica = Replica::founded().at_level(Level::BACKUP);
-        replica.done(set(&replica, "/a", 1));
+        let mut replica = Replica::bootstrapped().at_level(Level::BACKUP);
+        replica.apply_ok(set(&replica, "/a", 1));
         replica
     }
 
@@ -337,63 +339,71 @@ mod tests {
     }
 
     #[test]
-    fn a_new_credential_keeps_the_positions_and_another_place_takes_no_old_report() {
+    fn new_credential_keeps_progress_and_new_destination_rejects_old_reports() {
         let mut replica = with_place();
         let (late, stale) = (report(&replica, 1, files(9, Some(9))), set(&replica, "/c", 1));
-        replica.done(late.clone());
-        replica.done(report(&replica, 2, files(5, Some(5))));
-        replica.done(set(&replica, "/a", 2));
+        replica.apply_ok(late.clone());
+        replica.apply_ok(report(&replica, 2, files(5, Some(5))));
+        replica.apply_ok(set(&replica, "/a", 2));
         let kept = row(&replica);
         assert_eq!((kept.archived, kept.base.unwrap().position), (Some(at(9)), at(9)));
-        assert_eq!(replica.refusal(stale), Rejection::BackupChanged);
-        replica.done(set(&replica, "/b", 2));
-        assert_eq!(replica.refusal(late), Rejection::BackupChanged);
+        assert_eq!(replica.apply_rejected(stale), Rejection::BackupChanged);
+        replica.apply_ok(set(&replica, "/b", 2));
+        assert_eq!(replica.apply_rejected(late), Rejection::BackupChanged);
         assert_eq!(row(&replica), GroupBackup::default());
-        replica.done(StopBackup {});
-        assert_eq!(replica.refusal(BeginBackupRun { after_ms: None }), Rejection::NoBackup);
+        replica.apply_ok(StopBackup {});
+        assert_eq!(
+            replica.apply_rejected(BeginBackupRun { after_ms: None }),
+            Rejection::NoBackup
+        );
     }
 
     #[test]
-    fn a_gap_is_open_until_a_base_from_its_end_on_is_complete() {
+    fn gap_stays_open_until_a_later_base_completes() {
         let mut replica = with_place();
-        replica.done(resume(&replica, None, 10));
-        assert_eq!(replica.refusal(resume(&replica, None, 11)), Rejection::BackupChanged);
-        replica.done(report(&replica, 1, files(20, Some(10))));
-        assert_eq!((row(&replica).gap, row(&replica).needs_base), (None, None));
+        replica.apply_ok(resume(&replica, None, 10));
         assert_eq!(
-            replica.refusal(resume(&replica, Some(15), 30)),
+            replica.apply_rejected(resume(&replica, None, 11)),
             Rejection::BackupChanged
         );
-        replica.done(resume(&replica, Some(20), 30));
-        replica.done(resume(&replica, Some(30), 40));
-        replica.done(report(&replica, 1, files(50, Some(30))));
+        replica.apply_ok(report(&replica, 1, files(20, Some(10))));
+        assert_eq!((row(&replica).gap, row(&replica).needs_base), (None, None));
+        assert_eq!(
+            replica.apply_rejected(resume(&replica, Some(15), 30)),
+            Rejection::BackupChanged
+        );
+        replica.apply_ok(resume(&replica, Some(20), 30));
+        replica.apply_ok(resume(&replica, Some(30), 40));
+        replica.apply_ok(report(&replica, 1, files(50, Some(30))));
         assert!(row(&replica).has_open_gap());
-        replica.done(report(&replica, 1, files(50, Some(45))));
+        replica.apply_ok(report(&replica, 1, files(50, Some(45))));
         let (after_ms, until_ms) = (20, Some(45));
         assert_eq!(row(&replica).gap, Some(BackupGap { after_ms, until_ms }));
     }
 
     #[test]
-    fn a_node_takes_back_only_its_own_error_and_any_other_entry_parts_the_reports() {
+    fn node_clears_only_its_own_error_and_other_entries_end_a_report_run() {
         let mut replica = with_place();
         let failed = BackupProgress {
             error: Some((0, "é".repeat(BACKUP_ERROR_BYTES_MAX))),
             ..BackupProgress::default()
         };
-        replica.done(report(&replica, 1, failed));
-        replica.done(report(&replica, 2, files(5, None)));
+        replica.apply_ok(report(&replica, 1, failed));
+        replica.apply_ok(report(&replica, 2, files(5, None)));
         assert_eq!(row(&replica).error.unwrap().text.len(), BACKUP_ERROR_BYTES_MAX);
         let ReportEntries { first, last } = state(&replica).reports;
         assert_eq!(first.0 + 1, last.0);
         replica.domain("a.org");
-        replica.done(report(&replica, 1, BackupProgress::default()));
+        replica.apply_ok(report(&replica, 1, BackupProgress::default()));
         assert_eq!(row(&replica).error, None);
         assert_eq!(state(&replica).reports.first.0, last.0 + 2);
     }
 
     #[test]
-    fn nothing_is_taken_below_its_level() {
-        let refusal = Replica::founded().at_level(Level(9)).refusal(ScheduleBackup::default());
+    fn backup_commands_are_rejected_below_their_level() {
+        let refusal = Replica::bootstrapped()
+            .at_level(Level(9))
+            .apply_rejected(ScheduleBackup::default());
         assert!(matches!(refusal, Rejection::Unreadable { .. }));
     }
 }

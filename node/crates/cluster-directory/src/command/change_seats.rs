@@ -2,14 +2,14 @@
 
 use mail_model::GroupId;
 use minicbor::{Decode, Encode};
-use placement::{Assignment, Gone, SeatStep, Seating};
+use placement::{Assignment, RetiredReplicaIds, SeatStep, Seating};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_growth};
+use super::{ChangeReply, ensure_growth_level};
 use crate::limits::REPLICAS_MAX;
 use crate::query::{self, Topology};
 use crate::record::{Group, Replica};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Applies one step to a group.
@@ -24,9 +24,9 @@ pub struct ChangeSeats {
 }
 
 impl ChangeSeats {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        ensure_growth(at)?;
-        let mut topology = query::topology(txn)?.ok_or(Rejection::NotFounded)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_growth_level(at)?;
+        let mut topology = query::topology(txn)?.ok_or(Rejection::NotBootstrapped)?;
         self.check(&topology)?;
         let (group, mut before) = (self.group, topology.assignments());
         before.retain(|row| row.group == group);
@@ -38,7 +38,7 @@ impl ChangeSeats {
             next_replica: &mut topology.cluster.next_replica,
             number: at.index.0,
         };
-        seating.take(&self.step).map_err(|reason| self.refusal(reason))?;
+        seating.apply(&self.step).map_err(|reason| self.rejection(reason))?;
         match self.step {
             SeatStep::Found(_) => {
                 topology.cluster.next_group = GroupId(group.0 + 1);
@@ -53,7 +53,7 @@ impl ChangeSeats {
         Ok(ChangeReply::Done)
     }
 
-    fn refusal(&self, reason: &str) -> Rejection {
+    fn rejection(&self, reason: &str) -> Rejection {
         let (group, reason) = (self.group, reason.to_owned());
         Rejection::BadSeatStep { group, reason }
     }
@@ -66,7 +66,7 @@ impl ChangeSeats {
                 return Err(Rejection::NoSuchShelf { shelf: place.shelf });
             }
             if topology.is_drained(place.shelf) {
-                return Err(self.refusal("that shelf is drained"));
+                return Err(self.rejection("that shelf is drained"));
             }
             if topology.replicas.len() >= REPLICAS_MAX {
                 return Err(Rejection::too_many("replicas", REPLICAS_MAX));
@@ -76,10 +76,10 @@ impl ChangeSeats {
         match self.step {
             // The system group is one of these rows.
             SeatStep::Found(_) if is_next && Some(topology.groups.len()) <= topology.seats.goal.groups => Ok(()),
-            SeatStep::Found(_) => Err(self.refusal("it is not the next group to add")),
+            SeatStep::Found(_) => Err(self.rejection("it is not the next group to add")),
             _ if topology.groups.iter().all(|info| info.id != group) => Err(Rejection::NoSuchGroup { group }),
-            SeatStep::Open if topology.behind().contains(&group) => {
-                Err(self.refusal("it is below the cluster's level"))
+            SeatStep::Open if topology.groups_below_level().contains(&group) => {
+                Err(self.rejection("it is below the cluster's level"))
             }
             _ => Ok(()),
         }
@@ -87,24 +87,24 @@ impl ChangeSeats {
 }
 
 /// Writes the rows that have changed, and notes the ids of removed ones as gone.
-fn write_replicas(txn: &mut StateTxn<'_>, before: &[Assignment], after: &[Assignment], was_gone: &Gone) {
+fn write_replicas(txn: &mut StateTxn<'_>, before: &[Assignment], after: &[Assignment], was_gone: &RetiredReplicaIds) {
     for row in after.iter().filter(|row| !before.contains(row)) {
         rows::write(txn, key::replica(row.replica), &Replica::from(row));
     }
     let mut gone = was_gone.clone();
     for row in before
         .iter()
-        .filter(|row| after.iter().all(|kept| kept.replica != row.replica))
+        .filter(|row| after.iter().all(|remaining| remaining.replica != row.replica))
     {
         txn.delete(key::replica(row.replica));
         gone.add(row.replica.0, row.replica.0);
     }
     let (old, new) = (was_gone.runs(), gone.runs());
     for first in old.keys().filter(|first| !new.contains_key(first)) {
-        txn.delete(key::gone(*first));
+        txn.delete(key::deleted_replicas(*first));
     }
     for (first, last) in new.iter().filter(|(first, last)| old.get(first) != Some(last)) {
-        rows::write(txn, key::gone(*first), last);
+        rows::write(txn, key::deleted_replicas(*first), last);
     }
 }
 
@@ -114,8 +114,8 @@ mod tests {
     use placement::{ReplicaPlace, SeatGoal, Stage};
 
     use super::*;
-    use crate::command::{AdvanceReplica, GoOnFrom, RemoveNode, ReplaceReplica, RetireReplicas, SetSeats};
-    use crate::testing::{Replica as TestReplica, newcomer};
+    use crate::command::{AdvanceReplica, RecoverFromReplica, RemoveNode, ReplaceReplica, RetireReplicas, SetSeats};
+    use crate::testing::{Replica as TestReplica, add_node_command};
 
     const PLACE: ReplicaPlace = ReplicaPlace {
         node: NodeId([1; 16]),
@@ -130,48 +130,48 @@ mod tests {
     }
 
     #[test]
-    fn a_new_group_is_founded_once_and_takes_accounts_only_when_it_is_open() {
+    fn new_group_is_created_once_and_takes_accounts_only_when_open() {
         let mut directory = TestReplica::with_domain("a.org").at_level(Level::GROWTH);
         let found = |group| step(group, SeatStep::Found(PLACE));
-        directory.refusal(found(3));
+        directory.apply_rejected(found(3));
         let goal = SeatGoal {
             replicas: Some(1),
             directory: None,
             groups: Some(3),
         };
-        directory.done(SetSeats {
+        directory.apply_ok(SetSeats {
             goal,
             accept_risk: true,
         });
-        directory.done(found(3));
-        directory.refusal(found(4));
-        directory.done(step(3, SeatStep::Discard));
-        directory.refusal(found(3));
-        assert!(directory.topology().given_up().has(ReplicaId(10)));
-        directory.done(found(4));
-        directory.refusal(step(4, SeatStep::Open));
+        directory.apply_ok(found(3));
+        directory.apply_rejected(found(4));
+        directory.apply_ok(step(3, SeatStep::Discard));
+        directory.apply_rejected(found(3));
+        assert!(directory.topology().given_up().contains(ReplicaId(10)));
+        directory.apply_ok(found(4));
+        directory.apply_rejected(step(4, SeatStep::Open));
         let group_of = |directory: &mut TestReplica, name| {
             let account = directory.add(name);
             directory.account(account).group.0
         };
         let early = ["a@a.org", "b@a.org", "c@a.org"].map(|name| group_of(&mut directory, name));
         assert_eq!(early, [1, 2, 1]);
-        directory.done(AdvanceReplica {
+        directory.apply_ok(AdvanceReplica {
             replica: ReplicaId(11),
             stage: Stage::Member,
         });
-        directory.done(step(4, SeatStep::Open));
+        directory.apply_ok(step(4, SeatStep::Open));
         assert_eq!(group_of(&mut directory, "d@a.org"), 4);
-        directory.refusal(step(4, SeatStep::Discard));
+        directory.apply_rejected(step(4, SeatStep::Discard));
     }
 
     #[test]
-    fn a_hundred_successions_leave_two_more_rows_and_all_their_ids_retired() {
-        let mut directory = TestReplica::founded().at_level(Level::GROWTH);
-        directory.done(step(1, SeatStep::Forget));
+    fn hundred_replacements_add_two_rows_and_retire_all_old_ids() {
+        let mut directory = TestReplica::bootstrapped().at_level(Level::GROWTH);
+        directory.apply_ok(step(1, SeatStep::Forget));
         let (rows, mut replica) = (directory.rows().len(), ReplicaId(4));
         for next in 10..110 {
-            directory.done(RetireReplicas {
+            directory.apply_ok(RetireReplicas {
                 replicas: vec![replica],
                 accept_data_loss: false,
             });
@@ -179,71 +179,71 @@ mod tests {
                 replica,
                 shelf: PLACE.shelf,
             });
-            directory.refusal(step(1, SeatStep::Forget));
+            directory.apply_rejected(step(1, SeatStep::Forget));
             replica = ReplicaId(next);
-            directory.done(AdvanceReplica {
+            directory.apply_ok(AdvanceReplica {
                 replica,
                 stage: Stage::Member,
             });
-            directory.done(step(1, SeatStep::Forget));
+            directory.apply_ok(step(1, SeatStep::Forget));
         }
         assert_eq!(directory.rows().len(), rows + 2);
         // Recovery skips ids that forgotten replicas may still run under.
-        directory.done(GoOnFrom { replica: ReplicaId(3) });
+        directory.apply_ok(RecoverFromReplica { replica: ReplicaId(3) });
         let given_up = directory.topology().given_up();
-        let retired = (4..200).filter(|id| given_up.has(ReplicaId(*id)));
+        let retired = (4..200).filter(|id| given_up.contains(ReplicaId(*id)));
         assert!(retired.eq([4].into_iter().chain(10..109)));
     }
 
     /// Group 3 is forming, with replica 10 as its bootstrap replica.
     fn forming() -> TestReplica {
-        let mut directory = TestReplica::founded().at_level(Level::GROWTH);
+        let mut directory = TestReplica::bootstrapped().at_level(Level::GROWTH);
         let goal = SeatGoal {
             groups: Some(3),
             ..SeatGoal::default()
         };
-        directory.done(SetSeats {
+        directory.apply_ok(SetSeats {
             goal,
             accept_risk: false,
         });
-        directory.done(step(3, SeatStep::Found(PLACE)));
+        directory.apply_ok(step(3, SeatStep::Found(PLACE)));
         directory
     }
 
     #[test]
-    fn a_recovered_directory_forgets_a_forming_group_and_retires_none_of_its_replicas() {
+    fn recovery_drops_a_forming_group_without_retiring_its_replicas() {
         let mut directory = forming();
-        directory.done(GoOnFrom { replica: ReplicaId(3) });
-        directory.refusal(step(3, SeatStep::Discard));
-        directory.refusal(step(3, SeatStep::Found(PLACE)));
+        directory.apply_ok(RecoverFromReplica { replica: ReplicaId(3) });
+        directory.apply_rejected(step(3, SeatStep::Discard));
+        directory.apply_rejected(step(3, SeatStep::Found(PLACE)));
         let after = directory.topology();
-        assert!(after.seats.forming.is_empty() && !after.given_up().has(ReplicaId(10)));
+        assert!(after.seats.forming.is_empty() && !after.given_up().contains(ReplicaId(10)));
         assert_eq!((after.groups.len(), after.replicas.len()), (3, 9));
-        directory.done(step(after.cluster.next_group.0, SeatStep::Found(PLACE)));
+        directory.apply_ok(step(after.cluster.next_group.0, SeatStep::Found(PLACE)));
     }
 
     #[test]
-    fn a_node_with_a_marked_learner_is_not_removed_without_consent() {
+    fn removing_a_node_with_a_marked_learner_requires_give_up() {
         let mut directory = forming();
-        directory.done(AdvanceReplica {
+        directory.apply_ok(AdvanceReplica {
             replica: ReplicaId(10),
             stage: Stage::Member,
         });
-        for new in [4, 5].map(newcomer) {
+        for new in [4, 5].map(add_node_command) {
             let (node, shelf) = (new.node, new.shelves[0].id);
-            directory.done(new);
-            directory.done(step(3, SeatStep::Add(ReplicaPlace { node, shelf })));
+            directory.apply_ok(new);
+            directory.apply_ok(step(3, SeatStep::Add(ReplicaPlace { node, shelf })));
         }
         let pair = [11, 12].map(ReplicaId);
         for replica in pair {
-            directory.done(AdvanceReplica {
+            directory.apply_ok(AdvanceReplica {
                 replica,
                 stage: Stage::Member,
             });
         }
-        directory.done(step(3, SeatStep::Mark(pair)));
-        let refusal = directory.refusal(RemoveNode {
-            node: newcomer(4).node,
+        directory.apply_ok(step(3, SeatStep::Mark(pair)));
+        let refusal = directory.apply_rejected(RemoveNode {
+            node: add_node_command(4).node,
             give_up: false,
             is_refused: false,
         });

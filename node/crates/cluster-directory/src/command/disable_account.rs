@@ -4,11 +4,11 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, existing};
+use super::{ChangeReply, existing_account};
 use crate::access;
 use crate::key;
 use crate::record::AccountState;
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Disables an account.
@@ -20,14 +20,14 @@ pub struct DisableAccount {
 }
 
 impl DisableAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
         let account = self.account;
-        let mut record = existing(txn, account)?;
+        let mut record = existing_account(txn, account)?;
         match record.state {
             AccountState::Active => {
                 record.state = AccountState::Disabled;
                 rows::write(txn, key::account(account), &record);
-                access::announce(txn, account);
+                access::emit_access_event(txn, account);
                 Ok(ChangeReply::Done)
             }
             AccountState::Disabled => Ok(ChangeReply::Done),
@@ -44,26 +44,26 @@ mod tests {
     use crate::testing::Replica;
 
     #[test]
-    fn mail_for_a_disabled_account_is_refused_and_its_alias_reaches_the_others() {
+    fn disabled_account_rejects_mail_and_is_skipped_in_aliases() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
         let bob = replica.active("bob@a.org");
         replica.alias("both@a.org", &["ann@a.org", "bob@a.org"]);
         replica.alias("only@a.org", &["ann@a.org"]);
-        replica.done(DisableAccount { account: ann });
-        replica.done(DisableAccount { account: ann });
+        replica.apply_ok(DisableAccount { account: ann });
+        replica.apply_ok(DisableAccount { account: ann });
         assert_eq!(replica.resolve("ann@a.org"), Resolution::Disabled);
         assert_eq!(replica.resolve("only@a.org"), Resolution::Disabled);
         assert_eq!(replica.accounts_of("both@a.org"), [bob]);
     }
 
     #[test]
-    fn an_account_that_is_being_made_cannot_be_disabled() {
+    fn account_being_created_cannot_be_disabled() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.add("ann@a.org");
         let state = AccountState::Creating;
         assert_eq!(
-            replica.refusal(DisableAccount { account }),
+            replica.apply_rejected(DisableAccount { account }),
             Rejection::WrongState { account, state }
         );
     }

@@ -9,10 +9,10 @@ use mail_model::Domain;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_mail_out};
+use super::{ChangeReply, ensure_mail_out_level};
 use crate::limits::DKIM_STEP_BYTES_MAX;
 use crate::record::{self, DkimDomain, DkimKey, DkimKeys, DkimPair};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Takes the next step.
@@ -31,7 +31,7 @@ pub struct AdvanceDkim {
 pub enum DkimStep {
     /// Adds a new pair. It signs nothing yet.
     #[n(0)]
-    Make(#[n(0)] [DkimKey; 2]),
+    AddPair(#[n(0)] [DkimKey; 2]),
     /// Sets the keys that these domains sign with. The default value deletes the row of a domain.
     #[n(1)]
     Sign(#[n(0)] Vec<(Domain, DkimDomain)>),
@@ -49,16 +49,16 @@ pub struct RotateDkim {
 }
 
 impl AdvanceDkim {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut keys = keys(txn, at)?;
-        if record::seal(&self.step).len() > DKIM_STEP_BYTES_MAX {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut keys = load_keys(txn, at)?;
+        if record::encode(&self.step).len() > DKIM_STEP_BYTES_MAX {
             return Err(Rejection::too_many("octets of a step of the DKIM keys", DKIM_STEP_BYTES_MAX).into());
         }
         if keys.steps != self.after {
             return Err(Rejection::DkimChanged.into());
         }
         match &self.step {
-            DkimStep::Make(new) => make(&mut keys, new.clone(), at.log_time_ms)?,
+            DkimStep::AddPair(new) => add_pair(&mut keys, new.clone(), at.log_time_ms)?,
             DkimStep::Sign(domains) => sign(txn, &mut keys, domains, at.log_time_ms)?,
             DkimStep::Withdraw(number) => withdraw(&mut keys, *number, at.log_time_ms)?,
         }
@@ -68,12 +68,12 @@ impl AdvanceDkim {
 }
 
 impl RotateDkim {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut keys = keys(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut keys = load_keys(txn, at)?;
         if keys.last_number == 0 {
             return Err(Rejection::NoDkimKeys.into());
         }
-        keys.is_asked = true;
+        keys.is_rotation_requested = true;
         if self.revokes {
             keys.pairs.clear();
             keys.steps += 1;
@@ -82,18 +82,18 @@ impl RotateDkim {
     }
 }
 
-fn make(keys: &mut DkimKeys, new: [DkimKey; 2], made_ms: u64) -> Result<(), Rejection> {
+fn add_pair(keys: &mut DkimKeys, new: [DkimKey; 2], made_ms: u64) -> Result<(), Rejection> {
     let is_vacant = |number: &u64| keys.pairs.iter().all(|pair| pair.number % 2 != number % 2);
     let vacant = [keys.last_number + 1, keys.last_number + 2].into_iter().find(is_vacant);
     let number = vacant.ok_or(Rejection::DkimKeyInUse)?;
     keys.pairs.push(DkimPair {
         number,
-        made_ms,
+        created_ms: made_ms,
         keys: new,
         domains: [0; 2],
-        left_ms: None,
+        last_unused_ms: None,
     });
-    (keys.last_number, keys.is_asked) = (number, false);
+    (keys.last_number, keys.is_rotation_requested) = (number, false);
     Ok(())
 }
 
@@ -102,7 +102,7 @@ fn sign(
     keys: &mut DkimKeys,
     domains: &[(Domain, DkimDomain)],
     now_ms: u64,
-) -> Result<(), Refused> {
+) -> Result<(), CommandError> {
     let mut named = domains.iter().flat_map(|(_, new)| new.pairs).flatten();
     if named.any(|number| keys.pairs.iter().all(|pair| pair.number != number)) {
         return Err(Rejection::DkimChanged.into());
@@ -114,7 +114,7 @@ fn sign(
             for (count, (old, new)) in pair.domains.iter_mut().zip(old.pairs.into_iter().zip(new.pairs)) {
                 match (old == Some(pair.number), new == Some(pair.number)) {
                     (false, true) => *count += 1,
-                    (true, false) => (*count, pair.left_ms) = (count.saturating_sub(1), Some(now_ms)),
+                    (true, false) => (*count, pair.last_unused_ms) = (count.saturating_sub(1), Some(now_ms)),
                     _ => {}
                 }
             }
@@ -129,14 +129,18 @@ fn sign(
 
 fn withdraw(keys: &mut DkimKeys, number: u64, now_ms: u64) -> Result<(), Rejection> {
     let at = keys.pairs.iter().position(|pair| pair.number == number);
-    match keys.pairs.remove(at.ok_or(Rejection::DkimChanged)?).is_free(now_ms) {
+    match keys
+        .pairs
+        .remove(at.ok_or(Rejection::DkimChanged)?)
+        .is_withdrawable(now_ms)
+    {
         true => Ok(()),
         false => Err(Rejection::DkimKeyInUse),
     }
 }
 
-fn keys(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<DkimKeys, Refused> {
-    ensure_mail_out(at)?;
+fn load_keys(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<DkimKeys, CommandError> {
+    ensure_mail_out_level(at)?;
     Ok(rows::read(txn, key::DKIM_KEYS)?.unwrap_or_default())
 }
 
@@ -168,7 +172,7 @@ mod tests {
     }
 
     fn make() -> DkimStep {
-        DkimStep::Make([1, 2].map(|byte| DkimKey {
+        DkimStep::AddPair([1, 2].map(|byte| DkimKey {
             public: vec![byte],
             wrapped: vec![byte],
         }))
@@ -176,58 +180,64 @@ mod tests {
 
     fn sign(name: &str, rsa: u64, ed25519: u64) -> DkimStep {
         let (pairs, lack) = ([Some(rsa), Some(ed25519)], None);
-        DkimStep::Sign(vec![(domain(name), DkimDomain { pairs, lack })])
+        DkimStep::Sign(vec![(
+            domain(name),
+            DkimDomain {
+                pairs,
+                unused_key_reason: lack,
+            },
+        )])
     }
 
     fn after(steps: impl IntoIterator<Item = DkimStep>) -> Replica {
-        let mut replica = Replica::founded().at_level(Level::MAIL_OUT);
+        let mut replica = Replica::bootstrapped().at_level(Level::MAIL_OUT);
         for step in steps {
-            replica.done(next(&replica, step));
+            replica.apply_ok(next(&replica, step));
         }
         replica
     }
 
     #[test]
-    fn a_pair_stays_for_seven_days_after_the_last_domain_has_left_it() {
+    fn pair_is_retained_for_seven_days_after_last_use() {
         let mut replica = after([make(), sign("a.org", 1, 1), sign("b.org", 1, 1), make()]);
         for step in [sign("a.org", 2, 2), sign("b.org", 2, 1), sign("b.org", 2, 2)] {
             replica.memory.now_ms += 2 * DKIM_KEPT_MS;
-            let refusal = replica.refusal(next(&replica, DkimStep::Withdraw(1)));
+            let refusal = replica.apply_rejected(next(&replica, DkimStep::Withdraw(1)));
             assert_eq!(refusal, Rejection::DkimKeyInUse);
-            replica.done(next(&replica, step));
+            replica.apply_ok(next(&replica, step));
         }
         replica.memory.now_ms += DKIM_KEPT_MS - 3_000;
         for step in [DkimStep::Withdraw(1), make()] {
-            assert_eq!(replica.refusal(next(&replica, step)), Rejection::DkimKeyInUse);
+            assert_eq!(replica.apply_rejected(next(&replica, step)), Rejection::DkimKeyInUse);
         }
-        replica.done(next(&replica, DkimStep::Withdraw(1)));
-        replica.done(next(&replica, make()));
+        replica.apply_ok(next(&replica, DkimStep::Withdraw(1)));
+        replica.apply_ok(next(&replica, make()));
         assert_eq!(numbers(&replica), [2, 3]);
     }
 
     #[test]
-    fn a_new_pair_never_takes_the_selectors_of_one_that_stays() {
+    fn new_pair_never_reuses_selectors_of_a_retained_pair() {
         let replica = after([make(), sign("a.org", 1, 1), make(), DkimStep::Withdraw(2), make()]);
         assert_eq!(numbers(&replica), [1, 4]);
     }
 
     #[test]
-    fn a_former_leader_brings_no_revoked_pair_back_into_use() {
+    fn former_leader_cannot_reactivate_a_revoked_pair() {
         let mut replica = after([make(), sign("a.org", 1, 1)]);
         let late = [sign("b.org", 1, 1), make()].map(|step| next(&replica, step));
-        replica.done(RotateDkim { revokes: true });
+        replica.apply_ok(RotateDkim { revokes: true });
         for command in late.into_iter().chain([next(&replica, sign("b.org", 1, 1))]) {
-            assert_eq!(replica.refusal(command), Rejection::DkimChanged);
+            assert_eq!(replica.apply_rejected(command), Rejection::DkimChanged);
         }
-        replica.done(next(&replica, make()));
-        replica.done(next(&replica, sign("a.org", 2, 2)));
+        replica.apply_ok(next(&replica, make()));
+        replica.apply_ok(next(&replica, sign("a.org", 2, 2)));
         assert_eq!((numbers(&replica), keys(&replica).pairs[0].domains), (vec![2], [1, 1]));
     }
 
     #[test]
-    fn no_key_is_made_below_its_level() {
-        let mut replica = Replica::founded().at_level(Level::ONE_NAME);
-        let refusal = replica.refusal(next(&replica, make()));
+    fn dkim_commands_are_rejected_below_their_level() {
+        let mut replica = Replica::bootstrapped().at_level(Level::ONE_NAME);
+        let refusal = replica.apply_rejected(next(&replica, make()));
         assert!(matches!(refusal, Rejection::Unreadable { .. }));
     }
 }

@@ -4,9 +4,9 @@ use mail_model::{Level, ShelfId};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, founded};
+use super::{ChangeReply, require_cluster};
 use crate::key;
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Sets whether the replicas on a shelf must move to other shelves. The shelf serves them until they have moved.
@@ -24,8 +24,8 @@ pub struct DrainShelf {
 }
 
 impl DrainShelf {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        founded(txn)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        require_cluster(txn)?;
         let shelf = self.shelf;
         let Some(mut record) = rows::shelf(txn, shelf)? else {
             return Err(Rejection::NoSuchShelf { shelf }.into());
@@ -60,15 +60,15 @@ mod tests {
     }
 
     #[test]
-    fn a_shelf_is_drained_until_an_administrator_says_otherwise() {
-        let mut directory = Replica::founded();
+    fn shelf_stays_drained_until_the_drain_is_cancelled() {
+        let mut directory = Replica::bootstrapped();
         let drain = |number: u8, drained| DrainShelf {
             shelf: ShelfId([0x10 + number; 16]),
             drained,
             accept_risk: false,
         };
-        directory.done(drain(2, true));
-        directory.done(drain(2, true));
+        directory.apply_ok(drain(2, true));
+        directory.apply_ok(drain(2, true));
         let drained = |directory: &Replica| {
             directory
                 .topology()
@@ -79,10 +79,13 @@ mod tests {
         };
         let all: Vec<bool> = drained(&directory);
         assert_eq!(all, [false, true, false]);
-        directory.done(drain(2, false));
+        directory.apply_ok(drain(2, false));
         let all: Vec<bool> = drained(&directory);
         assert_eq!(all, [false; 3]);
         let shelf = ShelfId([0x19; 16]);
-        assert_eq!(directory.refusal(drain(9, true)), Rejection::NoSuchShelf { shelf });
+        assert_eq!(
+            directory.apply_rejected(drain(9, true)),
+            Rejection::NoSuchShelf { shelf }
+        );
     }
 }

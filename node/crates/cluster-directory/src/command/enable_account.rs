@@ -4,10 +4,10 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, existing};
+use super::{ChangeReply, existing_account};
 use crate::key;
 use crate::record::AccountState;
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Enables an account.
@@ -19,9 +19,9 @@ pub struct EnableAccount {
 }
 
 impl EnableAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
         let account = self.account;
-        let mut record = existing(txn, account)?;
+        let mut record = existing_account(txn, account)?;
         match record.state {
             AccountState::Disabled => {
                 record.state = AccountState::Active;
@@ -42,18 +42,18 @@ mod tests {
     use crate::testing::Replica;
 
     #[test]
-    fn it_undoes_disable_and_nothing_else() {
+    fn enable_only_reverses_disable() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.add("ann@a.org");
         assert!(matches!(
-            replica.refusal(EnableAccount { account }),
+            replica.apply_rejected(EnableAccount { account }),
             Rejection::WrongState { .. }
         ));
         let account = replica.active("bob@a.org");
         let before = replica.rows();
-        replica.done(DisableAccount { account });
+        replica.apply_ok(DisableAccount { account });
         assert_ne!(replica.rows(), before);
-        replica.done(EnableAccount { account });
+        replica.apply_ok(EnableAccount { account });
         assert_eq!(replica.rows(), before);
     }
 }

@@ -7,9 +7,9 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, lists, restorable};
+use super::{ChangeReply, lists, restorable_account};
 use crate::key;
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// The value of a [`key::ERASED`] row is only a version; the key holds all the data.
@@ -23,18 +23,18 @@ pub struct BeginErasure {
     pub account: AccountId,
     /// The minimum time since its removal, in milliseconds of log time; 0 if an administrator requested the erasure.
     #[n(1)]
-    pub kept_ms: u64,
+    pub retention_ms: u64,
 }
 
 impl BeginErasure {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let account = self.account;
-        let mut removed = match restorable(txn, account) {
-            Err(Refused::Rejection(Rejection::MailErased { .. })) => return Ok(ChangeReply::Done),
+        let mut removed = match restorable_account(txn, account) {
+            Err(CommandError::Rejection(Rejection::MailErased { .. })) => return Ok(ChangeReply::Done),
             removed => removed?,
         };
-        if at.log_time_ms < removed.removed_ms.saturating_add(self.kept_ms) {
-            return Err(Rejection::MailKept { account }.into());
+        if at.log_time_ms < removed.removed_ms.saturating_add(self.retention_ms) {
+            return Err(Rejection::MailStillRetained { account }.into());
         }
         removed.is_erased = true;
         rows::write(txn, key::removed(account), &removed);
@@ -51,12 +51,12 @@ pub struct EndErasure {
 }
 
 impl EndErasure {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
         let account = self.account;
-        match restorable(txn, account) {
-            Ok(_) => Err(Rejection::MailKept { account }.into()),
-            Err(Refused::Rejection(Rejection::MailErased { .. })) => {
-                lists::forget(txn, account)?;
+        match restorable_account(txn, account) {
+            Ok(_) => Err(Rejection::MailStillRetained { account }.into()),
+            Err(CommandError::Rejection(Rejection::MailErased { .. })) => {
+                lists::delete_account_rules(txn, account)?;
                 txn.delete(key::removed(account));
                 txn.put(key::erased(account), VALUE);
                 Ok(ChangeReply::Done)
@@ -69,7 +69,7 @@ impl EndErasure {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::command::{GoOnFrom, RemoveAccount, RestoreAccount};
+    use crate::command::{RecoverFromReplica, RemoveAccount, RestoreAccount};
     use crate::testing::Replica;
 
     /// Log time per entry in the test replica.
@@ -77,40 +77,58 @@ mod tests {
 
     fn begin(account: AccountId, entries: u64) -> BeginErasure {
         let kept_ms = entries * ENTRY_MS;
-        BeginErasure { account, kept_ms }
+        BeginErasure {
+            account,
+            retention_ms: kept_ms,
+        }
     }
 
     #[test]
-    fn mail_is_kept_for_its_time_and_nothing_comes_back_after_that() {
+    fn erasure_waits_for_retention_and_is_irreversible() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.active("ann@a.org");
-        assert_eq!(replica.refusal(begin(account, 0)), Rejection::NotRemoved { account });
-        replica.done(RemoveAccount { account });
-        assert_eq!(replica.refusal(begin(account, 3)), Rejection::MailKept { account });
-        assert_eq!(replica.refusal(EndErasure { account }), Rejection::MailKept { account });
-        replica.done(begin(account, 3));
+        assert_eq!(
+            replica.apply_rejected(begin(account, 0)),
+            Rejection::NotRemoved { account }
+        );
+        replica.apply_ok(RemoveAccount { account });
+        assert_eq!(
+            replica.apply_rejected(begin(account, 3)),
+            Rejection::MailStillRetained { account }
+        );
+        assert_eq!(
+            replica.apply_rejected(EndErasure { account }),
+            Rejection::MailStillRetained { account }
+        );
+        replica.apply_ok(begin(account, 3));
         let credentials = Vec::new();
         let restore = RestoreAccount { account, credentials };
-        assert_eq!(replica.refusal(restore.clone()), Rejection::MailErased { account });
+        assert_eq!(
+            replica.apply_rejected(restore.clone()),
+            Rejection::MailErased { account }
+        );
         for _ in 0..2 {
-            replica.done(EndErasure { account });
-            replica.done(begin(account, 9));
+            replica.apply_ok(EndErasure { account });
+            replica.apply_ok(begin(account, 9));
         }
-        assert_eq!(replica.refusal(restore), Rejection::MailErased { account });
+        assert_eq!(replica.apply_rejected(restore), Rejection::MailErased { account });
         let removed = Rejection::AccountRemoved { account };
-        assert_eq!(replica.refusal(RemoveAccount { account }), removed);
+        assert_eq!(replica.apply_rejected(RemoveAccount { account }), removed);
         assert!(replica.active("ann@a.org") > account);
     }
 
     #[test]
-    fn the_time_begins_anew_when_a_restoration_may_be_forgotten() {
+    fn retention_restarts_after_directory_recovery() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.active("ann@a.org");
-        replica.done(RemoveAccount { account });
-        replica.done(GoOnFrom {
+        replica.apply_ok(RemoveAccount { account });
+        replica.apply_ok(RecoverFromReplica {
             replica: mail_model::ReplicaId(3),
         });
-        assert_eq!(replica.refusal(begin(account, 2)), Rejection::MailKept { account });
-        replica.done(begin(account, 2));
+        assert_eq!(
+            replica.apply_rejected(begin(account, 2)),
+            Rejection::MailStillRetained { account }
+        );
+        replica.apply_ok(begin(account, 2));
     }
 }

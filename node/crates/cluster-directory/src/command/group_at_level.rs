@@ -4,9 +4,9 @@ use mail_model::{GroupId, Level};
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, founded};
+use super::{ChangeReply, require_cluster};
 use crate::key;
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Records the level in force in a group. Levels only grow, so an older one changes nothing.
@@ -24,8 +24,8 @@ pub struct GroupAtLevel {
 }
 
 impl GroupAtLevel {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
-        founded(txn)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
+        require_cluster(txn)?;
         let group = self.group;
         let mut record = rows::group(txn, group)?.ok_or(Rejection::NoSuchGroup { group })?;
         if record.level < self.level {
@@ -49,21 +49,24 @@ mod tests {
     }
 
     #[test]
-    fn the_higher_level_counts() {
-        let mut replica = Replica::founded();
+    fn group_level_never_decreases() {
+        let mut replica = Replica::bootstrapped();
         for (level, expected) in [(2, 2), (1, 2), (3, 3)] {
-            replica.done(at(1, level));
+            replica.apply_ok(at(1, level));
             let levels = replica.topology().groups.into_iter().map(|info| info.record.level.0);
             assert_eq!(levels.collect::<Vec<_>>(), [0, expected, 0]);
         }
-        replica.done(at(1, 3));
+        replica.apply_ok(at(1, 3));
         assert!(!replica.has_written);
     }
 
     #[test]
-    fn a_group_that_is_not_there_has_no_level() {
+    fn level_of_unknown_group_is_rejected() {
         let group = GroupId(9);
-        assert_eq!(Replica::founded().refusal(at(9, 1)), Rejection::NoSuchGroup { group });
-        assert_eq!(Replica::new().refusal(at(1, 1)), Rejection::NotFounded);
+        assert_eq!(
+            Replica::bootstrapped().apply_rejected(at(9, 1)),
+            Rejection::NoSuchGroup { group }
+        );
+        assert_eq!(Replica::new().apply_rejected(at(1, 1)), Rejection::NotBootstrapped);
     }
 }

@@ -11,10 +11,10 @@ use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, KeyRange, StateTxn};
 
-use super::{ChangeReply, existing, founded};
+use super::{ChangeReply, existing_account, require_cluster};
 use crate::limits::{LIST_HITS_AT_ONCE_MAX, LIST_RULES_MAX, LIST_TEXT_BYTES_MAX};
 use crate::record::{ListRule, ListsHead, RuleName, RuleTerms};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Adds a rule, or replaces the one of that name. The hit count is preserved if the effect is unchanged.
@@ -48,14 +48,14 @@ pub struct CountListHits {
 }
 
 impl SetListRule {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut head = head(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut head = load_head(txn, at)?;
         let texts = [&self.name.pattern, &self.terms.comment, &self.terms.author];
         if texts.iter().any(|text| text.len() > LIST_TEXT_BYTES_MAX) {
             return Err(Rejection::too_many("octets of a pattern, a comment or an author", LIST_TEXT_BYTES_MAX).into());
         }
         if let Some(account) = self.name.owner {
-            existing(txn, account)?;
+            existing_account(txn, account)?;
         }
         if head.changes != self.seen_changes {
             return Err(Rejection::ListsChanged.into());
@@ -71,34 +71,34 @@ impl SetListRule {
             Some(old) if old.terms.effect == terms.effect => ListRule { terms, ..old },
             _ => ListRule {
                 terms,
-                made_ms: at.log_time_ms,
+                created_ms: at.log_time_ms,
                 hits: 0,
                 last_hit_ms: None,
             },
         };
         rows::write(txn, key, &rule);
-        note_change(txn, head);
+        record_change(txn, head);
         Ok(ChangeReply::Done)
     }
 }
 
 impl RemoveListRule {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let (mut head, key) = (head(txn, at)?, key::list_rule(&self.name));
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let (mut head, key) = (load_head(txn, at)?, key::list_rule(&self.name));
         if txn.get(&key)?.is_none() {
             let pattern = self.name.pattern.clone();
             return Err(Rejection::NoSuchListRule { pattern }.into());
         }
         txn.delete(key);
         head.rules = head.rules.saturating_sub(1);
-        note_change(txn, head);
+        record_change(txn, head);
         Ok(ChangeReply::Done)
     }
 }
 
 impl CountListHits {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        head(txn, at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        load_head(txn, at)?;
         if self.hits.len() > LIST_HITS_AT_ONCE_MAX {
             return Err(Rejection::too_many("rules with new hits", LIST_HITS_AT_ONCE_MAX).into());
         }
@@ -115,7 +115,7 @@ impl CountListHits {
 }
 
 /// Deletes the list of an erased account.
-pub(super) fn forget(txn: &mut StateTxn<'_>, account: AccountId) -> Result<(), Refused> {
+pub(super) fn delete_account_rules(txn: &mut StateTxn<'_>, account: AccountId) -> Result<(), CommandError> {
     let rules = rows::list::<ListRule>(txn, &KeyRange::prefix(&key::list(Some(account))), usize::MAX)?;
     if rules.is_empty() {
         return Ok(());
@@ -125,20 +125,20 @@ pub(super) fn forget(txn: &mut StateTxn<'_>, account: AccountId) -> Result<(), R
     for (key, _) in rules {
         txn.delete(key);
     }
-    note_change(txn, head);
+    record_change(txn, head);
     Ok(())
 }
 
-fn head(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<ListsHead, Refused> {
+fn load_head(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<ListsHead, CommandError> {
     if at.level < Level::SCREENING {
         let reason = format!("it needs level {}", Level::SCREENING);
         return Err(Rejection::Unreadable { reason }.into());
     }
-    founded(txn)?;
+    require_cluster(txn)?;
     Ok(rows::lists_head(txn)?)
 }
 
-fn note_change(txn: &mut StateTxn<'_>, mut head: ListsHead) {
+fn record_change(txn: &mut StateTxn<'_>, mut head: ListsHead) {
     head.changes += 1;
     rows::write(txn, key::LISTS_HEAD.to_vec(), &head);
 }

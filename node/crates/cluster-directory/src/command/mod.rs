@@ -12,33 +12,33 @@ mod add_alias;
 mod add_domain;
 mod add_domain_alias;
 mod advance_replica;
-mod announce;
 mod announcements;
+mod append_events;
 mod backup;
+mod bootstrap;
 mod change_seats;
 mod disable_account;
 mod dkim;
 mod drain_shelf;
 mod enable_account;
 mod erasure;
-mod found;
-mod go_on_from;
 mod group_at_level;
 mod lists;
 mod machines;
-mod note_events;
-mod note_foreign_from;
 mod orders;
-mod outward;
+mod outbound;
 mod passwords;
 mod raise_level;
-mod refound;
+mod rebootstrap;
+mod record_foreign_from;
+mod recover_from_replica;
 mod remove_account;
 mod remove_address;
 mod remove_alias;
 mod remove_domain;
 mod remove_domain_alias;
 mod replace_replica;
+mod report_version;
 mod restore_account;
 mod retire_replicas;
 mod set_catch_all;
@@ -61,37 +61,38 @@ pub use add_alias::AddAlias;
 pub use add_domain::AddDomain;
 pub use add_domain_alias::AddDomainAlias;
 pub use advance_replica::AdvanceReplica;
-pub use announce::Announce;
 pub use announcements::{AddAnnouncement, WithdrawAnnouncement};
+pub use append_events::AppendEvents;
 pub use backup::{
-    BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupPlace, StopBackup,
+    BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupDestination, StopBackup,
 };
+pub use bootstrap::{BootstrapCluster, InitialPolicy, NewNode, NewReplica, NewShelf};
 pub use change_seats::ChangeSeats;
 pub use disable_account::DisableAccount;
 pub use dkim::{AdvanceDkim, DkimStep, RotateDkim};
 pub use drain_shelf::DrainShelf;
 pub use enable_account::EnableAccount;
 pub use erasure::{BeginErasure, EndErasure};
-pub use found::{FirstPolicy, Found, NewNode, NewReplica, NewShelf};
-pub use go_on_from::GoOnFrom;
 pub use group_at_level::GroupAtLevel;
 pub use lists::{CountListHits, RemoveListRule, SetListRule};
 pub use machines::{
-    AddNode, AddShelf, AddedShelf, DrainNode, PassTurn, RemoveNode, RemoveShelf, SetAddress, SetNodeKey, SetPublic,
+    AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress, SetFloatingHolder, SetNodeKey,
+    SetPublicEndpoints,
 };
-pub use note_events::NoteEvents;
-pub use note_foreign_from::NoteForeignFrom;
-pub use orders::{AdvanceOrder, HoldChallenges, OrderStep, RenewCertificates};
-pub use outward::{SetAllowance, SetForwarding};
-pub use passwords::{AddAppPassword, ChangePassword, NoteAppPasswordUse, RemoveAppPasswords, RenewCredentials};
+pub use orders::{AdvanceOrder, ConfirmChallenges, OrderStep, RenewCertificates};
+pub use outbound::{SetAllowance, SetForwarding};
+pub use passwords::{AddAppPassword, ChangePassword, RecordAppPasswordUse, RemoveAppPasswords, RenewCredentials};
 pub use raise_level::RaiseLevel;
-pub use refound::Refound;
+pub use rebootstrap::RebootstrapCluster;
+pub use record_foreign_from::RecordForeignFrom;
+pub use recover_from_replica::RecoverFromReplica;
 pub use remove_account::RemoveAccount;
 pub use remove_address::RemoveAddress;
 pub use remove_alias::RemoveAlias;
 pub use remove_domain::RemoveDomain;
 pub use remove_domain_alias::RemoveDomainAlias;
 pub use replace_replica::ReplaceReplica;
+pub use report_version::ReportVersion;
 pub use restore_account::RestoreAccount;
 pub use retire_replicas::RetireReplicas;
 pub use set_catch_all::SetCatchAll;
@@ -107,7 +108,7 @@ use super::limits::{
     CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, POLICY_TEXT_BYTES_MAX, PROGRAM_BYTES_MAX, SCHEME_BYTES_MAX,
 };
 use super::record::{Account, Cluster, Credential, DomainKind, RemovedAccount, SecretName};
-use super::rejection::{Refused, Rejection};
+use super::rejection::{CommandError, Rejection};
 use super::rows::{self, Rows};
 
 /// A change to the directory, as stored in the log of the system group.
@@ -115,7 +116,7 @@ use super::rows::{self, Rows};
 #[allow(missing_docs, reason = "each variant is its command's own type, documented there")]
 pub enum DirectoryCommand {
     #[n(0)]
-    Found(#[n(0)] Found),
+    BootstrapCluster(#[n(0)] BootstrapCluster),
     #[n(1)]
     AddDomain(#[n(0)] AddDomain),
     #[n(2)]
@@ -157,11 +158,11 @@ pub enum DirectoryCommand {
     #[n(20)]
     AdvanceReplica(#[n(0)] AdvanceReplica),
     #[n(21)]
-    NoteEvents(#[n(0)] NoteEvents),
+    AppendEvents(#[n(0)] AppendEvents),
     #[n(22)]
-    GoOnFrom(#[n(0)] GoOnFrom),
+    RecoverFromReplica(#[n(0)] RecoverFromReplica),
     #[n(110)]
-    Refound(#[n(0)] Refound),
+    RebootstrapCluster(#[n(0)] RebootstrapCluster),
     #[n(23)]
     DrainShelf(#[n(0)] DrainShelf),
     #[n(24)]
@@ -172,7 +173,7 @@ pub enum DirectoryCommand {
     EndErasure(#[n(0)] EndErasure),
     // 27 stays unused: the golden logs use it as an unknown command.
     #[n(28)]
-    Announce(#[n(0)] Announce),
+    ReportVersion(#[n(0)] ReportVersion),
     #[n(29)]
     RaiseLevel(#[n(0)] RaiseLevel),
     #[n(30)]
@@ -180,11 +181,11 @@ pub enum DirectoryCommand {
     #[n(31)]
     SetSendAs(#[n(0)] SetSendAs),
     #[n(32)]
-    NoteForeignFrom(#[n(0)] NoteForeignFrom),
+    RecordForeignFrom(#[n(0)] RecordForeignFrom),
     #[n(41)]
     AdvanceOrder(#[n(0)] AdvanceOrder),
     #[n(42)]
-    HoldChallenges(#[n(0)] HoldChallenges),
+    ConfirmChallenges(#[n(0)] ConfirmChallenges),
     #[n(43)]
     RenewCertificates(#[n(0)] RenewCertificates),
     #[n(65)]
@@ -192,7 +193,7 @@ pub enum DirectoryCommand {
     #[n(66)]
     RotateDkim(#[n(0)] RotateDkim),
     #[n(100)]
-    SetBackupPlace(#[n(0)] SetBackupPlace),
+    SetBackupDestination(#[n(0)] SetBackupDestination),
     #[n(101)]
     StopBackup(#[n(0)] StopBackup),
     #[n(102)]
@@ -214,9 +215,9 @@ pub enum DirectoryCommand {
     #[n(55)]
     SteerRebalance(#[n(0)] SteerRebalance),
     #[n(56)]
-    SetPublic(#[n(0)] SetPublic),
+    SetPublicEndpoints(#[n(0)] SetPublicEndpoints),
     #[n(57)]
-    PassTurn(#[n(0)] PassTurn),
+    SetFloatingHolder(#[n(0)] SetFloatingHolder),
     #[n(60)]
     SetForwarding(#[n(0)] SetForwarding),
     #[n(61)]
@@ -230,7 +231,7 @@ pub enum DirectoryCommand {
     #[n(83)]
     RemoveAppPasswords(#[n(0)] RemoveAppPasswords),
     #[n(84)]
-    NoteAppPasswordUse(#[n(0)] NoteAppPasswordUse),
+    RecordAppPasswordUse(#[n(0)] RecordAppPasswordUse),
     #[n(33)]
     AddNode(#[n(0)] AddNode),
     #[n(34)]
@@ -302,7 +303,7 @@ impl ChangeReply {
     /// # Errors
     /// A description of the decoding error.
     pub fn from_reply(reply: &[u8]) -> Result<Self, String> {
-        super::record::open(reply)
+        super::record::decode(reply)
     }
 }
 
@@ -310,7 +311,7 @@ impl DirectoryCommand {
     /// Encodes the command as a log payload.
     #[must_use]
     pub fn to_payload(&self) -> Vec<u8> {
-        super::record::seal(self)
+        super::record::encode(self)
     }
 
     /// The lowest level at which the system group accepts it.
@@ -326,14 +327,14 @@ impl DirectoryCommand {
             | Self::SetSeats(_)
             | Self::ChangeSeats(_)
             | Self::SteerRebalance(_) => Level::GROWTH,
-            Self::AdvanceOrder(_) | Self::HoldChallenges(_) | Self::RenewCertificates(_) => Level::ONE_NAME,
+            Self::AdvanceOrder(_) | Self::ConfirmChallenges(_) | Self::RenewCertificates(_) => Level::ONE_NAME,
             Self::ChangePassword(_)
             | Self::RenewCredentials(_)
             | Self::AddAppPassword(_)
             | Self::RemoveAppPasswords(_)
-            | Self::NoteAppPasswordUse(_) => Level::APP_PASSWORDS,
+            | Self::RecordAppPasswordUse(_) => Level::APP_PASSWORDS,
             Self::AdvanceDkim(_) | Self::RotateDkim(_) => Level::MAIL_OUT,
-            Self::SetBackupPlace(_)
+            Self::SetBackupDestination(_)
             | Self::StopBackup(_)
             | Self::ScheduleBackup(_)
             | Self::BeginBackupRun(_)
@@ -347,28 +348,28 @@ impl DirectoryCommand {
                 Level::FORWARDING
             }
             Self::SetPolicy(command) if command.needs_forwarding() => Level::FORWARDING,
-            Self::AddAlias(command) if command.leads_elsewhere() => Level::MAIL_OUT,
+            Self::AddAlias(command) if command.has_remote_target() => Level::MAIL_OUT,
             Self::SetForwarding(_) | Self::SetAllowance(_) => Level::MAIL_OUT,
-            Self::Refound(_) => Level::BACKUP,
+            Self::RebootstrapCluster(_) => Level::BACKUP,
             Self::SetNodeKey(_) | Self::SetSecret(_) => Level::NODE_KEYS,
             Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
-            Self::SetPublic(_) | Self::PassTurn(_) => Level::ONE_NAME,
+            Self::SetPublicEndpoints(_) | Self::SetFloatingHolder(_) => Level::ONE_NAME,
             Self::SetPolicy(command) if command.needs_undelete() => Level::UNDELETE,
             Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
             Self::AddAnnouncement(_) | Self::WithdrawAnnouncement(_) => Level::ONE_NAME,
-            Self::SetSendAs(_) | Self::NoteForeignFrom(_) => Level::ACCOUNT_RULES,
+            Self::SetSendAs(_) | Self::RecordForeignFrom(_) => Level::ACCOUNT_RULES,
             Self::SetListRule(_) | Self::RemoveListRule(_) | Self::CountListHits(_) => Level::SCREENING,
             _ => Level::FIRST,
         }
     }
 
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
         if self.level() == Level::FORWARDING && at.level < Level::FORWARDING {
             let reason = format!("it needs level {}", Level::FORWARDING);
             return Err(Rejection::Unreadable { reason }.into());
         }
         match self {
-            Self::Found(command) => command.apply(txn, at),
+            Self::BootstrapCluster(command) => command.apply(txn, at),
             Self::AddDomain(command) => command.apply(txn),
             Self::RemoveDomain(command) => command.apply(txn),
             Self::AddDomainAlias(command) => command.apply(txn),
@@ -383,7 +384,7 @@ impl DirectoryCommand {
             Self::RenewCredentials(command) => command.apply(txn, at),
             Self::AddAppPassword(command) => command.apply(txn, at),
             Self::RemoveAppPasswords(command) => command.apply(txn, at),
-            Self::NoteAppPasswordUse(command) => command.apply(txn, at),
+            Self::RecordAppPasswordUse(command) => command.apply(txn, at),
             Self::SetQuota(command) => command.apply(txn),
             Self::AddAddress(command) => command.apply(txn),
             Self::RemoveAddress(command) => command.apply(txn),
@@ -398,42 +399,42 @@ impl DirectoryCommand {
             Self::AdvanceReplica(command) => command.apply(txn),
             Self::SetSeats(command) => command.apply(txn, at),
             Self::ChangeSeats(command) => command.apply(txn, at),
-            Self::NoteEvents(command) => command.apply(txn),
+            Self::AppendEvents(command) => command.apply(txn),
             Self::DrainShelf(command) => command.apply(txn, at),
             Self::SteerRebalance(command) => command.apply(txn, at),
             Self::AddNode(command) => command.apply(txn, at),
             Self::SetAddress(command) => command.apply(txn, at),
             Self::RemoveNode(command) => command.apply(txn, at),
             Self::DrainNode(command) => command.apply(txn, at),
-            Self::SetPublic(command) => command.apply(txn, at),
-            Self::PassTurn(command) => command.apply(txn, at),
+            Self::SetPublicEndpoints(command) => command.apply(txn, at),
+            Self::SetFloatingHolder(command) => command.apply(txn, at),
             Self::AddShelf(command) => command.apply(txn, at),
             Self::RemoveShelf(command) => command.apply(txn, at),
             Self::SetNodeKey(command) => command.apply(txn, at),
             Self::SetSecret(command) => command.apply(txn, at),
             Self::AdvanceOrder(command) => command.apply(txn, at),
-            Self::HoldChallenges(command) => command.apply(txn, at),
+            Self::ConfirmChallenges(command) => command.apply(txn, at),
             Self::RenewCertificates(command) => command.apply(txn, at),
             Self::AdvanceDkim(command) => command.apply(txn, at),
             Self::RotateDkim(command) => command.apply(txn, at),
-            Self::SetBackupPlace(command) => command.apply(txn, at),
+            Self::SetBackupDestination(command) => command.apply(txn, at),
             Self::StopBackup(command) => command.apply(txn, at),
             Self::ScheduleBackup(command) => command.apply(txn, at),
             Self::BeginBackupRun(command) => command.apply(txn, at),
             Self::ResumeBackupLog(command) => command.apply(txn, at),
             Self::ReportBackup(command) => command.apply(txn, at),
-            Self::GoOnFrom(command) => command.apply(txn, at),
-            Self::Refound(command) => command.apply(txn, at),
+            Self::RecoverFromReplica(command) => command.apply(txn, at),
+            Self::RebootstrapCluster(command) => command.apply(txn, at),
             Self::RestoreAccount(command) => command.apply(txn, at),
             Self::BeginErasure(command) => command.apply(txn, at),
             Self::EndErasure(command) => command.apply(txn),
-            Self::Announce(command) => command.apply(txn),
+            Self::ReportVersion(command) => command.apply(txn),
             Self::RaiseLevel(command) => command.apply(txn),
             Self::GroupAtLevel(command) => command.apply(txn),
             Self::AddAnnouncement(command) => command.apply(txn, at),
             Self::WithdrawAnnouncement(command) => command.apply(txn, at),
             Self::SetSendAs(command) => command.apply(txn, at),
-            Self::NoteForeignFrom(command) => command.apply(txn, at),
+            Self::RecordForeignFrom(command) => command.apply(txn, at),
             Self::SetListRule(command) => command.apply(txn, at),
             Self::RemoveListRule(command) => command.apply(txn, at),
             Self::CountListHits(command) => command.apply(txn, at),
@@ -452,7 +453,7 @@ macro_rules! into_command {
 }
 
 into_command!(
-    Found,
+    BootstrapCluster,
     AddDomain,
     RemoveDomain,
     AddDomainAlias,
@@ -467,7 +468,7 @@ into_command!(
     RenewCredentials,
     AddAppPassword,
     RemoveAppPasswords,
-    NoteAppPasswordUse,
+    RecordAppPasswordUse,
     SetQuota,
     AddAddress,
     RemoveAddress,
@@ -482,13 +483,13 @@ into_command!(
     AdvanceReplica,
     SetSeats,
     ChangeSeats,
-    NoteEvents,
+    AppendEvents,
     DrainShelf,
     SteerRebalance,
     AddNode,
     SetAddress,
-    SetPublic,
-    PassTurn,
+    SetPublicEndpoints,
+    SetFloatingHolder,
     RemoveNode,
     DrainNode,
     AddShelf,
@@ -496,40 +497,40 @@ into_command!(
     SetNodeKey,
     SetSecret,
     AdvanceOrder,
-    HoldChallenges,
+    ConfirmChallenges,
     RenewCertificates,
     AdvanceDkim,
     RotateDkim,
-    SetBackupPlace,
+    SetBackupDestination,
     StopBackup,
     ScheduleBackup,
     BeginBackupRun,
     ResumeBackupLog,
     ReportBackup,
-    GoOnFrom,
-    Refound,
+    RecoverFromReplica,
+    RebootstrapCluster,
     RestoreAccount,
     BeginErasure,
     EndErasure,
-    Announce,
+    ReportVersion,
     RaiseLevel,
     GroupAtLevel,
     AddAnnouncement,
     WithdrawAnnouncement,
     SetSendAs,
-    NoteForeignFrom,
+    RecordForeignFrom,
     SetListRule,
     RemoveListRule,
     CountListHits
 );
 
 /// Returns the cluster record, or rejects the command if the cluster is not bootstrapped yet.
-fn founded(rows: &dyn Rows) -> Result<Cluster, Refused> {
-    rows::cluster(rows)?.ok_or_else(|| Rejection::NotFounded.into())
+fn require_cluster(rows: &dyn Rows) -> Result<Cluster, CommandError> {
+    rows::cluster(rows)?.ok_or_else(|| Rejection::NotBootstrapped.into())
 }
 
 /// Refuses a command of [`Level::ACCOUNT_RULES`] below that level, where older programs cannot read it.
-fn ensure_account_rules(at: &AppliedAt) -> Result<(), Refused> {
+fn ensure_account_rules_level(at: &AppliedAt) -> Result<(), CommandError> {
     if at.level < Level::ACCOUNT_RULES {
         let reason = format!("it needs level {}", Level::ACCOUNT_RULES);
         return Err(Rejection::Unreadable { reason }.into());
@@ -538,7 +539,7 @@ fn ensure_account_rules(at: &AppliedAt) -> Result<(), Refused> {
 }
 
 /// The same for [`Level::GROWTH`].
-fn ensure_growth(at: &AppliedAt) -> Result<(), Refused> {
+fn ensure_growth_level(at: &AppliedAt) -> Result<(), CommandError> {
     if at.level < Level::GROWTH {
         let reason = format!("it needs level {}", Level::GROWTH);
         return Err(Rejection::Unreadable { reason }.into());
@@ -547,7 +548,7 @@ fn ensure_growth(at: &AppliedAt) -> Result<(), Refused> {
 }
 
 /// The same for [`Level::NODE_KEYS`].
-fn ensure_node_keys(at: &AppliedAt) -> Result<(), Refused> {
+fn ensure_node_keys_level(at: &AppliedAt) -> Result<(), CommandError> {
     if at.level < Level::NODE_KEYS {
         let reason = format!("it needs level {}", Level::NODE_KEYS);
         return Err(Rejection::Unreadable { reason }.into());
@@ -556,7 +557,7 @@ fn ensure_node_keys(at: &AppliedAt) -> Result<(), Refused> {
 }
 
 /// The same for [`Level::ONE_NAME`].
-fn ensure_one_name(at: &AppliedAt) -> Result<(), Refused> {
+fn ensure_one_name_level(at: &AppliedAt) -> Result<(), CommandError> {
     if at.level < Level::ONE_NAME {
         let reason = format!("it needs level {}", Level::ONE_NAME);
         return Err(Rejection::Unreadable { reason }.into());
@@ -565,7 +566,7 @@ fn ensure_one_name(at: &AppliedAt) -> Result<(), Refused> {
 }
 
 /// The same for [`Level::MAIL_OUT`].
-fn ensure_mail_out(at: &AppliedAt) -> Result<(), Refused> {
+fn ensure_mail_out_level(at: &AppliedAt) -> Result<(), CommandError> {
     if at.level < Level::MAIL_OUT {
         let reason = format!("it needs level {}", Level::MAIL_OUT);
         return Err(Rejection::Unreadable { reason }.into());
@@ -574,7 +575,7 @@ fn ensure_mail_out(at: &AppliedAt) -> Result<(), Refused> {
 }
 
 /// Checks only the length: whether a time zone exists depends on the machine.
-fn ensure_policy_text(text: &str) -> Result<(), Refused> {
+fn ensure_policy_text(text: &str) -> Result<(), CommandError> {
     if text.len() > POLICY_TEXT_BYTES_MAX {
         return Err(Rejection::too_many("octets of a time zone or a network", POLICY_TEXT_BYTES_MAX).into());
     }
@@ -582,7 +583,7 @@ fn ensure_policy_text(text: &str) -> Result<(), Refused> {
 }
 
 /// Returns the account, or rejects the command if it does not exist.
-fn existing(rows: &dyn Rows, account: AccountId) -> Result<Account, Refused> {
+fn existing_account(rows: &dyn Rows, account: AccountId) -> Result<Account, CommandError> {
     match rows::account(rows, account)? {
         Some(found) => Ok(found),
         None if rows::removed(rows, account)?.is_some() || rows::is_erased(rows, account)? => {
@@ -593,20 +594,20 @@ fn existing(rows: &dyn Rows, account: AccountId) -> Result<Account, Refused> {
 }
 
 /// Returns the removed account, or rejects the command if it cannot be restored.
-fn restorable(rows: &dyn Rows, account: AccountId) -> Result<RemovedAccount, Refused> {
+fn restorable_account(rows: &dyn Rows, account: AccountId) -> Result<RemovedAccount, CommandError> {
     match rows::removed(rows, account)? {
         Some(removed) if !removed.is_erased => Ok(removed),
         Some(_) => Err(Rejection::MailErased { account }.into()),
         None if rows::is_erased(rows, account)? => Err(Rejection::MailErased { account }.into()),
         None => {
-            existing(rows, account)?;
+            existing_account(rows, account)?;
             Err(Rejection::NotRemoved { account }.into())
         }
     }
 }
 
 /// Rejects a domain that is unknown or is a domain alias.
-fn ensure_own_domain(rows: &dyn Rows, domain: &Domain) -> Result<(), Refused> {
+fn ensure_own_domain(rows: &dyn Rows, domain: &Domain) -> Result<(), CommandError> {
     let domain = domain.clone();
     match rows::domain(rows, &domain)?.map(|record| record.kind) {
         Some(DomainKind::Own { .. }) => Ok(()),
@@ -616,7 +617,7 @@ fn ensure_own_domain(rows: &dyn Rows, domain: &Domain) -> Result<(), Refused> {
 }
 
 /// Rejects an address that an account or alias already uses.
-fn ensure_free(rows: &dyn Rows, address: &Address) -> Result<(), Refused> {
+fn ensure_address_unused(rows: &dyn Rows, address: &Address) -> Result<(), CommandError> {
     let by = match rows::owner(rows, address)? {
         Some(account) => format!("account {account}"),
         None if rows::alias(rows, address)?.is_some() => "an alias".to_owned(),
@@ -627,14 +628,14 @@ fn ensure_free(rows: &dyn Rows, address: &Address) -> Result<(), Refused> {
 }
 
 /// Rejects a release name that is too long.
-fn ensure_program(program: &str) -> Result<(), Refused> {
+fn ensure_release_name(program: &str) -> Result<(), CommandError> {
     if program.len() > PROGRAM_BYTES_MAX {
         return Err(Rejection::too_many("octets of the name of a release", PROGRAM_BYTES_MAX).into());
     }
     Ok(())
 }
 
-fn ensure_credentials(credentials: &[Credential]) -> Result<(), Refused> {
+fn ensure_credentials(credentials: &[Credential]) -> Result<(), CommandError> {
     if credentials.len() > CREDENTIALS_MAX {
         return Err(Rejection::too_many("credentials of an account", CREDENTIALS_MAX).into());
     }

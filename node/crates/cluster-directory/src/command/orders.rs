@@ -11,10 +11,10 @@ use mail_model::{Domain, NodeId};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_one_name};
+use super::{ChangeReply, ensure_one_name_level};
 use crate::limits::{ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX};
 use crate::record::{self, AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Takes the next step.
@@ -77,7 +77,7 @@ pub enum OrderStep {
 
 /// A node reports that it serves the challenges of the order.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct HoldChallenges {
+pub struct ConfirmChallenges {
     /// The [`Orders::steps`] at which it read the challenges.
     #[n(0)]
     pub after: u64,
@@ -95,9 +95,9 @@ pub struct RenewCertificates {
 }
 
 impl AdvanceOrder {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut orders = orders(txn, at)?;
-        if record::seal(&self.step).len() > ORDER_STEP_BYTES_MAX {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut orders = load_orders(txn, at)?;
+        if record::encode(&self.step).len() > ORDER_STEP_BYTES_MAX {
             return Err(Rejection::too_many("octets of a step of an order", ORDER_STEP_BYTES_MAX).into());
         }
         if orders.steps != self.after {
@@ -106,7 +106,7 @@ impl AdvanceOrder {
         let since_ms = at.log_time_ms;
         orders.order = match (&self.step, orders.order.take()) {
             (OrderStep::Begin { names, key }, None) => Some(Order {
-                names: bounded(names)?.to_vec(),
+                names: ensure_name_count(names)?.to_vec(),
                 key: key.clone(),
                 since_ms,
                 url: None,
@@ -142,7 +142,7 @@ impl AdvanceOrder {
                 let failed = order.names.iter().filter(|name| failures.contains_key(name));
                 change_names(txn, &mut orders, failed, |name, old| NameRecord {
                     failure: failures.get(name).cloned(),
-                    is_asked: false,
+                    is_renewal_requested: false,
                     ..old
                 })?;
                 orders.paused_until_ms = *paused_until_ms;
@@ -150,7 +150,7 @@ impl AdvanceOrder {
                 None
             }
             (OrderStep::Forget(name), None) => {
-                txn.delete(key::certified(name));
+                txn.delete(key::certificate(name));
                 orders.name_changes += 1;
                 None
             }
@@ -161,9 +161,9 @@ impl AdvanceOrder {
     }
 }
 
-impl HoldChallenges {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut orders = orders(txn, at)?;
+impl ConfirmChallenges {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut orders = load_orders(txn, at)?;
         if rows::node(txn, self.node)?.is_none() {
             return Err(Rejection::NoSuchNode { node: self.node }.into());
         }
@@ -176,10 +176,10 @@ impl HoldChallenges {
 }
 
 impl RenewCertificates {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut orders = orders(txn, at)?;
-        change_names(txn, &mut orders, bounded(&self.names)?, |_, old| NameRecord {
-            is_asked: true,
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut orders = load_orders(txn, at)?;
+        change_names(txn, &mut orders, ensure_name_count(&self.names)?, |_, old| NameRecord {
+            is_renewal_requested: true,
             ..old
         })?;
         orders.paused_until_ms = 0;
@@ -187,8 +187,8 @@ impl RenewCertificates {
     }
 }
 
-fn orders(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Orders, Refused> {
-    ensure_one_name(at)?;
+fn load_orders(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Orders, CommandError> {
+    ensure_one_name_level(at)?;
     Ok(rows::read(txn, key::ORDERS)?.unwrap_or_default())
 }
 
@@ -197,7 +197,7 @@ fn store(txn: &mut StateTxn<'_>, orders: &Orders) -> ChangeReply {
     ChangeReply::Done
 }
 
-fn bounded(names: &[Domain]) -> Result<&[Domain], Rejection> {
+fn ensure_name_count(names: &[Domain]) -> Result<&[Domain], Rejection> {
     match names.len() {
         ..=ORDER_NAMES_MAX => Ok(names),
         _ => Err(Rejection::too_many("names of an order", ORDER_NAMES_MAX)),
@@ -210,9 +210,9 @@ fn change_names<'n>(
     orders: &mut Orders,
     names: impl IntoIterator<Item = &'n Domain>,
     change: impl Fn(&Domain, NameRecord) -> NameRecord,
-) -> Result<(), Refused> {
+) -> Result<(), CommandError> {
     for name in names {
-        let row = key::certified(name);
+        let row = key::certificate(name);
         let old = rows::read(txn, &row)?.unwrap_or_default();
         rows::write(txn, row, &change(name, old));
     }
@@ -251,35 +251,35 @@ mod tests {
     }
 
     fn record(replica: &Replica, name: &str) -> NameRecord {
-        let row = rows::read(&replica.view(), &key::certified(&domain(name)));
+        let row = rows::read(&replica.view(), &key::certificate(&domain(name)));
         row.unwrap().unwrap()
     }
 
     #[test]
-    fn there_is_one_order_and_a_former_leader_changes_nothing() {
-        let mut replica = Replica::founded().at_level(Level::ONE_NAME);
-        replica.done(step(0, begin()));
-        assert_eq!(replica.refusal(step(1, begin())), Rejection::OrderChanged);
-        replica.done(step(1, placed()));
-        replica.done(step(2, issued()));
-        replica.done(step(3, begin()));
-        replica.done(step(4, placed()));
+    fn only_one_order_runs_and_stale_steps_are_rejected() {
+        let mut replica = Replica::bootstrapped().at_level(Level::ONE_NAME);
+        replica.apply_ok(step(0, begin()));
+        assert_eq!(replica.apply_rejected(step(1, begin())), Rejection::OrderChanged);
+        replica.apply_ok(step(1, placed()));
+        replica.apply_ok(step(2, issued()));
+        replica.apply_ok(step(3, begin()));
+        replica.apply_ok(step(4, placed()));
         // Both would be valid in this state, but belong to the previous order.
-        assert_eq!(replica.refusal(step(2, issued())), Rejection::OrderChanged);
+        assert_eq!(replica.apply_rejected(step(2, issued())), Rejection::OrderChanged);
         let node = NodeId([1; 16]);
-        let late = HoldChallenges { after: 2, node };
-        assert_eq!(replica.refusal(late), Rejection::OrderChanged);
-        replica.done(HoldChallenges { after: 5, node });
+        let late = ConfirmChallenges { after: 2, node };
+        assert_eq!(replica.apply_rejected(late), Rejection::OrderChanged);
+        replica.apply_ok(ConfirmChallenges { after: 5, node });
     }
 
     #[test]
-    fn a_failure_leaves_the_certificate_and_the_other_names() {
-        let mut replica = Replica::founded().at_level(Level::ONE_NAME);
+    fn failed_order_keeps_the_certificate_and_other_names() {
+        let mut replica = Replica::bootstrapped().at_level(Level::ONE_NAME);
         for (after, next) in (0..).zip([begin(), placed(), issued(), begin()]) {
-            replica.done(step(after, next));
+            replica.apply_ok(step(after, next));
         }
         let names = vec![domain("a.org"), domain("b.org")];
-        replica.done(RenewCertificates { names });
+        replica.apply_ok(RenewCertificates { names });
         let failure = OrderFailure {
             count: 1,
             retry_ms: 9,
@@ -290,17 +290,17 @@ mod tests {
             paused_until_ms: 0,
             is_account_gone: false,
         };
-        replica.done(step(4, failed));
+        replica.apply_ok(step(4, failed));
         let (a, b) = (record(&replica, "a.org"), record(&replica, "b.org"));
         assert!(a.certificate.is_some() && a.certificate == b.certificate);
-        assert_eq!((a.failure, a.is_asked), (None, true));
-        assert_eq!((b.failure, b.is_asked), (Some(failure), false));
+        assert_eq!((a.failure, a.is_renewal_requested), (None, true));
+        assert_eq!((b.failure, b.is_renewal_requested), (Some(failure), false));
     }
 
     #[test]
-    fn nothing_is_ordered_below_its_level() {
-        let mut replica = Replica::founded().at_level(Level::NODE_KEYS);
-        let refusal = replica.refusal(step(0, begin()));
+    fn order_commands_are_rejected_below_their_level() {
+        let mut replica = Replica::bootstrapped().at_level(Level::NODE_KEYS);
+        let refusal = replica.apply_rejected(step(0, begin()));
         assert!(matches!(refusal, Rejection::Unreadable { .. }));
     }
 }

@@ -7,10 +7,10 @@ use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, SetCredentials, ensure_credentials, existing};
+use super::{ChangeReply, SetCredentials, ensure_credentials, existing_account};
 use crate::limits::{APP_PASSWORD_NAME_BYTES_MAX, APP_PASSWORDS_MAX};
 use crate::record::{Account, AccountState, AppPassword, Credential};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::{access, key, rows};
 
 /// [`SetCredentials`] by the owner of an active account.
@@ -71,7 +71,7 @@ pub struct RemoveAppPasswords {
 
 /// Records a login with an app password.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct NoteAppPasswordUse {
+pub struct RecordAppPasswordUse {
     /// The account.
     #[n(0)]
     pub account: AccountId,
@@ -81,16 +81,16 @@ pub struct NoteAppPasswordUse {
 }
 
 impl ChangePassword {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let (account, credentials) = (self.account, self.credentials.clone());
-        proved(txn, at, account, self.version)?;
+        load_verified_account(txn, at, account, self.version)?;
         SetCredentials { account, credentials }.apply(txn, at)
     }
 }
 
 impl RenewCredentials {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut record = proved(txn, at, self.account, self.version)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut record = load_verified_account(txn, at, self.account, self.version)?;
         ensure_credentials(&self.credentials)?;
         record.credentials.clone_from(&self.credentials);
         rows::write(txn, key::account(self.account), &record);
@@ -99,8 +99,8 @@ impl RenewCredentials {
 }
 
 impl AddAppPassword {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut record = proved(txn, at, self.account, self.version)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut record = load_verified_account(txn, at, self.account, self.version)?;
         ensure_credentials(&self.credentials)?;
         if self.name.len() > APP_PASSWORD_NAME_BYTES_MAX {
             let what = "octets of the name of an app password";
@@ -116,7 +116,7 @@ impl AddAppPassword {
             id: at.index.0,
             name: self.name.clone(),
             credentials: self.credentials.clone(),
-            made_ms: at.log_time_ms,
+            created_ms: at.log_time_ms,
             used_ms: None,
         });
         rows::write(txn, key::account(self.account), &record);
@@ -125,25 +125,25 @@ impl AddAppPassword {
 }
 
 impl RemoveAppPasswords {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut record = at_level(txn, at, self.account)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut record = load_account(txn, at, self.account)?;
         match self.id {
             Some(id) => {
-                let position = position(&record, id)?;
+                let position = app_password_index(&record, id)?;
                 record.app_passwords.remove(position);
             }
             None => record.app_passwords.clear(),
         }
         rows::write(txn, key::account(self.account), &record);
-        access::announce(txn, self.account);
+        access::emit_access_event(txn, self.account);
         Ok(ChangeReply::Done)
     }
 }
 
-impl NoteAppPasswordUse {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut record = at_level(txn, at, self.account)?;
-        let position = position(&record, self.id)?;
+impl RecordAppPasswordUse {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut record = load_account(txn, at, self.account)?;
+        let position = app_password_index(&record, self.id)?;
         record.app_passwords[position].used_ms = Some(at.log_time_ms);
         rows::write(txn, key::account(self.account), &record);
         Ok(ChangeReply::Done)
@@ -151,17 +151,22 @@ impl NoteAppPasswordUse {
 }
 
 /// The account, if the level allows these commands.
-fn at_level(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId) -> Result<Account, Refused> {
+fn load_account(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId) -> Result<Account, CommandError> {
     if at.level < Level::APP_PASSWORDS {
         let reason = format!("it needs level {}", Level::APP_PASSWORDS);
         return Err(Rejection::Unreadable { reason }.into());
     }
-    existing(txn, account)
+    existing_account(txn, account)
 }
 
 /// Like [`load_account`], but the account must be active and still have the password of this version.
-fn proved(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId, version: u64) -> Result<Account, Refused> {
-    let record = at_level(txn, at, account)?;
+fn load_verified_account(
+    txn: &StateTxn<'_>,
+    at: &AppliedAt,
+    account: AccountId,
+    version: u64,
+) -> Result<Account, CommandError> {
+    let record = load_account(txn, at, account)?;
     if record.credential_version != version {
         return Err(Rejection::PasswordChanged.into());
     }
@@ -171,7 +176,7 @@ fn proved(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId, version: u64) 
     }
 }
 
-fn position(record: &Account, id: u64) -> Result<usize, Rejection> {
+fn app_password_index(record: &Account, id: u64) -> Result<usize, Rejection> {
     let position = record.app_passwords.iter().position(|app| app.id == id);
     position.ok_or(Rejection::NoSuchAppPassword)
 }
@@ -191,39 +196,39 @@ mod tests {
             name: "phone".to_owned(),
             credentials: vec![credential("app")],
         };
-        replica.done(add.clone());
+        replica.apply_ok(add.clone());
         assert_eq!(replica.login("ann").unwrap().app_passwords.len(), 1);
         (replica, add)
     }
 
     #[test]
-    fn a_thief_keeps_nothing_after_a_reset_and_gets_nothing_by_the_old_password() {
+    fn password_reset_revokes_app_passwords_and_the_old_version() {
         let (mut replica, add) = ann_with_phone();
         let (account, version, credentials) = (add.account, add.version, vec![credential("new")]);
-        replica.done(SetCredentials { account, credentials });
+        replica.apply_ok(SetCredentials { account, credentials });
         assert_eq!(replica.account(account).app_passwords, []);
         let change = ChangePassword {
             account,
             version,
             credentials: vec![credential("thief")],
         };
-        assert_eq!(replica.refusal(change), Rejection::PasswordChanged);
-        assert_eq!(replica.refusal(add), Rejection::PasswordChanged);
+        assert_eq!(replica.apply_rejected(change), Rejection::PasswordChanged);
+        assert_eq!(replica.apply_rejected(add), Rejection::PasswordChanged);
     }
 
     #[test]
     fn a_restored_account_has_no_app_passwords() {
         let (mut replica, AddAppPassword { account, .. }) = ann_with_phone();
-        replica.done(RemoveAccount { account });
+        replica.apply_ok(RemoveAccount { account });
         let credentials = Vec::new();
-        replica.done(RestoreAccount { account, credentials });
+        replica.apply_ok(RestoreAccount { account, credentials });
         assert_eq!(replica.account(account).app_passwords, []);
     }
 
     #[test]
     fn older_levels_refuse_app_passwords() {
         let (replica, add) = ann_with_phone();
-        let refusal = replica.at_level(Level::SCREENING).refusal(add);
+        let refusal = replica.at_level(Level::SCREENING).apply_rejected(add);
         assert!(matches!(refusal, Rejection::Unreadable { .. }));
     }
 }

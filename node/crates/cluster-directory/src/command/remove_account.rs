@@ -5,12 +5,12 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, existing, outward};
+use super::{ChangeReply, existing_account, outbound};
 use crate::access;
 use crate::key;
-use crate::naming;
 use crate::record::{RemovedAccount, Target};
-use crate::rejection::Refused;
+use crate::references;
+use crate::rejection::CommandError;
 use crate::rows;
 
 /// Removes an account that nothing refers to.
@@ -22,11 +22,11 @@ pub struct RemoveAccount {
 }
 
 impl RemoveAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let record = existing(txn, self.account)?;
-        naming::ensure_unreferenced(txn, &Target::Account(self.account))?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let record = existing_account(txn, self.account)?;
+        references::ensure_unreferenced(txn, &Target::Account(self.account))?;
         for address in &record.addresses {
-            naming::ensure_unreferenced(txn, &Target::Address(address.clone()))?;
+            references::ensure_unreferenced(txn, &Target::Address(address.clone()))?;
         }
         if let Some(mut group) = rows::group(txn, record.group)? {
             group.accounts = group.accounts.saturating_sub(1);
@@ -39,7 +39,7 @@ impl RemoveAccount {
         if txn.get(&key::sending(self.account))?.is_some() {
             txn.delete(key::sending(self.account));
         }
-        outward::forget(txn, self.account)?;
+        outbound::delete_settings(txn, self.account)?;
         let tombstone = RemovedAccount {
             group: record.group,
             address: record.primary().cloned(),
@@ -50,7 +50,7 @@ impl RemoveAccount {
             is_erased: false,
         };
         rows::write(txn, key::removed(self.account), &tombstone);
-        access::announce(txn, self.account);
+        access::emit_access_event(txn, self.account);
         Ok(ChangeReply::Done)
     }
 }
@@ -64,20 +64,20 @@ mod tests {
     use crate::testing::{Replica, address};
 
     #[test]
-    fn addresses_are_free_again_and_the_id_is_not() {
+    fn removal_frees_addresses_but_not_the_id() {
         let mut replica = Replica::with_domain("a.org");
         let keeper = replica.active("keeper@a.org");
         let account = replica.active("ann@a.org");
-        replica.also(account, "ann.b@a.org");
-        replica.done(RemoveAccount { account });
+        replica.add_address(account, "ann.b@a.org");
+        replica.apply_ok(RemoveAccount { account });
         assert_eq!(replica.resolve("ann@a.org"), Resolution::NoSuchUser);
         assert_eq!(replica.resolve("ann.b@a.org"), Resolution::NoSuchUser);
         assert_eq!(
-            replica.refusal(RemoveAccount { account }),
+            replica.apply_rejected(RemoveAccount { account }),
             Rejection::AccountRemoved { account }
         );
         assert_eq!(
-            replica.refusal(EnableAccount { account }),
+            replica.apply_rejected(EnableAccount { account }),
             Rejection::AccountRemoved { account }
         );
         assert!(replica.active("ann.b@a.org") > account);
@@ -85,20 +85,20 @@ mod tests {
     }
 
     #[test]
-    fn an_account_that_an_alias_names_stays() {
+    fn account_referenced_by_an_alias_cannot_be_removed() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.active("ann@a.org");
         replica.alias("all@a.org", &["ann@a.org"]);
         let what = Target::Address(address("ann@a.org"));
         let by = "the alias all@a.org".to_owned();
         assert_eq!(
-            replica.refusal(RemoveAccount { account }),
-            Rejection::StillNamed { what, by }
+            replica.apply_rejected(RemoveAccount { account }),
+            Rejection::StillReferenced { what, by }
         );
-        replica.done(RemoveAlias {
+        replica.apply_ok(RemoveAlias {
             address: address("all@a.org"),
             targets: Vec::new(),
         });
-        replica.done(RemoveAccount { account });
+        replica.apply_ok(RemoveAccount { account });
     }
 }

@@ -4,11 +4,11 @@ use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, existing};
+use super::{ChangeReply, existing_account};
 use crate::key;
-use crate::naming;
 use crate::record::Target;
-use crate::rejection::{Refused, Rejection};
+use crate::references;
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Removes an address from an account. If it was the first, the next one becomes the first.
@@ -23,17 +23,17 @@ pub struct RemoveAddress {
 }
 
 impl RemoveAddress {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
         let account = self.account;
-        let mut record = existing(txn, account)?;
+        let mut record = existing_account(txn, account)?;
         let address = self.address.clone();
         if !record.addresses.contains(&address) {
-            return Err(Rejection::NotItsAddress { account, address }.into());
+            return Err(Rejection::AddressNotOfAccount { account, address }.into());
         }
         if record.addresses.len() == 1 {
             return Err(Rejection::LastAddress { account, address }.into());
         }
-        naming::ensure_unreferenced(txn, &Target::Address(address))?;
+        references::ensure_unreferenced(txn, &Target::Address(address))?;
         record.addresses.retain(|own| *own != self.address);
         txn.delete(key::address(&self.address));
         rows::write(txn, key::account(account), &record);
@@ -55,33 +55,33 @@ mod tests {
     }
 
     #[test]
-    fn the_next_address_takes_the_first_place_and_the_last_one_stays() {
+    fn next_address_becomes_primary_and_last_cannot_be_removed() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
-        replica.also(ann, "ann.b@a.org");
-        replica.done(remove(ann, "ann@a.org"));
+        replica.add_address(ann, "ann.b@a.org");
+        replica.apply_ok(remove(ann, "ann@a.org"));
         assert_eq!(replica.account(ann).primary(), Some(&address("ann.b@a.org")));
         assert_eq!(replica.resolve("ann@a.org"), Resolution::NoSuchUser);
         assert!(matches!(
-            replica.refusal(remove(ann, "ann.b@a.org")),
+            replica.apply_rejected(remove(ann, "ann.b@a.org")),
             Rejection::LastAddress { .. }
         ));
         assert!(matches!(
-            replica.refusal(remove(ann, "ann@a.org")),
-            Rejection::NotItsAddress { .. }
+            replica.apply_rejected(remove(ann, "ann@a.org")),
+            Rejection::AddressNotOfAccount { .. }
         ));
     }
 
     #[test]
-    fn an_address_that_an_alias_names_stays() {
+    fn address_referenced_by_an_alias_cannot_be_removed() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
-        replica.also(ann, "ann.b@a.org");
+        replica.add_address(ann, "ann.b@a.org");
         replica.alias("x@a.org", &["ann.b@a.org"]);
         assert!(matches!(
-            replica.refusal(remove(ann, "ann.b@a.org")),
-            Rejection::StillNamed { .. }
+            replica.apply_rejected(remove(ann, "ann.b@a.org")),
+            Rejection::StillReferenced { .. }
         ));
-        replica.done(remove(ann, "ann@a.org"));
+        replica.apply_ok(remove(ann, "ann@a.org"));
     }
 }

@@ -4,11 +4,12 @@ use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, founded};
+use super::{ChangeReply, require_cluster};
 use crate::key;
-use crate::naming::{self, Referrer};
 use crate::record::{Alias, Target};
-use crate::rejection::{Refused, Rejection};
+use crate::references;
+use crate::references::Referrer;
+use crate::rejection::{CommandError, Rejection};
 use crate::rows::{self, Rows};
 
 /// Removes targets from an alias. Removes the alias itself if no target is given or none remains.
@@ -23,8 +24,8 @@ pub struct RemoveAlias {
 }
 
 impl RemoveAlias {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
-        founded(txn)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
+        require_cluster(txn)?;
         let address = self.address.clone();
         let Some(Alias { targets: before }) = rows::alias(txn, &address)? else {
             return Err(Rejection::NoSuchAlias { address }.into());
@@ -34,12 +35,16 @@ impl RemoveAlias {
             let stored = as_stored(txn, target)?;
             let same = targets.iter().position(|own| match (own, target) {
                 // Its domain may have become one of ours.
-                (Target::Elsewhere(far) | Target::ElsewhereCased(far, _), Target::Address(named)) => far == named,
+                (Target::Remote(remote) | Target::RemoteCased(remote, _), Target::Address(named)) => remote == named,
                 _ => *own == stored,
             });
-            let Some(at) = same.map_or_else(|| of_same_account(txn, &targets, &stored), |at| Ok(Some(at)))? else {
+            let Some(at) = same.map_or_else(
+                || find_target_of_same_account(txn, &targets, &stored),
+                |at| Ok(Some(at)),
+            )?
+            else {
                 let target = target.clone();
-                return Err(Rejection::NotItsTarget { address, target }.into());
+                return Err(Rejection::TargetNotOfAlias { address, target }.into());
             };
             targets.remove(at);
         }
@@ -47,18 +52,18 @@ impl RemoveAlias {
             targets.clear();
         }
         if targets.is_empty() {
-            naming::ensure_unreferenced(txn, &Target::Address(address))?;
+            references::ensure_unreferenced(txn, &Target::Address(address))?;
             txn.delete(key::alias(&self.address));
         } else {
             let targets = targets.clone();
             rows::write(txn, key::alias(&self.address), &Alias { targets });
         }
-        naming::rename(txn, &Referrer::Alias(&self.address), &before, &targets);
+        references::replace_references(txn, &Referrer::Alias(&self.address), &before, &targets);
         Ok(ChangeReply::Done)
     }
 }
 
-fn as_stored(rows: &dyn Rows, target: &Target) -> Result<Target, Refused> {
+fn as_stored(rows: &dyn Rows, target: &Target) -> Result<Target, CommandError> {
     let Target::Address(address) = target else {
         return Ok(target.clone());
     };
@@ -67,7 +72,11 @@ fn as_stored(rows: &dyn Rows, target: &Target) -> Result<Target, Refused> {
 }
 
 /// Finds the target that leads to the account of `wanted` by any of its addresses, since its primary address may have changed.
-fn of_same_account(rows: &dyn Rows, targets: &[Target], wanted: &Target) -> Result<Option<usize>, Refused> {
+fn find_target_of_same_account(
+    rows: &dyn Rows,
+    targets: &[Target],
+    wanted: &Target,
+) -> Result<Option<usize>, CommandError> {
     let Some(account) = account_of(rows, wanted)? else {
         return Ok(None);
     };
@@ -79,11 +88,11 @@ fn of_same_account(rows: &dyn Rows, targets: &[Target], wanted: &Target) -> Resu
     Ok(None)
 }
 
-fn account_of(rows: &dyn Rows, target: &Target) -> Result<Option<AccountId>, Refused> {
+fn account_of(rows: &dyn Rows, target: &Target) -> Result<Option<AccountId>, CommandError> {
     match target {
         Target::Account(id) => Ok(Some(*id)),
         Target::Address(address) => Ok(rows::owner(rows, address)?),
-        Target::Elsewhere(_) | Target::ElsewhereCased(..) => Ok(None),
+        Target::Remote(_) | Target::RemoteCased(..) => Ok(None),
     }
 }
 
@@ -92,33 +101,33 @@ mod tests {
     use super::super::AddAlias;
     use super::*;
     use crate::query::Resolution;
-    use crate::testing::{Replica, address, names};
+    use crate::testing::{Replica, address, address_targets};
 
     fn remove(alias: &str, targets: &[&str]) -> RemoveAlias {
         RemoveAlias {
             address: address(alias),
-            targets: names(targets),
+            targets: address_targets(targets),
         }
     }
 
     #[test]
-    fn targets_go_one_by_one_and_the_alias_with_the_last() {
+    fn alias_is_removed_with_its_last_target() {
         let mut replica = Replica::with_domain("a.org");
         replica.active("ann@a.org");
         let bob = replica.active("bob@a.org");
         let before = replica.rows();
         replica.alias("team@a.org", &["ann@a.org", "bob@a.org"]);
-        replica.done(remove("team@a.org", &["ann@a.org"]));
+        replica.apply_ok(remove("team@a.org", &["ann@a.org"]));
         assert_eq!(replica.accounts_of("team@a.org"), [bob]);
         assert!(matches!(
-            replica.refusal(remove("team@a.org", &["ann@a.org"])),
-            Rejection::NotItsTarget { .. }
+            replica.apply_rejected(remove("team@a.org", &["ann@a.org"])),
+            Rejection::TargetNotOfAlias { .. }
         ));
-        replica.done(remove("team@a.org", &["bob@a.org"]));
+        replica.apply_ok(remove("team@a.org", &["bob@a.org"]));
         assert_eq!(replica.resolve("team@a.org"), Resolution::NoSuchUser);
         assert_eq!(replica.rows(), before);
         assert!(matches!(
-            replica.refusal(remove("team@a.org", &[])),
+            replica.apply_rejected(remove("team@a.org", &[])),
             Rejection::NoSuchAlias { .. }
         ));
     }
@@ -127,7 +136,7 @@ mod tests {
     fn a_target_is_removed_by_any_address_of_its_account() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
-        replica.also(ann, "sales@a.org");
+        replica.add_address(ann, "sales@a.org");
         for (named, removed) in [
             (Target::Account(ann), "sales@a.org"),
             (Target::Address(address("sales@a.org")), "ann@a.org"),
@@ -136,23 +145,23 @@ mod tests {
                 address: address("info@a.org"),
                 targets: vec![named],
             };
-            replica.done(add);
-            replica.done(remove("info@a.org", &[removed]));
+            replica.apply_ok(add);
+            replica.apply_ok(remove("info@a.org", &[removed]));
             assert_eq!(replica.resolve("info@a.org"), Resolution::NoSuchUser);
         }
     }
 
     #[test]
-    fn an_alias_that_another_one_names_stays() {
+    fn alias_referenced_by_another_cannot_be_removed() {
         let mut replica = Replica::with_domain("a.org");
         replica.active("ann@a.org");
         replica.alias("inner@a.org", &["ann@a.org"]);
         replica.alias("outer@a.org", &["inner@a.org"]);
         assert!(matches!(
-            replica.refusal(remove("inner@a.org", &[])),
-            Rejection::StillNamed { .. }
+            replica.apply_rejected(remove("inner@a.org", &[])),
+            Rejection::StillReferenced { .. }
         ));
-        replica.done(remove("outer@a.org", &[]));
-        replica.done(remove("inner@a.org", &[]));
+        replica.apply_ok(remove("outer@a.org", &[]));
+        replica.apply_ok(remove("inner@a.org", &[]));
     }
 }

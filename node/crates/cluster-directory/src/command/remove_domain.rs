@@ -5,11 +5,12 @@ use mail_model::Domain;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, ensure_own_domain, founded};
+use super::{ChangeReply, ensure_own_domain, require_cluster};
 use crate::key;
-use crate::naming::{self, Referrer};
 use crate::record::{self, DomainKind, Policy};
-use crate::rejection::{Refused, Rejection};
+use crate::references;
+use crate::references::Referrer;
+use crate::rejection::{CommandError, Rejection};
 use crate::rows::{self, Rows};
 
 /// Removes a domain that holds no address any more.
@@ -21,8 +22,8 @@ pub struct RemoveDomain {
 }
 
 impl RemoveDomain {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
-        founded(txn)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
+        require_cluster(txn)?;
         ensure_own_domain(txn, &self.domain)?;
         self.ensure_unused(txn)?;
         let policy = rows::policy(txn)?;
@@ -32,7 +33,7 @@ impl RemoveDomain {
             ..
         }) = record.map(|record| record.kind)
         {
-            naming::rename(txn, &Referrer::CatchAll(&self.domain), &[target], &[]);
+            references::replace_references(txn, &Referrer::CatchAll(&self.domain), &[target], &[]);
         }
         txn.delete(key::domain(&self.domain));
         if policy.default_domain.as_ref() == Some(&self.domain) {
@@ -49,15 +50,15 @@ impl RemoveDomain {
         Ok(ChangeReply::Done)
     }
 
-    fn ensure_unused(&self, rows: &dyn Rows) -> Result<(), Refused> {
+    fn ensure_unused(&self, rows: &dyn Rows) -> Result<(), CommandError> {
         for table in [key::ADDRESSES, key::ALIASES] {
-            if let Some(row) = rows::first_key(rows, &key::within(table, &self.domain))? {
+            if let Some(row) = rows::first_key(rows, &key::domain_prefix(table, &self.domain))? {
                 let address = key::address_of(table, &row).ok_or_else(|| record::damaged(&row, "not an address"))?;
                 let domain = self.domain.clone();
                 return Err(Rejection::DomainInUse { domain, address }.into());
             }
         }
-        let prefix = key::within(key::DOMAIN_ALIASES, &self.domain);
+        let prefix = key::domain_prefix(key::DOMAIN_ALIASES, &self.domain);
         if let Some(row) = rows::first_key(rows, &prefix)? {
             let alias = std::str::from_utf8(&row[prefix.len()..]).ok();
             let alias = alias.and_then(|alias| Domain::new(alias).ok());
@@ -81,69 +82,69 @@ mod tests {
     }
 
     #[test]
-    fn a_domain_with_an_address_stays() {
+    fn domain_with_an_address_cannot_be_removed() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.add("ann@a.org");
         let refused = Rejection::DomainInUse {
             domain: domain("a.org"),
             address: address("ann@a.org"),
         };
-        assert_eq!(replica.refusal(remove("a.org")), refused);
-        replica.done(RemoveAccount { account: ann });
-        replica.done(remove("a.org"));
+        assert_eq!(replica.apply_rejected(remove("a.org")), refused);
+        replica.apply_ok(RemoveAccount { account: ann });
+        replica.apply_ok(remove("a.org"));
         assert!(replica.domains().is_empty());
         assert_eq!(replica.policy().default_domain, None);
     }
 
     #[test]
-    fn a_domain_with_an_alias_or_with_another_name_stays() {
+    fn domain_with_an_alias_or_domain_alias_cannot_be_removed() {
         let mut replica = Replica::with_domain("a.org");
         replica.add("ann@a.org");
         replica.domain("b.org");
         replica.alias("all@b.org", &["ann@a.org"]);
         assert!(matches!(
-            replica.refusal(remove("b.org")),
+            replica.apply_rejected(remove("b.org")),
             Rejection::DomainInUse { .. }
         ));
         replica.domain("c.org");
-        replica.done(AddDomainAlias {
+        replica.apply_ok(AddDomainAlias {
             alias: domain("d.org"),
             of: domain("c.org"),
         });
         assert!(matches!(
-            replica.refusal(remove("c.org")),
+            replica.apply_rejected(remove("c.org")),
             Rejection::DomainHasAlias { .. }
         ));
         assert!(matches!(
-            replica.refusal(remove("d.org")),
+            replica.apply_rejected(remove("d.org")),
             Rejection::DomainIsAlias { .. }
         ));
-        replica.done(RemoveDomainAlias { alias: domain("d.org") });
-        replica.done(remove("c.org"));
+        replica.apply_ok(RemoveDomainAlias { alias: domain("d.org") });
+        replica.apply_ok(remove("c.org"));
     }
 
     #[test]
-    fn its_catch_all_names_nobody_any_more() {
+    fn removal_releases_the_catch_all_target() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.add("ann@a.org");
         replica.domain("b.org");
-        replica.done(SetCatchAll {
+        replica.apply_ok(SetCatchAll {
             domain: domain("b.org"),
             target: Some(Target::Account(ann)),
         });
         assert!(matches!(
-            replica.refusal(RemoveAccount { account: ann }),
-            Rejection::StillNamed { .. }
+            replica.apply_rejected(RemoveAccount { account: ann }),
+            Rejection::StillReferenced { .. }
         ));
-        replica.done(remove("b.org"));
-        replica.done(RemoveAccount { account: ann });
+        replica.apply_ok(remove("b.org"));
+        replica.apply_ok(RemoveAccount { account: ann });
     }
 
     #[test]
-    fn a_domain_that_is_not_there_is_refused() {
+    fn removing_an_unknown_domain_is_rejected() {
         let domain = domain("a.org");
         assert_eq!(
-            Replica::founded().refusal(remove("a.org")),
+            Replica::bootstrapped().apply_rejected(remove("a.org")),
             Rejection::NoSuchDomain { domain }
         );
     }

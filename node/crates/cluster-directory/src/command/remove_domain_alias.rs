@@ -4,10 +4,10 @@ use mail_model::Domain;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, founded};
+use super::{ChangeReply, require_cluster};
 use crate::key;
 use crate::record::DomainKind;
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Removes a domain alias.
@@ -19,8 +19,8 @@ pub struct RemoveDomainAlias {
 }
 
 impl RemoveDomainAlias {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
-        founded(txn)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
+        require_cluster(txn)?;
         let domain = self.alias.clone();
         match rows::domain(txn, &domain)?.map(|record| record.kind) {
             Some(DomainKind::AliasOf(of)) => {
@@ -28,7 +28,7 @@ impl RemoveDomainAlias {
                 txn.delete(key::domain_alias(&of, &domain));
                 Ok(ChangeReply::Done)
             }
-            Some(DomainKind::Own { .. }) => Err(Rejection::DomainIsNoAlias { domain }.into()),
+            Some(DomainKind::Own { .. }) => Err(Rejection::DomainIsNotAlias { domain }.into()),
             None => Err(Rejection::NoSuchDomain { domain }.into()),
         }
     }
@@ -42,30 +42,30 @@ mod tests {
     use crate::testing::{Replica, domain};
 
     #[test]
-    fn only_the_other_name_goes() {
+    fn removing_a_domain_alias_keeps_its_target() {
         let mut replica = Replica::with_domain("a.org");
         replica.active("ann@a.org");
         let before = replica.rows();
-        replica.done(AddDomainAlias {
+        replica.apply_ok(AddDomainAlias {
             alias: domain("a.net"),
             of: domain("a.org"),
         });
-        replica.done(RemoveDomainAlias { alias: domain("a.net") });
+        replica.apply_ok(RemoveDomainAlias { alias: domain("a.net") });
         assert_eq!(replica.rows(), before);
         assert_eq!(replica.resolve("ann@a.net"), Resolution::NoSuchDomain);
     }
 
     #[test]
-    fn a_domain_of_its_own_is_no_other_name() {
+    fn real_domain_cannot_be_removed_as_an_alias() {
         let mut replica = Replica::with_domain("a.org");
         let alias = domain("a.org");
         assert!(matches!(
-            replica.refusal(RemoveDomainAlias { alias }),
-            Rejection::DomainIsNoAlias { .. }
+            replica.apply_rejected(RemoveDomainAlias { alias }),
+            Rejection::DomainIsNotAlias { .. }
         ));
         let alias = domain("b.org");
         assert!(matches!(
-            replica.refusal(RemoveDomainAlias { alias }),
+            replica.apply_rejected(RemoveDomainAlias { alias }),
             Rejection::NoSuchDomain { .. }
         ));
     }

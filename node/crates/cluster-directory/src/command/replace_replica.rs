@@ -2,14 +2,14 @@
 
 use mail_model::{ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
-use placement::{Stage, is_in_motion};
+use placement::{Stage, is_changing};
 use replication::StateTxn;
 
-use super::{ChangeReply, founded};
+use super::{ChangeReply, require_cluster};
 use crate::key;
 use crate::limits::REPLICAS_MAX;
 use crate::record::Replica;
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Plans the successor of a replica. The node of the target shelf creates it.
@@ -24,8 +24,8 @@ pub struct ReplaceReplica {
 }
 
 impl ReplaceReplica {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
-        let mut cluster = founded(txn)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
+        let mut cluster = require_cluster(txn)?;
         let Some(record) = rows::replica(txn, self.replica)? else {
             return Err(Rejection::NoSuchReplica { replica: self.replica }.into());
         };
@@ -39,7 +39,7 @@ impl ReplaceReplica {
         if assignments.len() >= REPLICAS_MAX {
             return Err(Rejection::too_many("replicas that a cluster ever had", REPLICAS_MAX).into());
         }
-        let reason = if is_in_motion(&assignments, record.group) {
+        let reason = if is_changing(&assignments, record.group) {
             Some("another replica of its group is on its way")
         } else if is_succeeded || record.stage != Stage::Member {
             Some("it is no member of its group")
@@ -86,32 +86,35 @@ mod tests {
     }
 
     #[test]
-    fn a_successor_gets_an_id_that_was_never_given_and_one_is_on_its_way_at_a_time() {
-        let mut directory = TestReplica::founded();
+    fn successor_gets_a_fresh_id_and_only_one_moves_at_a_time() {
+        let mut directory = TestReplica::bootstrapped();
         let refused = |reason: &str| Rejection::NotReplaceable {
             replica: ReplicaId(1),
             reason: reason.to_owned(),
         };
         let taken = refused("its group has a replica on that shelf already");
-        assert_eq!(directory.refusal(replace(1, 1)), taken, "it is there itself");
+        assert_eq!(directory.apply_rejected(replace(1, 1)), taken, "it is there itself");
         let lost = RetireReplicas {
             replicas: vec![ReplicaId(1)],
             accept_data_loss: false,
         };
-        directory.done(lost);
-        assert_eq!(directory.refusal(replace(1, 2)), taken);
-        assert_eq!(directory.refusal(replace(1, 9)), refused("there is no such shelf"));
+        directory.apply_ok(lost);
+        assert_eq!(directory.apply_rejected(replace(1, 2)), taken);
+        assert_eq!(
+            directory.apply_rejected(replace(1, 9)),
+            refused("there is no such shelf")
+        );
         let replica = ReplicaId(10);
         assert_eq!(directory.apply(replace(1, 1)), ChangeReply::ReplicaPlanned { replica });
         assert_eq!(
-            directory.refusal(replace(1, 1)),
+            directory.apply_rejected(replace(1, 1)),
             refused("another replica of its group is on its way")
         );
         for stage in [Stage::Joining, Stage::Member] {
-            directory.done(AdvanceReplica { replica, stage });
+            directory.apply_ok(AdvanceReplica { replica, stage });
         }
         assert_eq!(
-            directory.refusal(replace(1, 1)),
+            directory.apply_rejected(replace(1, 1)),
             refused("it is no member of its group")
         );
         assert_eq!(directory.topology().cluster.next_replica, ReplicaId(11));

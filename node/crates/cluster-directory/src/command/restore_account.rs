@@ -4,10 +4,10 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_credentials, ensure_free, ensure_own_domain, restorable};
+use super::{ChangeReply, ensure_address_unused, ensure_credentials, ensure_own_domain, restorable_account};
 use crate::key;
 use crate::record::{Account, AccountState, AddressOwner, Credential};
-use crate::rejection::Refused;
+use crate::rejection::CommandError;
 use crate::rows;
 
 /// Restores a removed account with all its addresses. It gets new credentials, since the old ones were discarded.
@@ -22,13 +22,13 @@ pub struct RestoreAccount {
 }
 
 impl RestoreAccount {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let account = self.account;
-        let removed = restorable(txn, account)?;
+        let removed = restorable_account(txn, account)?;
         ensure_credentials(&self.credentials)?;
         for address in removed.addresses() {
             ensure_own_domain(txn, address.domain())?;
-            ensure_free(txn, address)?;
+            ensure_address_unused(txn, address)?;
         }
         let record = Account {
             group: removed.group,
@@ -66,13 +66,13 @@ mod tests {
     }
 
     #[test]
-    fn an_account_comes_back_as_it_was_with_another_password() {
+    fn restored_account_is_unchanged_except_for_its_password() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.active("ann@a.org");
-        replica.also(account, "ann.b@a.org");
+        replica.add_address(account, "ann.b@a.org");
         let (before, rows) = (replica.account(account), replica.rows().len());
-        replica.done(RemoveAccount { account });
-        replica.done(restore(account));
+        replica.apply_ok(RemoveAccount { account });
+        replica.apply_ok(restore(account));
         let after = replica.account(account);
         assert!(after.credential_version > before.credential_version);
         let expected = Account {
@@ -82,29 +82,32 @@ mod tests {
         };
         assert_eq!((after, replica.rows().len()), (expected, rows));
         assert_eq!(replica.accounts_of("ann.b@a.org"), [account]);
-        assert_eq!(replica.refusal(restore(account)), Rejection::NotRemoved { account });
+        assert_eq!(
+            replica.apply_rejected(restore(account)),
+            Rejection::NotRemoved { account }
+        );
     }
 
     #[test]
-    fn an_address_that_is_taken_or_has_lost_its_domain_keeps_it_from_that() {
+    fn restore_is_rejected_if_an_address_is_taken_or_its_domain_gone() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.active("ann@a.org");
-        replica.done(RemoveAccount { account });
+        replica.apply_ok(RemoveAccount { account });
         let other = replica.active("ann@a.org");
         assert!(matches!(
-            replica.refusal(restore(account)),
+            replica.apply_rejected(restore(account)),
             Rejection::AddressTaken { .. }
         ));
-        replica.done(RemoveAccount { account: other });
-        replica.done(RemoveDomain {
+        replica.apply_ok(RemoveAccount { account: other });
+        replica.apply_ok(RemoveDomain {
             domain: domain("a.org"),
         });
         assert!(matches!(
-            replica.refusal(restore(account)),
+            replica.apply_rejected(restore(account)),
             Rejection::NoSuchDomain { .. }
         ));
         replica.domain("a.org");
-        replica.done(restore(account));
+        replica.apply_ok(restore(account));
         assert_eq!(replica.accounts_of("ann@a.org"), [account]);
     }
 }

@@ -6,9 +6,9 @@ use minicbor::{Decode, Encode};
 use placement::may_retire;
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, founded};
+use super::{ChangeReply, require_cluster};
 use crate::key;
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Permanently retires replicas: all of them or none.
@@ -23,8 +23,8 @@ pub struct RetireReplicas {
 }
 
 impl RetireReplicas {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        founded(txn)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        require_cluster(txn)?;
         let mut records = Vec::with_capacity(self.replicas.len());
         for replica in &self.replicas {
             let record = rows::replica(txn, *replica)?;
@@ -61,17 +61,17 @@ mod tests {
     }
 
     #[test]
-    fn a_majority_of_good_replicas_is_not_given_up_unless_an_administrator_says_so() {
-        let mut replica = Replica::founded();
+    fn retiring_a_majority_requires_accept_data_loss() {
+        let mut replica = Replica::bootstrapped();
         // One shelf of three: a replica of each group.
-        replica.done(retire(&[1, 4, 7], false));
-        replica.done(retire(&[1], false));
+        replica.apply_ok(retire(&[1, 4, 7], false));
+        replica.apply_ok(retire(&[1], false));
         let group = GroupId(1);
         assert_eq!(
-            replica.refusal(retire(&[5], false)),
+            replica.apply_rejected(retire(&[5], false)),
             Rejection::NoMajorityLeft { group }
         );
-        replica.done(retire(&[5], true));
+        replica.apply_ok(retire(&[5], true));
         let replicas = replica.topology().replicas.into_iter();
         let retired = replicas.filter(|info| info.record.retired);
         let retired = retired.map(|info| (info.id.0, info.record.lost_ms.is_some()));
@@ -80,9 +80,9 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_replica_is_refused_with_all_others() {
-        let mut replica = Replica::founded();
+    fn one_unknown_replica_rejects_the_whole_command() {
+        let mut replica = Replica::bootstrapped();
         let unknown = Rejection::NoSuchReplica { replica: ReplicaId(99) };
-        assert_eq!(replica.refusal(retire(&[1, 99], false)), unknown);
+        assert_eq!(replica.apply_rejected(retire(&[1, 99], false)), unknown);
     }
 }

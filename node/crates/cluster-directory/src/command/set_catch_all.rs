@@ -4,11 +4,12 @@ use mail_model::Domain;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, ensure_own_domain, founded};
+use super::{ChangeReply, ensure_own_domain, require_cluster};
 use crate::key;
-use crate::naming::{self, Referrer};
 use crate::record::{DomainKind, DomainRecord, Target};
-use crate::rejection::{Refused, Rejection};
+use crate::references;
+use crate::references::Referrer;
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// Sets or removes the catch-all of a domain.
@@ -23,20 +24,20 @@ pub struct SetCatchAll {
 }
 
 impl SetCatchAll {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
-        founded(txn)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
+        require_cluster(txn)?;
         ensure_own_domain(txn, &self.domain)?;
         let target = self
             .target
             .as_ref()
-            .map(|target| naming::settle(txn, target))
+            .map(|target| references::resolve_local_target(txn, target))
             .transpose()?;
         let Some(DomainKind::Own { detail, catch_all }) = rows::domain(txn, &self.domain)?.map(|record| record.kind)
         else {
             let domain = self.domain.clone();
             return Err(Rejection::NoSuchDomain { domain }.into());
         };
-        naming::rename(
+        references::replace_references(
             txn,
             &Referrer::CatchAll(&self.domain),
             catch_all.as_slice(),
@@ -65,35 +66,35 @@ mod tests {
     }
 
     #[test]
-    fn it_gets_what_nobody_else_gets() {
+    fn catch_all_receives_mail_for_unknown_addresses() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
         let bob = replica.active("bob@a.org");
-        replica.done(set(Some("bob@a.org")));
+        replica.apply_ok(set(Some("bob@a.org")));
         assert_eq!(replica.accounts_of("nobody@a.org"), [bob]);
         assert_eq!(replica.recipients("nobody@a.org")[0].address, address("nobody@a.org"));
         assert_eq!(replica.accounts_of("ann+x@a.org"), [ann]);
-        replica.done(set(Some("ann@a.org")));
+        replica.apply_ok(set(Some("ann@a.org")));
         assert_eq!(replica.accounts_of("nobody@a.org"), [ann]);
-        replica.done(set(None));
+        replica.apply_ok(set(None));
         assert_eq!(replica.resolve("nobody@a.org"), Resolution::NoSuchUser);
     }
 
     #[test]
-    fn it_does_not_get_what_a_disabled_account_would_have_got() {
+    fn catch_all_does_not_receive_mail_for_a_disabled_account() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.active("ann@a.org");
         replica.active("bob@a.org");
-        replica.done(set(Some("bob@a.org")));
-        replica.done(crate::command::DisableAccount { account });
+        replica.apply_ok(set(Some("bob@a.org")));
+        replica.apply_ok(crate::command::DisableAccount { account });
         assert_eq!(replica.resolve("ann@a.org"), Resolution::Disabled);
     }
 
     #[test]
-    fn its_target_must_exist() {
+    fn catch_all_target_must_exist() {
         let mut replica = Replica::with_domain("a.org");
         assert!(matches!(
-            replica.refusal(set(Some("bob@a.org"))),
+            replica.apply_rejected(set(Some("bob@a.org"))),
             Rejection::NoSuchTarget { .. }
         ));
     }

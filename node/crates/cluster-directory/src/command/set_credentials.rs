@@ -4,11 +4,11 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_credentials, existing};
+use super::{ChangeReply, ensure_credentials, existing_account};
 use crate::access;
 use crate::key;
 use crate::record::Credential;
-use crate::rejection::Refused;
+use crate::rejection::CommandError;
 use crate::rows;
 
 /// Sets all credentials of an account, and removes its app passwords, because an attacker may have created them.
@@ -23,14 +23,14 @@ pub struct SetCredentials {
 }
 
 impl SetCredentials {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let mut record = existing(txn, self.account)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let mut record = existing_account(txn, self.account)?;
         ensure_credentials(&self.credentials)?;
         record.credentials.clone_from(&self.credentials);
         record.credential_version = at.index.0;
         record.app_passwords.clear();
         rows::write(txn, key::account(self.account), &record);
-        access::announce(txn, self.account);
+        access::emit_access_event(txn, self.account);
         Ok(ChangeReply::Done)
     }
 }
@@ -55,7 +55,7 @@ mod tests {
         let ann = replica.active("ann@a.org");
         let mut versions = vec![replica.account(ann).credential_version];
         for _ in 0..2 {
-            replica.done(set(ann, &["x", "y"]));
+            replica.apply_ok(set(ann, &["x", "y"]));
             versions.push(replica.account(ann).credential_version);
         }
         assert!(versions.is_sorted_by(|a, b| a < b), "{versions:?}");
@@ -63,12 +63,18 @@ mod tests {
     }
 
     #[test]
-    fn too_many_and_unknown_accounts_are_refused() {
+    fn too_many_credentials_and_unknown_accounts_are_rejected() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
         let many = vec!["x"; CREDENTIALS_MAX + 1];
-        assert!(matches!(replica.refusal(set(ann, &many)), Rejection::TooMany { .. }));
+        assert!(matches!(
+            replica.apply_rejected(set(ann, &many)),
+            Rejection::TooMany { .. }
+        ));
         let account = AccountId(77);
-        assert_eq!(replica.refusal(set(account, &[])), Rejection::NoSuchAccount { account });
+        assert_eq!(
+            replica.apply_rejected(set(account, &[])),
+            Rejection::NoSuchAccount { account }
+        );
     }
 }

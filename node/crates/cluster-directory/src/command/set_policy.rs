@@ -4,12 +4,13 @@ use mail_model::{Domain, Level};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_account_rules, ensure_own_domain, ensure_policy_text, founded};
+use super::{ChangeReply, ensure_account_rules_level, ensure_own_domain, ensure_policy_text, require_cluster};
 use crate::key;
 use crate::limits::{PAGE_ROWS_MAX, SEND_AS_HOSTS_MAX};
-use crate::naming::{self, Referrer};
 use crate::record::{DomainKind, DomainRecord, Policy, Target};
-use crate::rejection::{Refused, Rejection};
+use crate::references;
+use crate::references::Referrer;
+use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
 /// One change of policy.
@@ -81,15 +82,15 @@ impl SetPolicy {
         self.changes.iter().any(is_new)
     }
 
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
         if self.needs_undelete() && at.level < Level::UNDELETE {
             let reason = format!("it needs level {}", Level::UNDELETE);
             return Err(Rejection::Unreadable { reason }.into());
         }
         if self.needs_account_rules() {
-            ensure_account_rules(at)?;
+            ensure_account_rules_level(at)?;
         }
-        founded(txn)?;
+        require_cluster(txn)?;
         if self.changes.len() > PAGE_ROWS_MAX {
             return Err(Rejection::too_many("changes of policy at once", PAGE_ROWS_MAX).into());
         }
@@ -99,7 +100,7 @@ impl SetPolicy {
         for change in &self.changes {
             prepare(txn, change, &mut policy, &mut domains)?;
         }
-        naming::rename(
+        references::replace_references(
             txn,
             &Referrer::Postmaster,
             before.postmaster.as_slice(),
@@ -119,7 +120,7 @@ fn prepare(
     change: &PolicyChange,
     policy: &mut Policy,
     domains: &mut Vec<(Domain, DomainRecord)>,
-) -> Result<(), Refused> {
+) -> Result<(), CommandError> {
     match change {
         PolicyChange::DefaultQuotaBytes(quota) => policy.default_quota_bytes = *quota,
         PolicyChange::DefaultDomain(domain) => {
@@ -129,7 +130,9 @@ fn prepare(
             policy.default_domain.clone_from(domain);
         }
         PolicyChange::Postmaster(target) => {
-            let target = target.as_ref().map(|target| naming::settle(txn, target));
+            let target = target
+                .as_ref()
+                .map(|target| references::resolve_local_target(txn, target));
             policy.postmaster = target.transpose()?;
         }
         PolicyChange::TimeZone(name) => {
@@ -170,14 +173,14 @@ mod tests {
     }
 
     #[test]
-    fn all_changes_happen_or_none() {
+    fn policy_changes_are_atomic() {
         let mut replica = Replica::with_domain("a.org");
         let changes = vec![
             PolicyChange::DefaultQuotaBytes(Some(9)),
             PolicyChange::DefaultDomain(Some(domain("elsewhere.org"))),
         ];
         assert!(matches!(
-            replica.refusal(SetPolicy { changes }),
+            replica.apply_rejected(SetPolicy { changes }),
             Rejection::NoSuchDomain { .. }
         ));
         assert_eq!(replica.policy().default_quota_bytes, None);
@@ -186,7 +189,7 @@ mod tests {
             PolicyChange::DefaultQuotaBytes(Some(9)),
             PolicyChange::DefaultDomain(Some(domain("b.org"))),
         ];
-        replica.done(SetPolicy { changes });
+        replica.apply_ok(SetPolicy { changes });
         let policy = replica.policy();
         assert_eq!(policy.default_quota_bytes, Some(9));
         assert_eq!(policy.default_domain, Some(domain("b.org")));
@@ -204,46 +207,46 @@ mod tests {
             domain: domain("a.org"),
             on: false,
         };
-        replica.done(set(off.clone()));
+        replica.apply_ok(set(off.clone()));
         assert_eq!(replica.resolve("ann+lists@a.org"), Resolution::NoSuchUser);
-        replica.done(crate::command::SetCatchAll {
+        replica.apply_ok(crate::command::SetCatchAll {
             domain: domain("a.org"),
             target: Some(Target::Account(ann)),
         });
-        replica.done(set(off));
+        replica.apply_ok(set(off));
         assert_eq!(replica.recipients("ann+lists@a.org")[0].detail, None);
     }
 
     #[test]
-    fn postmaster_is_the_first_account_until_somebody_is_named() {
+    fn postmaster_defaults_to_the_first_account() {
         let mut replica = Replica::with_domain("a.org");
         assert_eq!(replica.resolve("postmaster@a.org"), Resolution::NoPostmaster);
         let first = replica.active("ann@a.org");
         let second = replica.active("bob@a.org");
         assert_eq!(replica.accounts_of("Postmaster@a.org"), [first]);
-        replica.done(set(PolicyChange::Postmaster(Some(Target::Address(address(
+        replica.apply_ok(set(PolicyChange::Postmaster(Some(Target::Address(address(
             "bob@a.org",
         ))))));
         assert_eq!(replica.accounts_of("postmaster@a.org"), [second]);
         assert_eq!(replica.accounts_of("postmaster+x@a.org"), [second]);
         let account = second;
         assert!(matches!(
-            replica.refusal(RemoveAccount { account }),
-            Rejection::StillNamed { .. }
+            replica.apply_rejected(RemoveAccount { account }),
+            Rejection::StillReferenced { .. }
         ));
-        replica.done(DisableAccount { account });
+        replica.apply_ok(DisableAccount { account });
         assert_eq!(
             replica.accounts_of("postmaster@a.org"),
             [first],
             "a disabled one steps aside"
         );
-        replica.done(set(PolicyChange::Postmaster(None)));
-        replica.done(RemoveAccount { account });
+        replica.apply_ok(set(PolicyChange::Postmaster(None)));
+        replica.apply_ok(RemoveAccount { account });
         assert_eq!(replica.accounts_of("postmaster@a.org"), [first]);
     }
 
     #[test]
-    fn an_address_of_the_name_comes_before_the_rule() {
+    fn real_postmaster_address_overrides_the_policy() {
         let mut replica = Replica::with_domain("a.org");
         replica.active("ann@a.org");
         let own = replica.active("postmaster@a.org");

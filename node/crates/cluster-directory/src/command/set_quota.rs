@@ -4,9 +4,9 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, existing};
+use super::{ChangeReply, existing_account};
 use crate::key;
-use crate::rejection::Refused;
+use crate::rejection::CommandError;
 use crate::rows;
 
 /// Sets the quota of an account. Existing mail is retained, even above the quota.
@@ -21,8 +21,8 @@ pub struct SetQuota {
 }
 
 impl SetQuota {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, Refused> {
-        let mut record = existing(txn, self.account)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
+        let mut record = existing_account(txn, self.account)?;
         record.quota_bytes = self.quota_bytes;
         rows::write(txn, key::account(self.account), &record);
         Ok(ChangeReply::Done)
@@ -36,17 +36,17 @@ mod tests {
     use crate::testing::Replica;
 
     #[test]
-    fn an_own_quota_comes_before_the_policy_and_zero_is_no_limit() {
+    fn account_quota_overrides_policy_and_zero_is_unlimited() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.active("ann@a.org");
         let quota = |replica: &Replica| replica.recipients("ann@a.org")[0].quota_bytes;
         assert_eq!(quota(&replica), None);
         let changes = vec![PolicyChange::DefaultQuotaBytes(Some(1_000))];
-        replica.done(SetPolicy { changes });
+        replica.apply_ok(SetPolicy { changes });
         assert_eq!(quota(&replica), Some(1_000));
         for (own, effective) in [(Some(5), Some(5)), (Some(0), None), (None, Some(1_000))] {
             let quota_bytes = own;
-            replica.done(SetQuota { account, quota_bytes });
+            replica.apply_ok(SetQuota { account, quota_bytes });
             assert_eq!(quota(&replica), effective, "{own:?}");
         }
     }

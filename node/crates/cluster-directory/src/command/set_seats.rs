@@ -6,10 +6,10 @@ use placement::limits::VOTERS_MAX;
 use placement::{SeatGoal, Seats, by_group, mail_group_count, voter_count};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_growth};
+use super::{ChangeReply, ensure_growth_level};
 use crate::limits::FOUND_ROWS_MAX;
 use crate::query::{self, Topology};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Changes the given numbers of the goal. [`super::ChangeSeats`] then moves the groups towards it.
@@ -23,14 +23,14 @@ pub struct SetSeats {
     pub accept_risk: bool,
 }
 
-fn unreachable_goal(reason: String) -> Refused {
+fn unreachable_goal(reason: String) -> CommandError {
     Rejection::BadSeatGoal { reason }.into()
 }
 
 impl SetSeats {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        ensure_growth(at)?;
-        let topology = query::topology(txn)?.ok_or(Rejection::NotFounded)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_growth_level(at)?;
+        let topology = query::topology(txn)?.ok_or(Rejection::NotBootstrapped)?;
         let (groups, before) = (by_group(&topology.assignments()), topology.seats.goal);
         for voters in self.goal.replicas.into_iter().chain(self.goal.directory) {
             ensure_voters(&topology, voters)?;
@@ -56,7 +56,7 @@ impl SetSeats {
     }
 }
 
-fn ensure_voters(topology: &Topology, voters: usize) -> Result<(), Refused> {
+fn ensure_voters(topology: &Topology, voters: usize) -> Result<(), CommandError> {
     if voters.is_multiple_of(2) || voters > VOTERS_MAX {
         return Err(unreachable_goal(format!("a group has 1, 3 or 5 voters, not {voters}")));
     }
@@ -69,7 +69,7 @@ fn ensure_voters(topology: &Topology, voters: usize) -> Result<(), Refused> {
     Ok(())
 }
 
-fn ensure_groups(now: usize, wanted: usize) -> Result<(), Refused> {
+fn ensure_groups(now: usize, wanted: usize) -> Result<(), CommandError> {
     if wanted < now {
         return Err(unreachable_goal(format!(
             "the cluster has {now} mail groups, and none can be removed"
@@ -101,15 +101,15 @@ mod tests {
     }
 
     #[test]
-    fn fewer_voters_need_consent_once() {
-        let mut directory = Replica::founded().at_level(Level::GROWTH);
+    fn reducing_voters_requires_accept_risk_only_once() {
+        let mut directory = Replica::bootstrapped().at_level(Level::GROWTH);
         for fewer in [set(Some(1), None, None), set(None, Some(1), None)] {
-            assert_eq!(directory.refusal(fewer.clone()), Rejection::FewerVoters);
-            directory.done(SetSeats {
+            assert_eq!(directory.apply_rejected(fewer.clone()), Rejection::FewerVoters);
+            directory.apply_ok(SetSeats {
                 accept_risk: true,
                 ..fewer.clone()
             });
-            directory.done(fewer);
+            directory.apply_ok(fewer);
         }
         assert_eq!(directory.topology().seats.goal, set(Some(1), Some(1), None).goal);
     }
@@ -124,15 +124,18 @@ mod tests {
             (set(None, None, Some(1)), "none can be removed"),
             (set(None, None, Some(1_024)), "1023"),
         ] {
-            let refusal = Replica::founded().at_level(Level::GROWTH).refusal(goal).to_string();
+            let refusal = Replica::bootstrapped()
+                .at_level(Level::GROWTH)
+                .apply_rejected(goal)
+                .to_string();
             assert!(refusal.contains(why), "{refusal}");
         }
     }
 
     #[test]
     fn new_groups_get_as_many_replicas_as_the_others_have() {
-        let mut directory = Replica::founded().at_level(Level::GROWTH);
-        directory.done(set(None, None, Some(4)));
+        let mut directory = Replica::bootstrapped().at_level(Level::GROWTH);
+        directory.apply_ok(set(None, None, Some(4)));
         assert_eq!(directory.topology().seats.goal, set(Some(3), None, Some(4)).goal);
     }
 }

@@ -7,10 +7,10 @@
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_mail_out, ensure_node_keys, ensure_one_name};
+use super::{ChangeReply, ensure_mail_out_level, ensure_node_keys_level, ensure_one_name_level};
 use crate::limits::ENVELOPE_BYTES_MAX;
 use crate::record::{SealedSecret, SecretName};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Stores the next version of a secret.
@@ -25,12 +25,12 @@ pub struct SetSecret {
 }
 
 impl SetSecret {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        ensure_node_keys(at)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_node_keys_level(at)?;
         match self.name {
             SecretName::TicketKeys => {}
-            SecretName::CertificateKeys => ensure_one_name(at)?,
-            SecretName::SrsKeys => ensure_mail_out(at)?,
+            SecretName::CertificateKeys => ensure_one_name_level(at)?,
+            SecretName::SrsKeys => ensure_mail_out_level(at)?,
         }
         let (row, new) = (key::secret(self.name), &self.secret);
         let old: Option<SealedSecret> = rows::read(txn, &row)?;
@@ -46,8 +46,8 @@ impl SetSecret {
             return Err(Rejection::KeysChanged.into());
         }
         for envelope in &new.envelopes {
-            let present = rows::node(txn, envelope.node)?.and_then(|node| node.key);
-            if present.is_none_or(|key| key.encryption != envelope.key) {
+            let current = rows::node(txn, envelope.node)?.and_then(|node| node.key);
+            if current.is_none_or(|key| key.encryption != envelope.key) {
                 return Err(Rejection::KeysChanged.into());
             }
         }

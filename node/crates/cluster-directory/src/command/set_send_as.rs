@@ -4,10 +4,10 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_account_rules, existing};
+use super::{ChangeReply, ensure_account_rules_level, existing_account};
 use crate::limits::SEND_AS_RIGHTS_MAX;
-use crate::record::{SendAs, Sending};
-use crate::rejection::{Refused, Rejection};
+use crate::record::{SendAs, SendAsState};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Sets one right. A repetition changes nothing.
@@ -25,10 +25,10 @@ pub struct SetSendAs {
 }
 
 impl SetSendAs {
-    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        ensure_account_rules(at)?;
-        existing(txn, self.account)?;
-        let mut sending = rows::sending(txn, self.account)?;
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        ensure_account_rules_level(at)?;
+        existing_account(txn, self.account)?;
+        let mut sending = rows::send_as_state(txn, self.account)?;
         match (sending.rights.contains(&self.right), self.allowed) {
             (false, true) => sending.rights.push(self.right.clone()),
             (true, false) => sending.rights.retain(|right| *right != self.right),
@@ -37,7 +37,7 @@ impl SetSendAs {
         if sending.rights.len() > SEND_AS_RIGHTS_MAX {
             return Err(Rejection::too_many("send-as rights of an account", SEND_AS_RIGHTS_MAX).into());
         }
-        if sending == Sending::default() {
+        if sending == SendAsState::default() {
             txn.delete(key::sending(self.account));
         } else {
             rows::write(txn, key::sending(self.account), &sending);
@@ -57,7 +57,7 @@ mod tests {
     fn ann_with(right: SendAs) -> (Replica, SetSendAs) {
         let mut replica = Replica::with_domain("a.org");
         replica.memory.level = Level::ACCOUNT_RULES;
-        replica.done(AddDomainAlias {
+        replica.apply_ok(AddDomainAlias {
             alias: domain("a.net"),
             of: domain("a.org"),
         });
@@ -67,12 +67,12 @@ mod tests {
             right,
             allowed: true,
         };
-        replica.done(command.clone());
+        replica.apply_ok(command.clone());
         (replica, command)
     }
 
     #[test]
-    fn a_right_covers_other_names_of_the_domain_and_details() {
+    fn send_as_right_covers_domain_aliases_and_subaddresses() {
         let tried = ["boss@a.org", "boss+x@a.net", "boss+own@a.org", "boss@b.org"];
         for (right, expected) in [
             (SendAs::Address(address("boss@a.org")), [true, true, false, false]),
@@ -82,7 +82,7 @@ mod tests {
             let (mut replica, command) = ann_with(right);
             let ann = command.account;
             assert_eq!(tried.map(|from| replica.may_send_as(ann, from)), expected);
-            replica.done(SetSendAs {
+            replica.apply_ok(SetSendAs {
                 allowed: false,
                 ..command
             });
@@ -93,10 +93,10 @@ mod tests {
     #[test]
     fn a_disabled_or_restored_account_has_no_rights() {
         let (mut replica, SetSendAs { account, .. }) = ann_with(SendAs::Domain(domain("a.org")));
-        replica.done(DisableAccount { account });
+        replica.apply_ok(DisableAccount { account });
         assert!(!replica.may_send_as(account, "boss@a.org"));
-        replica.done(RemoveAccount { account });
-        replica.done(RestoreAccount {
+        replica.apply_ok(RemoveAccount { account });
+        replica.apply_ok(RestoreAccount {
             account,
             credentials: Vec::new(),
         });

@@ -9,7 +9,7 @@ impl Directory {
     /// # Errors
     /// When the directory cannot be read.
     pub async fn backup(&self, read: Read) -> Result<BackupState, Unavailable> {
-        match self.ask(&Request::Backup, read).await? {
+        match self.query(&Request::Backup, read).await? {
             Reply::Backup(Some(state)) => Ok(state),
             Reply::Backup(None) => Err(Unavailable::new("the replica has not applied the bootstrap entry yet")),
             other => Err(unexpected(&other)),

@@ -13,7 +13,7 @@ use crate::rows::{self, Rows};
 
 /// The certificate records of all host names.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct CertifiedNames {
+pub struct CertificateRecords {
     /// No row is older than this [`Orders::name_changes`].
     pub changes: u64,
     /// By name.
@@ -22,7 +22,7 @@ pub struct CertifiedNames {
 
 /// One page of [`CertificateRecords`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub(crate) struct NamesPage {
+pub(crate) struct CertificatesPage {
     #[n(0)]
     pub(crate) changes: u64,
     #[n(1)]
@@ -33,10 +33,10 @@ pub(super) fn orders(rows: &dyn Rows) -> Result<Orders, ShelfError> {
     Ok(rows::read(rows, key::ORDERS)?.unwrap_or_default())
 }
 
-pub(super) fn names(rows: &dyn Rows, after: Option<&Domain>) -> Result<NamesPage, ShelfError> {
-    let named = |row: &[u8], record| Some((key::name_in(key::CERTIFIED, row)?, record));
-    Ok(NamesPage {
+pub(super) fn names(rows: &dyn Rows, after: Option<&Domain>) -> Result<CertificatesPage, ShelfError> {
+    let named = |row: &[u8], record| Some((key::name_in(key::CERTIFICATES, row)?, record));
+    Ok(CertificatesPage {
         changes: orders(rows)?.name_changes,
-        page: page(rows, key::CERTIFIED, after.map(key::certified), u32::MAX, named)?,
+        page: page(rows, key::CERTIFICATES, after.map(key::certificate), u32::MAX, named)?,
     })
 }

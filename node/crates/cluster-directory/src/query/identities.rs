@@ -8,8 +8,8 @@ use replication::{KeyRange, ShelfError};
 
 use crate::key;
 use crate::limits::{EXPANSION_DEPTH_MAX, IDENTITIES_MAX};
-use crate::naming;
 use crate::record::{AccountState, SendAs, Target};
+use crate::references;
 use crate::rows::{self, Rows};
 
 /// Lists those addresses without `+detail`, at most [`IDENTITIES_MAX`]. The account's primary address comes first.
@@ -29,7 +29,7 @@ pub(super) fn identities(rows: &dyn Rows, id: AccountId) -> Result<Vec<Address>,
         at += 1;
     }
     for at in 0..found.len() {
-        for name in other_names(rows, found[at].domain())? {
+        for name in domain_aliases(rows, found[at].domain())? {
             found.extend(Address::of(found[at].local(), name));
         }
     }
@@ -38,8 +38,8 @@ pub(super) fn identities(rows: &dyn Rows, id: AccountId) -> Result<Vec<Address>,
 }
 
 fn add_aliases(rows: &dyn Rows, found: &mut Vec<Address>, of: &Target, id: AccountId) -> Result<(), ShelfError> {
-    for alias in naming::aliases_of(rows, of, IDENTITIES_MAX)? {
-        if !found.contains(&alias) && stands_for(rows, &alias, id)? {
+    for alias in references::aliases_of(rows, of, IDENTITIES_MAX)? {
+        if !found.contains(&alias) && belongs_only_to(rows, &alias, id)? {
             found.push(alias);
         }
     }
@@ -53,27 +53,27 @@ pub(super) fn may_send_as(rows: &dyn Rows, id: AccountId, address: &Address) -> 
     }
     let mut forms = vec![address.clone()];
     if let Some((address, domain)) = rows::canonical(rows, address)? {
-        if stands_for(rows, &address, id)? {
+        if belongs_only_to(rows, &address, id)? {
             return Ok(true);
         }
         // If the full address with its detail is itself an account or alias, only its owner may use it.
-        let taken = rows::owner(rows, &address)?.is_some() || rows::alias(rows, &address)?.is_some();
-        if let Some((base, _)) = address.split_detail().filter(|_| domain.detail && !taken) {
-            if stands_for(rows, &base, id)? {
+        let is_own_address = rows::owner(rows, &address)?.is_some() || rows::alias(rows, &address)?.is_some();
+        if let Some((base, _)) = address.split_detail().filter(|_| domain.detail && !is_own_address) {
+            if belongs_only_to(rows, &base, id)? {
                 return Ok(true);
             }
             forms.push(base);
         }
         forms.push(address);
     }
-    Ok(rows::sending(rows, id)?.rights.iter().any(|right| match right {
+    Ok(rows::send_as_state(rows, id)?.rights.iter().any(|right| match right {
         SendAs::Address(address) => forms.contains(address),
         SendAs::Domain(domain) => forms.iter().any(|form| form.domain() == domain),
     }))
 }
 
 /// Whether `address` is an address of the account, or an alias that names it and nobody else.
-fn stands_for(rows: &dyn Rows, address: &Address, id: AccountId) -> Result<bool, ShelfError> {
+fn belongs_only_to(rows: &dyn Rows, address: &Address, id: AccountId) -> Result<bool, ShelfError> {
     let mut address = address.clone();
     for _ in 0..=EXPANSION_DEPTH_MAX {
         if let Some(owner) = rows::owner(rows, &address)? {
@@ -91,10 +91,10 @@ fn stands_for(rows: &dyn Rows, address: &Address, id: AccountId) -> Result<bool,
     Ok(false)
 }
 
-fn other_names(rows: &dyn Rows, domain: &Domain) -> Result<Vec<Domain>, ShelfError> {
-    let prefix = key::within(key::DOMAIN_ALIASES, domain);
+fn domain_aliases(rows: &dyn Rows, domain: &Domain) -> Result<Vec<Domain>, ShelfError> {
+    let prefix = key::domain_prefix(key::DOMAIN_ALIASES, domain);
     let mut names = Vec::new();
-    rows.each(&KeyRange::prefix(&prefix), &mut |row, _| {
+    rows.scan_rows(&KeyRange::prefix(&prefix), &mut |row, _| {
         let name = std::str::from_utf8(&row[prefix.len()..]).ok();
         names.extend(name.and_then(|name| Domain::new(name).ok()));
         if names.len() < IDENTITIES_MAX {
@@ -113,19 +113,19 @@ mod tests {
     use crate::testing::{Replica, address, domain};
 
     #[test]
-    fn own_addresses_and_aliases_for_one_may_be_sent_by() {
+    fn account_may_send_as_own_addresses_and_exclusive_aliases() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
         let bob = replica.active("bob@a.org");
-        replica.also(ann, "ann.b@a.org");
+        replica.add_address(ann, "ann.b@a.org");
         replica.alias("info@a.org", &["ann.b@a.org"]);
         replica.alias("desk@a.org", &["info@a.org"]);
         replica.alias("team@a.org", &["ann@a.org", "bob@a.org"]);
-        replica.done(AddAlias {
+        replica.apply_ok(AddAlias {
             address: address("head@a.org"),
             targets: vec![Target::Account(ann)],
         });
-        replica.done(AddDomainAlias {
+        replica.apply_ok(AddDomainAlias {
             alias: domain("a.net"),
             of: domain("a.org"),
         });
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn a_detail_that_is_somebody_s_address_is_theirs() {
+    fn subaddress_that_is_a_real_address_belongs_to_its_owner() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
         let other = replica.active("ann+x@a.org");
@@ -159,10 +159,10 @@ mod tests {
     }
 
     #[test]
-    fn a_disabled_account_sends_by_nothing() {
+    fn disabled_account_has_no_identities() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.active("ann@a.org");
-        replica.done(DisableAccount { account });
+        replica.apply_ok(DisableAccount { account });
         assert!(replica.identities(account).is_empty());
         assert!(!replica.may_send_as(account, "ann@a.org"));
     }

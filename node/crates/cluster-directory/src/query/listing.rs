@@ -7,7 +7,7 @@ use replication::{KeyRange, ShelfError};
 use crate::key;
 use crate::limits::{PAGE_BYTES_MAX, PAGE_ROWS_MAX};
 use crate::record::{
-    self, Account, AccountState, Alias, DomainKind, DomainRecord, Outward, RemovedAccount, Sending, Target,
+    self, Account, AccountState, Alias, DomainKind, DomainRecord, OutboundSettings, RemovedAccount, SendAsState, Target,
 };
 use crate::rows::{self, Rows};
 
@@ -144,20 +144,27 @@ pub(super) fn removed(
     )
 }
 
-pub(super) fn senders(
+pub(super) fn send_as_states(
     rows: &dyn Rows,
     after: Option<AccountId>,
     limit: u32,
-) -> Result<Page<(AccountId, Sending)>, ShelfError> {
+) -> Result<Page<(AccountId, SendAsState)>, ShelfError> {
     page(rows, key::SENDING, after.map(key::sending), limit, |row, sending| {
         Some((AccountId(key::last_u64(row)?), sending))
     })
 }
 
-pub(super) fn outwards(rows: &dyn Rows, after: Option<AccountId>) -> Result<Page<(AccountId, Outward)>, ShelfError> {
-    page(rows, key::OUTWARD, after.map(key::outward), u32::MAX, |row, outward| {
-        Some((AccountId(key::last_u64(row)?), outward))
-    })
+pub(super) fn outbound_settings(
+    rows: &dyn Rows,
+    after: Option<AccountId>,
+) -> Result<Page<(AccountId, OutboundSettings)>, ShelfError> {
+    page(
+        rows,
+        key::OUTBOUND_SETTINGS,
+        after.map(key::outbound_settings),
+        u32::MAX,
+        |row, outward| Some((AccountId(key::last_u64(row)?), outward)),
+    )
 }
 
 /// The rows of `table` that follow the key `after`. Returns at least one row if any remains.
@@ -180,7 +187,7 @@ where
     }
     let (mut found, mut bytes, mut more) = (Vec::new(), 0, false);
     let mut damage = None;
-    rows.each(&range, &mut |row, value| {
+    rows.scan_rows(&range, &mut |row, value| {
         if found.len() == limit || bytes >= PAGE_BYTES_MAX {
             more = true;
             return Break(());
@@ -209,10 +216,10 @@ where
 mod tests {
     use super::super::{Reply, Request};
     use crate::command::RemoveAccount;
-    use crate::testing::{Replica, names};
+    use crate::testing::{Replica, address_targets};
 
     #[test]
-    fn pages_follow_each_other_without_gap_or_overlap() {
+    fn pages_have_no_gaps_or_overlaps() {
         let mut replica = Replica::with_domain("a.org");
         let ids: Vec<_> = (0..7).map(|n| replica.add(&format!("u{n}@a.org"))).collect();
         let (mut seen, mut after) = (Vec::new(), None);
@@ -230,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_of_aliases_ends_by_bytes_too() {
+    fn alias_pages_are_also_limited_by_bytes() {
         let mut replica = Replica::with_domain("a.org");
         let many: Vec<_> = (0..900).map(|n| format!("u{n:0>60}@a.org")).collect();
         for name in &many {
@@ -249,15 +256,15 @@ mod tests {
             "{} rows",
             page.rows.len()
         );
-        assert_eq!(page.rows[0].targets, names(&many));
+        assert_eq!(page.rows[0].targets, address_targets(&many));
     }
 
     #[test]
-    fn removed_accounts_are_listed_apart() {
+    fn removed_accounts_are_listed_separately() {
         let mut replica = Replica::with_domain("a.org");
         let account = replica.add("ann@a.org");
         let group = replica.account(account).group;
-        replica.done(RemoveAccount { account });
+        replica.apply_ok(RemoveAccount { account });
         let (after, limit) = (None, 0);
         let Reply::Removed(page) = replica.ask(&Request::Removed { after, limit }) else {
             panic!("other")

@@ -11,7 +11,7 @@ use crate::rows::{self, Rows};
 
 /// Selects the lists for a query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
-pub enum WhichLists {
+pub enum ListSelector {
     /// The site's list and those of all accounts.
     #[n(0)]
     All,
@@ -32,10 +32,10 @@ pub struct ListRules {
 /// A page of rules, with the change counter from the same view.
 pub(crate) type RulesPage = (u64, Page<(RuleName, ListRule)>);
 
-pub(super) fn rules(rows: &dyn Rows, which: WhichLists, after: Option<&RuleName>) -> Result<RulesPage, ShelfError> {
+pub(super) fn rules(rows: &dyn Rows, which: ListSelector, after: Option<&RuleName>) -> Result<RulesPage, ShelfError> {
     let table = match which {
-        WhichLists::All => key::LIST_RULES.to_vec(),
-        WhichLists::Of(owner) => key::list(owner),
+        ListSelector::All => key::LIST_RULES.to_vec(),
+        ListSelector::Of(owner) => key::list(owner),
     };
     let named = |row: &[u8], rule| Some((key::rule_of(row)?, rule));
     let page = page(rows, &table, after.map(key::list_rule), u32::MAX, named)?;

@@ -96,8 +96,8 @@ mod tests {
         let ann = replica.active("ann@a.org");
         replica.domain("b.org");
         let other = replica.active("ann@b.org");
-        replica.also(ann, "second@a.org");
-        replica.done(AddDomainAlias {
+        replica.add_address(ann, "second@a.org");
+        replica.apply_ok(AddDomainAlias {
             alias: domain("a.net"),
             of: domain("a.org"),
         });
@@ -111,12 +111,12 @@ mod tests {
         }
         assert_eq!(replica.login("ann@b.org").unwrap().account, other);
         let changes = vec![PolicyChange::DefaultDomain(Some(domain("b.org")))];
-        replica.done(SetPolicy { changes });
+        replica.apply_ok(SetPolicy { changes });
         assert_eq!(replica.login("ann").unwrap().account, other);
     }
 
     #[test]
-    fn aliases_details_and_odd_names_do_not_log_in() {
+    fn aliases_subaddresses_and_invalid_names_cannot_log_in() {
         let mut replica = Replica::with_domain("a.org");
         replica.active("ann@a.org");
         replica.alias("all@a.org", &["ann@a.org"]);
@@ -140,7 +140,7 @@ mod tests {
         let mut replica = Replica::with_domain("a.org");
         replica.active("ann@a.org");
         let changes = vec![PolicyChange::DefaultDomain(None)];
-        replica.done(SetPolicy { changes });
+        replica.apply_ok(SetPolicy { changes });
         assert_eq!(replica.login("ann"), None);
         assert!(replica.login("ann@a.org").is_some());
     }

@@ -20,21 +20,22 @@ use replication::{ShelfError, StateView};
 pub use backup::BackupState;
 #[cfg(test)]
 pub(crate) use backup::backup;
-pub use certificates::CertifiedNames;
+pub use certificates::CertificateRecords;
 pub use events::JournalEntry;
 pub use forwarders::Forwarder;
 pub use keys::Keyring;
 pub use listing::{AccountSummary, AliasSummary, DomainSummary, Page, RemovedSummary};
-pub use lists::{ListRules, WhichLists};
+pub use lists::{ListRules, ListSelector};
 pub use login::LoginRecord;
 pub(super) use login::LoginReply;
 pub use resolve::{Forward, Recipient, Route};
-pub(super) use resolve::{Reachability, Resolution, reach};
+pub(super) use resolve::{Reachability, Resolution, check_reachability};
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
 
 use super::record::{
-    self, Account, Announcement, DkimDomain, DkimKeys, Orders, Outward, Policy, RuleName, SecretName, Sending,
+    self, Account, Announcement, DkimDomain, DkimKeys, Orders, OutboundSettings, Policy, RuleName, SecretName,
+    SendAsState,
 };
 use super::rows;
 
@@ -111,10 +112,10 @@ pub(super) enum Request {
     },
     /// From level 3 on.
     #[n(24)]
-    Sending(#[n(0)] AccountId),
+    SendAsState(#[n(0)] AccountId),
     /// From level 3 on.
     #[n(25)]
-    Senders {
+    SendAsStates {
         #[n(0)]
         after: Option<AccountId>,
         #[n(1)]
@@ -122,10 +123,10 @@ pub(super) enum Request {
     },
     /// From level 7 on.
     #[n(44)]
-    Outward(#[n(0)] AccountId),
+    OutboundSettings(#[n(0)] AccountId),
     /// The accounts after this one that have such a row. From level 7 on.
     #[n(45)]
-    Outwards(#[n(0)] Option<AccountId>),
+    OutboundSettingsPage(#[n(0)] Option<AccountId>),
     /// From level 6 on.
     #[n(40)]
     Announcements,
@@ -146,13 +147,13 @@ pub(super) enum Request {
     Orders,
     /// The names after this one. From level 6 on.
     #[n(32)]
-    CertifiedNames(#[n(0)] Option<Domain>),
+    CertificateRecords(#[n(0)] Option<Domain>),
     /// From level 8 on.
     #[n(70)]
     ListChanges,
     /// The rules after this one. From level 8 on.
     #[n(71)]
-    ListRules(#[n(0)] WhichLists, #[n(1)] Option<RuleName>),
+    ListRules(#[n(0)] ListSelector, #[n(1)] Option<RuleName>),
 }
 
 /// A reply, with one variant per kind of query.
@@ -189,15 +190,15 @@ pub(super) enum Reply {
     #[n(23)]
     Events(#[n(0)] Page<JournalEntry>),
     #[n(44)]
-    Outward(#[n(0)] Outward),
+    OutboundSettings(#[n(0)] OutboundSettings),
     #[n(45)]
-    Outwards(#[n(0)] Page<(AccountId, Outward)>),
+    OutboundSettingsPage(#[n(0)] Page<(AccountId, OutboundSettings)>),
     #[n(40)]
     Announcements(#[n(0)] Vec<Announcement>),
     #[n(24)]
-    Sending(#[n(0)] Sending),
+    SendAsState(#[n(0)] SendAsState),
     #[n(25)]
-    Senders(#[n(0)] Page<(AccountId, Sending)>),
+    SendAsStates(#[n(0)] Page<(AccountId, SendAsState)>),
     #[n(26)]
     Keyring(#[n(0)] Keyring),
     #[n(100)]
@@ -209,7 +210,7 @@ pub(super) enum Reply {
     #[n(31)]
     Orders(#[n(0)] Orders),
     #[n(32)]
-    CertifiedNames(#[n(0)] certificates::NamesPage),
+    CertificateRecords(#[n(0)] certificates::CertificatesPage),
     #[n(70)]
     ListChanges(#[n(0)] u64),
     #[n(71)]
@@ -218,17 +219,17 @@ pub(super) enum Reply {
 
 /// Answers an encoded request by an encoded reply.
 pub(super) fn answer(view: &StateView, level: Level, request: &[u8]) -> Result<Vec<u8>, ShelfError> {
-    let reply = match record::open::<Request>(request) {
+    let reply = match record::decode::<Request>(request) {
         Ok(request) => reply(view, level, &request)?,
         Err(reason) => Reply::Unreadable(reason),
     };
-    Ok(record::seal(&reply))
+    Ok(record::encode(&reply))
 }
 
 fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, ShelfError> {
     Ok(match request {
-        Request::Resolve(address) => Reply::Resolution(resolve::resolve(view, address)?.at(level)),
-        Request::ResolvePostmaster => Reply::Resolution(resolve::postmaster(view, level)?.at(level)),
+        Request::Resolve(address) => Reply::Resolution(resolve::resolve(view, address)?.for_level(level)),
+        Request::ResolvePostmaster => Reply::Resolution(resolve::postmaster(view, level)?.for_level(level)),
         Request::Login(name) => Reply::Login(login::login(view, name)?),
         Request::Identities(account) => Reply::Identities(identities::identities(view, *account)?),
         Request::MaySendAs { account, address } => Reply::MaySendAs(identities::may_send_as(view, *account, address)?),
@@ -238,16 +239,16 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::Domains { after, limit } => Reply::Domains(listing::domains(view, after.as_ref(), *limit)?),
         Request::Aliases { after, limit } => Reply::Aliases(listing::aliases(view, after.as_ref(), *limit)?),
         Request::Removed { after, limit } => Reply::Removed(listing::removed(view, *after, *limit)?),
-        Request::Sending(id) => Reply::Sending(rows::sending(view, *id)?),
-        Request::Senders { after, limit } => Reply::Senders(listing::senders(view, *after, *limit)?),
-        Request::Outward(id) => Reply::Outward(rows::outward(view, *id)?),
-        Request::Outwards(after) => Reply::Outwards(listing::outwards(view, *after)?),
+        Request::SendAsState(id) => Reply::SendAsState(rows::send_as_state(view, *id)?),
+        Request::SendAsStates { after, limit } => Reply::SendAsStates(listing::send_as_states(view, *after, *limit)?),
+        Request::OutboundSettings(id) => Reply::OutboundSettings(rows::outbound_settings(view, *id)?),
+        Request::OutboundSettingsPage(after) => Reply::OutboundSettingsPage(listing::outbound_settings(view, *after)?),
         Request::Keyring(name) => Reply::Keyring(keys::keyring(view, *name)?),
         Request::Backup => Reply::Backup(backup::backup(view)?),
         Request::DkimKeys => Reply::DkimKeys(dkim::keys(view)?),
         Request::DkimDomains(after) => Reply::DkimDomains(dkim::domains(view, after.as_ref())?),
         Request::Orders => Reply::Orders(certificates::orders(view)?),
-        Request::CertifiedNames(after) => Reply::CertifiedNames(certificates::names(view, after.as_ref())?),
+        Request::CertificateRecords(after) => Reply::CertificateRecords(certificates::names(view, after.as_ref())?),
         Request::ListChanges => Reply::ListChanges(rows::lists_head(view)?.changes),
         Request::ListRules(which, after) => Reply::ListRules(lists::rules(view, *which, after.as_ref())?),
         Request::Topology => Reply::Topology(topology(view)?),

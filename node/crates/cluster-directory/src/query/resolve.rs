@@ -45,7 +45,7 @@ pub struct Recipient {
     pub quota_bytes: Option<u64>,
     /// The accounts that forward the mail to it. From [`Level::FORWARDING`] on.
     #[cbor(n(5), skip_if = "Vec::is_empty")]
-    pub through: Vec<Forwarder>,
+    pub forwarders: Vec<Forwarder>,
 }
 
 /// An address at another site that gets the mail.
@@ -56,10 +56,10 @@ pub struct Forward {
     pub to: Address,
     /// The local address that leads to it, as in [`Recipient::address`].
     #[n(1)]
-    pub by: Address,
+    pub local_address: Address,
     /// As in [`Recipient::forwarders`].
     #[cbor(n(2), skip_if = "Vec::is_empty")]
-    pub through: Vec<Forwarder>,
+    pub forwarders: Vec<Forwarder>,
     /// The local part of `to` as an administrator wrote it, if that has capitals.
     #[n(3)]
     local: Option<String>,
@@ -82,13 +82,16 @@ pub struct Route {
     pub accounts: Vec<Recipient>,
     /// The remote recipients.
     #[n(1)]
-    pub elsewhere: Vec<Forward>,
+    pub remote: Vec<Forward>,
 }
 
 impl From<Vec<Recipient>> for Route {
     fn from(accounts: Vec<Recipient>) -> Self {
         let elsewhere = Vec::new();
-        Self { accounts, elsewhere }
+        Self {
+            accounts,
+            remote: elsewhere,
+        }
     }
 }
 
@@ -112,31 +115,31 @@ pub(crate) enum Resolution {
     NotReady,
     /// Its expansion exceeds a limit: an administrator has to shorten its aliases.
     #[n(5)]
-    TooMany,
+    TooManyTargets,
     /// It leads to the postmaster, and no account is active yet.
     #[n(6)]
     NoPostmaster,
     /// Some recipients are remote. From [`mail_model::Level::MAIL_OUT`] on.
     #[n(7)]
-    Leaves(#[n(0)] Route),
+    WithRemote(#[n(0)] Route),
 }
 
 impl Resolution {
     /// Strips the fields that the directory does not send at `level`.
-    pub(super) fn at(mut self, level: Level) -> Self {
+    pub(super) fn for_level(mut self, level: Level) -> Self {
         let (accounts, elsewhere) = match &mut self {
             _ if level >= Level::FORWARDING => return self,
             Self::Found(accounts) => (accounts, &mut [][..]),
-            Self::Leaves(route) => (&mut route.accounts, &mut route.elsewhere[..]),
+            Self::WithRemote(route) => (&mut route.accounts, &mut route.remote[..]),
             _ => return self,
         };
-        accounts.iter_mut().for_each(|to| to.through.clear());
-        elsewhere.iter_mut().for_each(|to| to.through.clear());
+        accounts.iter_mut().for_each(|to| to.forwarders.clear());
+        elsewhere.iter_mut().for_each(|to| to.forwarders.clear());
         self
     }
 
-    fn reaches_somebody(&self) -> bool {
-        matches!(self, Self::Found(_) | Self::Leaves(_) | Self::TooMany)
+    fn has_recipients(&self) -> bool {
+        matches!(self, Self::Found(_) | Self::WithRemote(_) | Self::TooManyTargets)
     }
 }
 
@@ -147,8 +150,8 @@ struct Match {
     detail: Option<String>,
 }
 
-pub(super) fn resolve(rows: &dyn Rows, asked: &Address) -> Result<Resolution, ShelfError> {
-    let Some((address, domain)) = rows::canonical(rows, asked)? else {
+pub(super) fn resolve(rows: &dyn Rows, requested: &Address) -> Result<Resolution, ShelfError> {
+    let Some((address, domain)) = rows::canonical(rows, requested)? else {
         return Ok(Resolution::NoSuchDomain);
     };
     let split = if domain.detail { address.split_detail() } else { None };
@@ -180,7 +183,7 @@ pub(super) fn resolve(rows: &dyn Rows, asked: &Address) -> Result<Resolution, Sh
     }
     let detail = split.as_ref().map(|(_, detail)| (*detail).to_owned());
     if split.as_ref().map_or(address.local(), |(base, _)| base.local()) == POSTMASTER {
-        return postmaster_as(rows, Some(&address), detail);
+        return resolve_postmaster_rule(rows, Some(&address), detail);
     }
     match domain.catch_all {
         Some(target) => expand(
@@ -204,15 +207,19 @@ pub(super) fn postmaster(rows: &dyn Rows, level: Level) -> Result<Resolution, Sh
         && exists(rows, &address)?
     {
         let resolution = resolve(rows, &address)?;
-        if resolution.reaches_somebody() {
+        if resolution.has_recipients() {
             return Ok(resolution);
         }
     }
-    postmaster_as(rows, None, None)
+    resolve_postmaster_rule(rows, None, None)
 }
 
 /// Resolves to the policy's postmaster if that has recipients, else to the first active account.
-fn postmaster_as(rows: &dyn Rows, address: Option<&Address>, detail: Option<String>) -> Result<Resolution, ShelfError> {
+fn resolve_postmaster_rule(
+    rows: &dyn Rows,
+    address: Option<&Address>,
+    detail: Option<String>,
+) -> Result<Resolution, ShelfError> {
     let mut targets = Vec::new();
     targets.extend(rows::policy(rows)?.postmaster);
     targets.extend(first_active(rows)?.map(Target::Account));
@@ -232,7 +239,7 @@ fn postmaster_as(rows: &dyn Rows, address: Option<&Address>, detail: Option<Stri
                 detail,
             },
         )?;
-        if resolution.reaches_somebody() {
+        if resolution.has_recipients() {
             return Ok(resolution);
         }
     }
@@ -241,7 +248,7 @@ fn postmaster_as(rows: &dyn Rows, address: Option<&Address>, detail: Option<Stri
 
 fn address_of(rows: &dyn Rows, target: &Target) -> Result<Option<Address>, ShelfError> {
     match target {
-        Target::Address(address) | Target::Elsewhere(address) | Target::ElsewhereCased(address, _) => {
+        Target::Address(address) | Target::Remote(address) | Target::RemoteCased(address, _) => {
             Ok(Some(address.clone()))
         }
         Target::Account(id) => Ok(rows::account(rows, *id)?.and_then(|account| account.primary().cloned())),
@@ -252,7 +259,7 @@ fn address_of(rows: &dyn Rows, target: &Target) -> Result<Option<Address>, Shelf
 fn first_active(rows: &dyn Rows) -> Result<Option<AccountId>, ShelfError> {
     use std::ops::ControlFlow::{Break, Continue};
     let mut found = Ok(None);
-    rows.each(
+    rows.scan_rows(
         &KeyRange::prefix(key::ACCOUNTS),
         &mut |row, value| match rows::decode::<Account>(row, value) {
             Ok(account) if account.state == AccountState::Active => {
@@ -288,14 +295,16 @@ fn expand(rows: &dyn Rows, from: Match) -> Result<Resolution, ShelfError> {
         }
         match account.state {
             _ if !gets_mail => {}
-            AccountState::Active if recipients.len() == EXPANSION_RECIPIENTS_MAX => return Ok(Resolution::TooMany),
+            AccountState::Active if recipients.len() == EXPANSION_RECIPIENTS_MAX => {
+                return Ok(Resolution::TooManyTargets);
+            }
             AccountState::Active => recipients.push(Recipient {
                 account: id,
                 group: account.group,
                 address: from.address.clone(),
                 detail: from.detail.clone(),
                 quota_bytes: account.effective_quota(default_quota),
-                through: Vec::new(),
+                forwarders: Vec::new(),
             }),
             AccountState::Creating => not_ready = true,
             AccountState::Disabled => disabled = true,
@@ -304,37 +313,39 @@ fn expand(rows: &dyn Rows, from: Match) -> Result<Resolution, ShelfError> {
     let forwarders = walk.paths.forwarders(&from.target);
     let through = |target: Target| Vec::from_iter(forwarders.get(&target).into_iter().flatten().copied());
     for to in &mut recipients {
-        to.through = through(Target::Account(to.account));
+        to.forwarders = through(Target::Account(to.account));
     }
     let forward = |to: &Address| Forward {
         to: to.clone(),
-        by: from.address.clone(),
-        through: through(Target::Elsewhere(to.clone())),
+        local_address: from.address.clone(),
+        forwarders: through(Target::Remote(to.clone())),
         local: walk.cased.get(to).cloned(),
     };
-    let elsewhere: Vec<_> = walk.elsewhere.iter().map(forward).collect();
-    Ok(match (walk.too_far, not_ready, recipients.is_empty(), disabled) {
-        _ if recipients.len() + elsewhere.len() > EXPANSION_RECIPIENTS_MAX => Resolution::TooMany,
-        (Some(_), ..) => Resolution::TooMany,
-        (None, true, ..) => Resolution::NotReady,
-        _ if !elsewhere.is_empty() => Resolution::Leaves(Route {
-            accounts: recipients,
-            elsewhere,
-        }),
-        (None, false, false, _) => Resolution::Found(recipients),
-        (None, false, true, true) => Resolution::Disabled,
-        (None, false, true, false) => Resolution::NoSuchUser,
-    })
+    let elsewhere: Vec<_> = walk.remote.iter().map(forward).collect();
+    Ok(
+        match (walk.exceeded_limit, not_ready, recipients.is_empty(), disabled) {
+            _ if recipients.len() + elsewhere.len() > EXPANSION_RECIPIENTS_MAX => Resolution::TooManyTargets,
+            (Some(_), ..) => Resolution::TooManyTargets,
+            (None, true, ..) => Resolution::NotReady,
+            _ if !elsewhere.is_empty() => Resolution::WithRemote(Route {
+                accounts: recipients,
+                remote: elsewhere,
+            }),
+            (None, false, false, _) => Resolution::Found(recipients),
+            (None, false, true, true) => Resolution::Disabled,
+            (None, false, true, false) => Resolution::NoSuchUser,
+        },
+    )
 }
 
 /// A traversal of aliases and forwardings, in the order in which they list their targets.
 struct Walk {
     /// The stack of targets to visit, each with its alias depth.
-    ahead: Vec<(Target, usize)>,
+    pending: Vec<(Target, usize)>,
     /// Targets seen, so that the walk terminates even if there is a cycle.
     seen: BTreeSet<Target>,
     accounts: BTreeSet<AccountId>,
-    elsewhere: Vec<Address>,
+    remote: Vec<Address>,
     /// The local parts of the remote addresses that are written with capitals.
     cased: BTreeMap<Address, String>,
     paths: Paths,
@@ -342,31 +353,31 @@ struct Walk {
     depth: usize,
     rows_read: usize,
     /// The bound that was reached, if one was.
-    too_far: Option<(&'static str, usize)>,
+    exceeded_limit: Option<(&'static str, usize)>,
 }
 
 impl Walk {
     fn from(target: &Target) -> Self {
         Self {
             seen: BTreeSet::from([target.uncased()]),
-            ahead: vec![(target.uncased(), 0)],
+            pending: vec![(target.uncased(), 0)],
             cased: BTreeMap::new(),
             paths: Paths::default(),
             accounts: BTreeSet::new(),
-            elsewhere: Vec::new(),
+            remote: Vec::new(),
             depth: 0,
             rows_read: 0,
-            too_far: None,
+            exceeded_limit: None,
         }
     }
 
     /// The next account, each once; `None` at the end, or once a bound is reached.
     fn next_account(&mut self, rows: &dyn Rows) -> Result<Option<AccountId>, ShelfError> {
-        while let Some((target, depth)) = self.ahead.pop() {
+        while let Some((target, depth)) = self.pending.pop() {
             self.depth = depth;
             self.rows_read += 1;
             if self.rows_read > EXPANSION_ROWS_MAX {
-                self.too_far = Some(("targets behind an alias", EXPANSION_ROWS_MAX));
+                self.exceeded_limit = Some(("targets behind an alias", EXPANSION_ROWS_MAX));
                 return Ok(None);
             }
             let account = match &target {
@@ -382,12 +393,12 @@ impl Walk {
                         None
                     }
                 },
-                Target::Elsewhere(address) | Target::ElsewhereCased(address, _) => {
-                    self.leave(rows, address.clone())?;
+                Target::Remote(address) | Target::RemoteCased(address, _) => {
+                    self.visit_remote(rows, address.clone())?;
                     None
                 }
             };
-            if self.too_far.is_some() {
+            if self.exceeded_limit.is_some() {
                 return Ok(None);
             }
             if let Some(id) = account.filter(|id| self.accounts.insert(*id)) {
@@ -399,7 +410,7 @@ impl Walk {
 
     /// Follows the forwarding of the last visited account. Returns whether the account gets the mail, too.
     fn forward(&mut self, rows: &dyn Rows, account: AccountId) -> Result<bool, ShelfError> {
-        let outward = rows::outward(rows, account)?;
+        let outward = rows::outbound_settings(rows, account)?;
         let targets = Some(outward.forwarded_to).filter(|targets| !targets.is_empty());
         let gets_mail = targets.is_none() || outward.keeps_copy;
         self.follow(Target::Account(account), targets);
@@ -407,12 +418,12 @@ impl Walk {
     }
 
     /// Handles an address that was remote when it was added. Its domain may have become local since.
-    fn leave(&mut self, rows: &dyn Rows, address: Address) -> Result<(), ShelfError> {
+    fn visit_remote(&mut self, rows: &dyn Rows, address: Address) -> Result<(), ShelfError> {
         match rows::canonical(rows, &address)? {
-            Some((here, _)) if exists(rows, &here)? => {
-                self.follow(Target::Elsewhere(address), Some(vec![Target::Address(here)]))
+            Some((local_address, _)) if exists(rows, &local_address)? => {
+                self.follow(Target::Remote(address), Some(vec![Target::Address(local_address)]))
             }
-            _ => self.elsewhere.push(address),
+            _ => self.remote.push(address),
         }
         Ok(())
     }
@@ -421,18 +432,18 @@ impl Walk {
     fn follow(&mut self, from: Target, targets: Option<Vec<Target>>) {
         let Some(targets) = targets else { return };
         if self.depth == EXPANSION_DEPTH_MAX {
-            self.too_far = Some(("aliases behind each other", EXPANSION_DEPTH_MAX));
+            self.exceeded_limit = Some(("aliases behind each other", EXPANSION_DEPTH_MAX));
             return;
         }
         let next = Vec::from_iter(targets.iter().map(Target::uncased));
         for target in next.iter().rev() {
             if self.seen.insert(target.clone()) {
-                self.ahead.push((target.clone(), self.depth + 1));
+                self.pending.push((target.clone(), self.depth + 1));
             }
         }
         self.paths.next.insert(from, next);
         for target in targets {
-            if let Target::ElsewhereCased(address, local) = target {
+            if let Target::RemoteCased(address, local) = target {
                 self.cased.entry(address).or_insert(local.into());
             }
         }
@@ -442,11 +453,11 @@ impl Walk {
 /// The result of checking a new target of an alias or a forwarding for loops and limits.
 pub(crate) enum Reachability {
     /// The target does not form a loop.
-    Apart,
+    NoLoop,
     /// The target leads back to the alias or account.
-    LeadsThere,
+    Loop,
     /// The expansion would exceed a limit.
-    TooFar {
+    LimitExceeded {
         /// The limited quantity.
         what: &'static str,
         /// The limit.
@@ -455,24 +466,28 @@ pub(crate) enum Reachability {
 }
 
 /// Checks whether `from`, a target of the alias or account `referrer`, leads back to `referrer`.
-pub(crate) fn reach(rows: &dyn Rows, from: &Target, namer: &Target) -> Result<Reachability, ShelfError> {
+pub(crate) fn check_reachability(
+    rows: &dyn Rows,
+    from: &Target,
+    referrer: &Target,
+) -> Result<Reachability, ShelfError> {
     let mut walk = Walk::from(from);
-    for (_, depth) in &mut walk.ahead {
+    for (_, depth) in &mut walk.pending {
         *depth = 1;
     }
     while let Some(account) = walk.next_account(rows)? {
         walk.forward(rows, account)?;
     }
-    if walk.seen.contains(namer) || matches!(namer, Target::Account(id) if walk.accounts.contains(id)) {
-        return Ok(Reachability::LeadsThere);
+    if walk.seen.contains(referrer) || matches!(referrer, Target::Account(id) if walk.accounts.contains(id)) {
+        return Ok(Reachability::Loop);
     }
-    Ok(match walk.too_far {
-        Some((what, limit)) => Reachability::TooFar { what, limit },
-        None if walk.accounts.len() > EXPANSION_RECIPIENTS_MAX => Reachability::TooFar {
+    Ok(match walk.exceeded_limit {
+        Some((what, limit)) => Reachability::LimitExceeded { what, limit },
+        None if walk.accounts.len() > EXPANSION_RECIPIENTS_MAX => Reachability::LimitExceeded {
             what: "accounts behind an alias",
             limit: EXPANSION_RECIPIENTS_MAX,
         },
-        None => Reachability::Apart,
+        None => Reachability::NoLoop,
     })
 }
 
@@ -482,7 +497,7 @@ mod tests {
     use crate::testing::{Replica, address};
 
     #[test]
-    fn the_address_itself_comes_before_its_base() {
+    fn exact_address_takes_precedence_over_its_base_address() {
         let mut replica = Replica::with_domain("a.org");
         let ann = replica.active("ann@a.org");
         let odd = replica.active("ann+odd@a.org");
@@ -494,7 +509,7 @@ mod tests {
     }
 
     #[test]
-    fn a_detail_stays_with_the_message_through_an_alias() {
+    fn subaddress_detail_is_preserved_through_an_alias() {
         let mut replica = Replica::with_domain("a.org");
         replica.active("ann@a.org");
         replica.alias("team@a.org", &["ann@a.org"]);
@@ -504,7 +519,7 @@ mod tests {
     }
 
     #[test]
-    fn an_account_that_is_being_made_defers_the_whole_alias() {
+    fn account_being_created_defers_the_whole_alias() {
         let mut replica = Replica::with_domain("a.org");
         replica.active("ann@a.org");
         replica.add("bob@a.org");
@@ -513,7 +528,7 @@ mod tests {
     }
 
     #[test]
-    fn bare_postmaster_is_answered_with_the_account_s_own_address() {
+    fn bare_postmaster_resolves_with_the_accounts_own_address() {
         let mut replica = Replica::with_domain("a.org");
         assert_eq!(replica.resolve_postmaster(), Resolution::NoPostmaster);
         replica.add("early@a.org");
@@ -526,7 +541,7 @@ mod tests {
     }
 
     #[test]
-    fn more_recipients_than_the_bound_defer_the_mail() {
+    fn exceeding_the_recipient_limit_defers_the_mail() {
         let mut replica = Replica::with_domain("a.org");
         let half = EXPANSION_RECIPIENTS_MAX / 2 + 1;
         let mut names = Vec::new();
@@ -540,11 +555,11 @@ mod tests {
         replica.alias("all@a.org", &["left@a.org"]);
         assert_eq!(replica.accounts_of("all@a.org").len(), half);
         replica.alias("all@a.org", &["right@a.org"]);
-        assert_eq!(replica.resolve("all@a.org"), Resolution::TooMany);
+        assert_eq!(replica.resolve("all@a.org"), Resolution::TooManyTargets);
     }
 
     #[test]
-    fn the_postmaster_is_whoever_the_address_postmaster_leads_to() {
+    fn bare_postmaster_follows_the_postmaster_address() {
         let mut replica = Replica::with_domain("a.org");
         let (first, bob) = (replica.active("first@a.org"), replica.active("bob@a.org"));
         replica.alias("postmaster@a.org", &["bob@a.org"]);
@@ -554,7 +569,7 @@ mod tests {
         assert!(is_first(at(&replica, Level::BACKUP)));
         assert_eq!(at(&replica, Level::FORWARDING), replica.resolve("postmaster@a.org"));
         assert_eq!(replica.accounts_of("postmaster@a.org"), [bob]);
-        replica.done(crate::DisableAccount { account: bob });
+        replica.apply_ok(crate::DisableAccount { account: bob });
         assert!(is_first(at(&replica, Level::FORWARDING)));
     }
 }

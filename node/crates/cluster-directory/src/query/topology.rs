@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::{GroupId, Level, NodeId, NotRaised, ReplicaId, ShelfId, may_raise};
+use mail_model::{GroupId, Level, NodeId, RaiseLevelError, ReplicaId, ShelfId, may_raise};
 use minicbor::{Decode, Encode};
-use placement::{Assignment, Drain, Gone, Rebalance, Seats};
-use replication::{GivenUp, KeyRange, ReplicaPlace, ShelfError};
+use placement::{Assignment, Drain, Rebalance, RetiredReplicaIds, Seats};
+use replication::{GivenUpReplicas, KeyRange, ReplicaPlace, ShelfError};
 
 use crate::key;
 use crate::limits::{FOUND_ROWS_MAX, NODES_EVER_MAX, REPLICAS_MAX, SHELVES_EVER_MAX};
-use crate::record::{self, Cluster, Group, Node, RemovedNode, RemovedShelf, Replica, Shelf, Turn};
+use crate::record::{self, Cluster, FloatingTerm, Group, Node, RemovedNode, RemovedShelf, Replica, Shelf};
 use crate::rows::{self, Rows};
 
 /// A node with its id.
@@ -78,8 +78,8 @@ pub struct Topology {
     #[cbor(n(6), skip_if = "Seats::is_empty")]
     pub seats: Seats,
     /// Retired replicas whose rows are gone.
-    #[cbor(n(7), skip_if = "Gone::is_empty")]
-    pub gone: Gone,
+    #[cbor(n(7), skip_if = "RetiredReplicaIds::is_empty")]
+    pub gone: RetiredReplicaIds,
     /// The present or last rebalance, from [`Level::GROWTH`] on.
     #[n(5)]
     pub rebalance: Option<Rebalance>,
@@ -94,7 +94,7 @@ pub struct Topology {
     pub machine_changes: Option<u64>,
     /// The current term of the floating addresses, if any node has ever held them.
     #[n(11)]
-    pub turn: Option<Turn>,
+    pub floating_term: Option<FloatingTerm>,
 }
 
 impl Topology {
@@ -120,7 +120,7 @@ impl Topology {
 
     /// The groups that have not adopted the cluster's level yet.
     #[must_use]
-    pub fn behind(&self) -> Vec<GroupId> {
+    pub fn groups_below_level(&self) -> Vec<GroupId> {
         let behind = self.groups.iter().filter(|info| info.record.level < self.cluster.level);
         behind.map(|info| info.id).collect()
     }
@@ -129,8 +129,8 @@ impl Topology {
     ///
     /// # Errors
     /// The reason, with the nodes and groups that block the raise.
-    pub fn may_raise(&self, to: Level) -> Result<(), NotRaised> {
-        let nodes = self.nodes.iter().map(|info| (info.id, info.record.knows));
+    pub fn may_raise(&self, to: Level) -> Result<(), RaiseLevelError> {
+        let nodes = self.nodes.iter().map(|info| (info.id, info.record.supported_level));
         let groups = self.groups.iter().map(|info| (info.id, info.record.level));
         may_raise(self.cluster.level, nodes, groups, to)
     }
@@ -162,12 +162,12 @@ impl Topology {
 
     /// The replicas that never run again.
     #[must_use]
-    pub fn given_up(&self) -> GivenUp {
+    pub fn given_up(&self) -> GivenUpReplicas {
         let retired = self.replicas.iter().filter(|info| info.record.retired);
-        GivenUp {
+        GivenUpReplicas {
             recovered_ms: self.cluster.recovered_ms.unwrap_or(0),
             replicas: retired.map(|info| info.id).collect(),
-            gone: self.gone.clone(),
+            deleted: self.gone.clone(),
         }
     }
 }
@@ -193,8 +193,8 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         let id = ReplicaId(key::last_u64(row)?);
         Some(ReplicaInfo { id, record })
     })?;
-    let mut gone = Gone::default();
-    for (first, last) in table(rows, key::GONE, usize::MAX, |row, last| {
+    let mut gone = RetiredReplicaIds::default();
+    for (first, last) in table(rows, key::DELETED_REPLICAS, usize::MAX, |row, last| {
         Some((key::last_u64(row)?, last))
     })? {
         gone.add(first, last);
@@ -211,7 +211,7 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         removed_nodes: table(rows, key::REMOVED_NODES, NODES_EVER_MAX, |_, node| Some(node))?,
         removed_shelves: table(rows, key::REMOVED_SHELVES, SHELVES_EVER_MAX, |_, shelf| Some(shelf))?,
         machine_changes: rows::read(rows, key::MACHINE_CHANGES)?,
-        turn: rows::read(rows, key::TURN)?,
+        floating_term: rows::read(rows, key::FLOATING_TERM)?,
     }))
 }
 
@@ -235,13 +235,13 @@ where
 #[cfg(test)]
 mod tests {
     use super::super::{Reply, Request};
-    use crate::testing::{Replica, founding};
+    use crate::testing::{Replica, bootstrap_command};
 
     #[test]
-    fn what_a_cluster_was_founded_with_is_readable() {
+    fn topology_reflects_the_bootstrap_command() {
         assert_eq!(Replica::new().ask(&Request::Topology), Reply::Topology(None));
-        let topology = Replica::founded().topology();
-        let found = founding();
+        let topology = Replica::bootstrapped().topology();
+        let found = bootstrap_command();
         assert_eq!(topology.cluster.id, found.cluster);
         assert_eq!(topology.cluster.version, found.version);
         let nodes: Vec<_> = topology

@@ -62,7 +62,7 @@ pub struct AppPassword {
     pub credentials: Vec<Credential>,
     /// Log time of its creation, in milliseconds since 1970.
     #[n(3)]
-    pub made_ms: u64,
+    pub created_ms: u64,
     /// Log time of the last login that a node has recorded, in milliseconds since 1970.
     #[n(4)]
     pub used_ms: Option<u64>,
@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn a_credential_does_not_show_its_value() {
+    fn credential_debug_output_is_redacted() {
         let credential = Credential {
             scheme: "S".to_owned(),
             value: "hidden".to_owned(),

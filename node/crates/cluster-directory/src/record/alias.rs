@@ -16,33 +16,32 @@ pub enum Target {
     Account(#[n(0)] AccountId),
     /// An address at another site. Only aliases and forwardings name one, from [`mail_model::Level::MAIL_OUT`] on.
     #[n(2)]
-    Elsewhere(#[n(0)] Address),
+    Remote(#[n(0)] Address),
     /// A remote address with its local part as written, if that has capitals. Only the remote site may ignore the case (RFC 5321
     /// 2.4). From [`mail_model::Level::FORWARDING`] on.
     #[n(3)]
-    ElsewhereCased(#[n(0)] Address, #[n(1)] Box<str>),
+    RemoteCased(#[n(0)] Address, #[n(1)] Box<str>),
 }
 
 impl Target {
     /// The target without the case of its local part. An alias or a forwarding names each of these once.
     pub(crate) fn uncased(&self) -> Self {
         match self {
-            Self::ElsewhereCased(address, _) => Self::Elsewhere(address.clone()),
+            Self::RemoteCased(address, _) => Self::Remote(address.clone()),
             other => other.clone(),
         }
     }
 
     pub(crate) fn is_cased(&self) -> bool {
-        matches!(self, Self::ElsewhereCased(..))
+        matches!(self, Self::RemoteCased(..))
     }
 
     /// Adds it to `targets`. If it is there in another case, the new spelling replaces the old one.
     pub(crate) fn add_to(self, targets: &mut Vec<Self>) {
         let is_same = |known: &&mut Self| match (&**known, &self) {
-            (
-                Self::Elsewhere(one) | Self::ElsewhereCased(one, _),
-                Self::Elsewhere(other) | Self::ElsewhereCased(other, _),
-            ) => one == other,
+            (Self::Remote(one) | Self::RemoteCased(one, _), Self::Remote(other) | Self::RemoteCased(other, _)) => {
+                one == other
+            }
             (known, new) => known == new,
         };
         match targets.iter_mut().find(is_same) {
@@ -55,8 +54,8 @@ impl Target {
 impl fmt::Display for Target {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Address(address) | Self::Elsewhere(address) => address.fmt(f),
-            Self::ElsewhereCased(address, local) => write!(f, "{local}@{}", address.domain()),
+            Self::Address(address) | Self::Remote(address) => address.fmt(f),
+            Self::RemoteCased(address, local) => write!(f, "{local}@{}", address.domain()),
             Self::Account(id) => write!(f, "account {id}"),
         }
     }

@@ -10,7 +10,7 @@ use minicbor::{Decode, Encode};
 pub struct Backup {
     /// `None` while the cluster writes no backup.
     #[n(0)]
-    pub place: Option<BackupPlace>,
+    pub place: Option<BackupDestination>,
     /// When the destination last changed. The rows of the groups belong to this epoch.
     #[n(1)]
     pub epoch_ms: u64,
@@ -24,7 +24,7 @@ pub struct Backup {
 
 /// The backup destination.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct BackupPlace {
+pub struct BackupDestination {
     /// Its address, as an administrator writes it.
     #[n(0)]
     pub address: String,
@@ -122,7 +122,7 @@ pub struct RunningBase {
     pub added_bytes: u64,
     /// Time of the node's last report, in milliseconds since 1970.
     #[n(2)]
-    pub told_ms: u64,
+    pub reported_ms: u64,
 }
 
 /// A failure of one node.

@@ -107,7 +107,7 @@ pub struct NameRecord {
     pub failure: Option<OrderFailure>,
     /// Whether an administrator's request for a new order is pending.
     #[n(3)]
-    pub is_asked: bool,
+    pub is_renewal_requested: bool,
 }
 
 /// A certificate with its key.

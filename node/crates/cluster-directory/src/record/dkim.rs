@@ -20,7 +20,7 @@ pub struct DkimKeys {
     pub pairs: Vec<DkimPair>,
     /// Whether an administrator's request for a new pair is pending.
     #[n(3)]
-    pub is_asked: bool,
+    pub is_rotation_requested: bool,
 }
 
 /// One key for each algorithm.
@@ -31,7 +31,7 @@ pub struct DkimPair {
     pub number: u64,
     /// When it was made.
     #[n(1)]
-    pub made_ms: u64,
+    pub created_ms: u64,
     /// The keys.
     #[n(2)]
     pub keys: [DkimKey; 2],
@@ -40,7 +40,7 @@ pub struct DkimPair {
     pub domains: [u64; 2],
     /// When a domain last stopped signing with one of them.
     #[n(4)]
-    pub left_ms: Option<u64>,
+    pub last_unused_ms: Option<u64>,
 }
 
 /// One key.
@@ -62,20 +62,20 @@ pub struct DkimDomain {
     pub pairs: [Option<u64>; 2],
     /// Why a key of the newest pair is not used for this domain.
     #[n(1)]
-    pub lack: Option<String>,
+    pub unused_key_reason: Option<String>,
 }
 
 impl DkimPair {
     /// The time from which no mail needs the pair's DNS records. `None` while a domain signs with it.
     #[must_use]
-    pub fn free_ms(&self) -> Option<u64> {
-        let kept_until = |left_ms: u64| left_ms.saturating_add(DKIM_KEPT_MS);
-        (self.domains == [0; 2]).then(|| self.left_ms.map_or(self.made_ms, kept_until))
+    pub fn withdrawable_at_ms(&self) -> Option<u64> {
+        let retained_until = |left_ms: u64| left_ms.saturating_add(DKIM_KEPT_MS);
+        (self.domains == [0; 2]).then(|| self.last_unused_ms.map_or(self.created_ms, retained_until))
     }
 
     /// Whether it may be withdrawn at that time.
     #[must_use]
-    pub fn is_free(&self, now_ms: u64) -> bool {
-        self.free_ms().is_some_and(|free_ms| free_ms <= now_ms)
+    pub fn is_withdrawable(&self, now_ms: u64) -> bool {
+        self.withdrawable_at_ms().is_some_and(|free_ms| free_ms <= now_ms)
     }
 }

@@ -52,18 +52,18 @@ pub enum Subject {
 impl Event {
     /// Truncates every text to its limit.
     #[must_use]
-    pub fn cut_to_fit(mut self) -> Self {
-        cut(&mut self.kind, EVENT_KIND_BYTES_MAX);
-        cut(&mut self.text, EVENT_LINE_BYTES_MAX);
+    pub fn truncated(mut self) -> Self {
+        truncate_to(&mut self.kind, EVENT_KIND_BYTES_MAX);
+        truncate_to(&mut self.text, EVENT_LINE_BYTES_MAX);
         self.evidence.truncate(EVENT_EVIDENCE_MAX);
         for line in &mut self.evidence {
-            cut(line, EVENT_LINE_BYTES_MAX);
+            truncate_to(line, EVENT_LINE_BYTES_MAX);
         }
         self
     }
 }
 
-fn cut(text: &mut String, bytes_max: usize) {
+fn truncate_to(text: &mut String, bytes_max: usize) {
     text.truncate(text.floor_char_boundary(bytes_max));
 }
 

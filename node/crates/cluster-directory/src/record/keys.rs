@@ -45,7 +45,7 @@ pub struct SealedSecret {
     pub version: u64,
     /// When its content was made, in milliseconds since 1970, by the clock of the node that made it.
     #[n(1)]
-    pub made_ms: u64,
+    pub created_ms: u64,
     /// The content, once for each node, in the order of their ids.
     #[n(2)]
     pub envelopes: Vec<Envelope>,

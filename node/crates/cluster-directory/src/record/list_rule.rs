@@ -65,7 +65,7 @@ pub struct ListRule {
     pub terms: RuleTerms,
     /// When its effect was set, in milliseconds of log time.
     #[n(1)]
-    pub made_ms: u64,
+    pub created_ms: u64,
     /// Messages whose verdict this rule has decided since then, as far as the nodes have reported them.
     #[n(2)]
     pub hits: u64,

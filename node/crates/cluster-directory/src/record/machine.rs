@@ -20,7 +20,7 @@ pub struct NodeAddress {
 
 /// The attributes of a shelf that placement uses.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct ShelfTraits {
+pub struct ShelfAttributes {
     /// Its failure domains, including the labels of its node.
     #[n(0)]
     pub labels: Labels,

@@ -15,7 +15,7 @@ mod event;
 mod keys;
 mod list_rule;
 mod machine;
-mod outward;
+mod outbound;
 mod policy;
 mod public;
 mod sending;
@@ -31,7 +31,8 @@ pub use alias::Target;
 pub use announcement::Announcement;
 pub(super) use announcement::Announcements;
 pub use backup::{
-    Backup, BackupBase, BackupError, BackupGap, BackupPlace, BackupSchedule, GroupBackup, ReportEntries, RunningBase,
+    Backup, BackupBase, BackupDestination, BackupError, BackupGap, BackupSchedule, GroupBackup, ReportEntries,
+    RunningBase,
 };
 pub use certificates::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
 pub use dkim::{DkimDomain, DkimKey, DkimKeys, DkimPair};
@@ -41,11 +42,11 @@ pub use event::{Event, Subject};
 pub use keys::{Envelope, NodeKey, SealedSecret, SecretName};
 pub(super) use list_rule::ListsHead;
 pub use list_rule::{ListRule, RuleEffect, RuleName, RuleTerms};
-pub use machine::{NodeAddress, RemovedNode, RemovedShelf, ShelfTraits};
-pub use outward::{Allowance, Outward};
+pub use machine::{NodeAddress, RemovedNode, RemovedShelf, ShelfAttributes};
+pub use outbound::{Allowance, OutboundSettings};
 pub use policy::Policy;
-pub use public::{Public, Turn};
-pub use sending::{ForeignFrom, SendAs, Sending};
+pub use public::{FloatingTerm, PublicEndpoints};
+pub use sending::{ForeignFrom, SendAs, SendAsState};
 pub(super) use topology::AuthorityKey;
 pub use topology::{Cluster, Group, Node, Replica, Shelf};
 
@@ -53,7 +54,7 @@ pub use topology::{Cluster, Group, Node, Replica, Shelf};
 const VERSION: u8 = 1;
 
 /// Encodes a value for storage or transmission.
-pub(super) fn seal<T: Encode<()>>(value: &T) -> Vec<u8> {
+pub(super) fn encode<T: Encode<()>>(value: &T) -> Vec<u8> {
     let mut bytes = vec![VERSION];
     // Writing to a vector cannot fail, and the values here have no failing encoders.
     if minicbor::encode(value, &mut bytes).is_err() {
@@ -66,7 +67,7 @@ pub(super) fn seal<T: Encode<()>>(value: &T) -> Vec<u8> {
 ///
 /// # Errors
 /// A description of the decoding error.
-pub(super) fn open<T: for<'b> Decode<'b, ()>>(bytes: &[u8]) -> Result<T, String> {
+pub(super) fn decode<T: for<'b> Decode<'b, ()>>(bytes: &[u8]) -> Result<T, String> {
     match bytes.split_first() {
         Some((&VERSION, body)) => minicbor::decode(body).map_err(|error| error.to_string()),
         Some((version, _)) => Err(format!("version {version}, this program knows {VERSION}")),
@@ -87,25 +88,25 @@ pub(super) fn damaged(key: &[u8], reason: impl std::fmt::Display) -> ShelfError 
 pub(super) mod golden {
     //! Golden tests that keep the stored encoding stable.
 
-    use super::{open, seal};
+    use super::{decode, encode};
 
     /// Checks that `value` still encodes as `bytes` (hexadecimal), and decodes back.
     pub(crate) fn check<T>(value: &T, bytes: &str)
     where
         T: minicbor::Encode<()> + for<'b> minicbor::Decode<'b, ()> + PartialEq + std::fmt::Debug,
     {
-        let stored = seal(value);
+        let stored = encode(value);
         let text: String = stored.iter().map(|byte| format!("{byte:02x}")).collect();
         assert_eq!(text, bytes, "{value:?}");
-        assert_eq!(open::<T>(&stored).as_ref(), Ok(value));
+        assert_eq!(decode::<T>(&stored).as_ref(), Ok(value));
     }
 
     #[test]
-    fn an_unknown_version_and_cut_bytes_are_errors() {
-        assert!(open::<u64>(&[]).is_err());
-        assert!(open::<u64>(&[2, 7]).unwrap_err().contains("version 2"));
-        assert!(open::<u64>(&[1]).is_err());
-        assert_eq!(open::<u64>(&[1, 7]), Ok(7));
+    fn unknown_version_and_truncated_bytes_are_errors() {
+        assert!(decode::<u64>(&[]).is_err());
+        assert!(decode::<u64>(&[2, 7]).unwrap_err().contains("version 2"));
+        assert!(decode::<u64>(&[1]).is_err());
+        assert_eq!(decode::<u64>(&[1, 7]), Ok(7));
     }
 
     #[test]
@@ -118,7 +119,7 @@ pub(super) mod golden {
             #[n(1)]
             quota: Option<u64>,
         }
-        let read: Older = open(&newer).unwrap();
+        let read: Older = decode(&newer).unwrap();
         assert_eq!((read.bytes, read.quota), (64, Some(5)));
     }
 }

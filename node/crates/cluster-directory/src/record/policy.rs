@@ -56,6 +56,6 @@ mod tests {
             undelete_days: Some(7),
             ..Policy::default()
         };
-        assert_eq!(super::super::open(&super::super::seal(&policy)), Ok(policy));
+        assert_eq!(super::super::decode(&super::super::encode(&policy)), Ok(policy));
     }
 }

@@ -8,7 +8,7 @@ use minicbor::{Decode, Encode};
 
 /// Where clients reach a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
-pub struct Public {
+pub struct PublicEndpoints {
     /// Its own addresses, as clients see them.
     #[n(0)]
     pub addresses: Vec<IpAddr>,
@@ -19,7 +19,7 @@ pub struct Public {
 
 /// One node's term as holder of the floating addresses. The default is the state before the first term.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
-pub struct Turn {
+pub struct FloatingTerm {
     /// Grows by one with each change.
     #[n(0)]
     pub number: u64,

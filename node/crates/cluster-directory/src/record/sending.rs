@@ -40,12 +40,12 @@ pub struct ForeignFrom {
     pub peer: String,
     /// Log time of the record, in milliseconds since 1970.
     #[n(2)]
-    pub noted_ms: u64,
+    pub recorded_ms: u64,
 }
 
 /// The send-as rights of one account, and the records of its foreign From fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
-pub struct Sending {
+pub struct SendAsState {
     /// The rights, in the order in which they were given.
     #[n(0)]
     pub rights: Vec<SendAs>,
@@ -54,16 +54,16 @@ pub struct Sending {
     pub foreign: Vec<ForeignFrom>,
 }
 
-impl Sending {
+impl SendAsState {
     /// Whether a record of `from` would be stored. No record is replaced on its first day, so one account causes few writes.
     #[must_use]
-    pub fn takes_note(&self, from: &str, now_ms: u64) -> bool {
-        self.replaced_by(from)
-            .is_none_or(|at| now_ms.saturating_sub(self.foreign[at].noted_ms) >= FOREIGN_FROM_RENEWED_MS)
+    pub fn should_record(&self, from: &str, now_ms: u64) -> bool {
+        self.index_to_replace(from)
+            .is_none_or(|at| now_ms.saturating_sub(self.foreign[at].recorded_ms) >= FOREIGN_FROM_RENEWED_MS)
     }
 
     /// The index of the record that a new record of `from` would replace.
-    pub(crate) fn replaced_by(&self, from: &str) -> Option<usize> {
+    pub(crate) fn index_to_replace(&self, from: &str) -> Option<usize> {
         let same = self.foreign.iter().position(|note| note.from == from);
         same.or((self.foreign.len() >= FOREIGN_FROMS_MAX).then_some(0))
     }

@@ -4,7 +4,7 @@ use mail_model::{AccountId, ClusterId, GroupId, Level, LevelMark, NodeId, Replic
 use minicbor::{Decode, Encode};
 use placement::{Assignment, Stage, VoteChange};
 
-use super::{NodeAddress, NodeKey, Public, ShelfTraits};
+use super::{NodeAddress, NodeKey, PublicEndpoints, ShelfAttributes};
 
 /// The cluster and its id counters. They only grow, so no id is reused.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -26,7 +26,7 @@ pub struct Cluster {
     pub next_replica: ReplicaId,
     /// Log time of the bootstrap, in milliseconds since 1970.
     #[n(5)]
-    pub founded_ms: u64,
+    pub bootstrapped_ms: u64,
     /// When the directory was last recovered from a single replica, in milliseconds since 1970. If two replicas conflict, the one
     /// with the later time wins.
     #[n(6)]
@@ -42,7 +42,7 @@ pub struct Cluster {
 impl Cluster {
     /// Its level, with the release that it needs.
     #[must_use]
-    pub fn mark(&self) -> LevelMark {
+    pub fn level_mark(&self) -> LevelMark {
         LevelMark {
             level: self.level,
             program: self.program.clone(),
@@ -50,7 +50,7 @@ impl Cluster {
     }
 
     /// The same cluster at another level.
-    pub(crate) fn at(self, mark: LevelMark) -> Self {
+    pub(crate) fn with_level(self, mark: LevelMark) -> Self {
         let LevelMark { level, program } = mark;
         Self { level, program, ..self }
     }
@@ -73,7 +73,7 @@ pub struct Node {
     /// The highest level that its program supports, as reported at the node's last start. `None` until it has reported one, which
     /// release 66f3db8 never does.
     #[n(1)]
-    pub knows: Option<Level>,
+    pub supported_level: Option<Level>,
     /// The release that it ran then, such as `0.1.0`.
     #[n(2)]
     pub program: Option<String>,
@@ -85,7 +85,7 @@ pub struct Node {
     pub key: Option<NodeKey>,
     /// `None` until the node has registered it, at [`Level::ONE_NAME`].
     #[n(5)]
-    pub public: Option<Public>,
+    pub public: Option<PublicEndpoints>,
 }
 
 impl Node {
@@ -93,7 +93,7 @@ impl Node {
     pub(crate) fn new(name: String) -> Self {
         Self {
             name,
-            knows: None,
+            supported_level: None,
             program: None,
             address: None,
             key: None,
@@ -119,7 +119,7 @@ pub struct Shelf {
     pub accepts_risk: bool,
     /// For an initial shelf, `None` until its node has registered them, at [`Level::GROWTH`].
     #[n(4)]
-    pub traits: Option<ShelfTraits>,
+    pub attributes: Option<ShelfAttributes>,
 }
 
 /// One group.
@@ -202,7 +202,7 @@ mod tests {
             next_account: AccountId(2),
             next_group: GroupId(3),
             next_replica: ReplicaId(4),
-            founded_ms: 5,
+            bootstrapped_ms: 5,
             recovered_ms: None,
             level: Level::FIRST,
             program: String::new(),
@@ -217,15 +217,15 @@ mod tests {
             level: Level(7),
             program: "r".to_owned(),
         };
-        let raised = cluster.at(mark.clone());
-        assert_eq!(raised.mark(), mark);
+        let raised = cluster.with_level(mark.clone());
+        assert_eq!(raised.level_mark(), mark);
         golden::check(&raised, "018950010101010101010101010101010101010102030405f6076172");
         let sealed = "s".to_owned();
         golden::check(&AuthorityKey { sealed }, "01816173");
         let name = "n".to_owned();
         golden::check(&Node::new(name.clone()), "0181616e");
         let announced = Node {
-            knows: Some(Level::FIRST),
+            supported_level: Some(Level::FIRST),
             program: Some("r".to_owned()),
             ..Node::new(name.clone())
         };
@@ -236,7 +236,7 @@ mod tests {
             name,
             drained: false,
             accepts_risk: false,
-            traits: None,
+            attributes: None,
         };
         golden::check(&shelf, "01825002020202020202020202020202020202616e");
         let drained = Shelf { drained: true, ..shelf };

@@ -3,17 +3,11 @@
 //! Invariants: a key is nested at most [`SEARCH_DEPTH_MAX`] deep and has at most [`SEARCH_KEYS_MAX`] members, so recursion is
 //! safe when parsing, evaluating and dropping it.
 
-use mail_model::CalendarDate;
-use mail_model::{Keyword, ModSeq, SystemFlags};
+use mail_model::{CalendarDate, Keyword, ModSeq, SystemFlags};
 
 use crate::limits::{SEARCH_DEPTH_MAX, SEARCH_KEYS_MAX};
 use crate::refusal::{Parse, Refusal};
-use crate::syntax::Cursor;
-use crate::syntax::SequenceSet;
-use crate::syntax::is_astring_char;
-use crate::syntax::is_atom_char;
-use crate::syntax::read_date;
-use crate::syntax::read_sequence_set;
+use crate::syntax::{Cursor, SequenceSet, is_astring_char, is_atom_char, read_date, read_sequence_set};
 
 /// A condition on a message. Strings match as case-insensitive substrings.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,10 +1,11 @@
 //! SORT (RFC 5256 3), with the keys of SORT=DISPLAY (RFC 5957) and the options of ESORT (RFC 5267 3).
 
+use mail_model::{SortCriterion, SortKey};
+
 use super::Numbering;
 use super::search::{Search, read_criteria, read_returns};
 use crate::refusal::Parse;
 use crate::syntax::Cursor;
-use mail_model::{SortCriterion, SortKey};
 
 /// The arguments of SORT.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,10 +1,11 @@
 //! THREAD (RFC 5256 3).
 
+use mail_model::Threading;
+
 use super::Numbering;
 use super::search::{Search, read_criteria};
 use crate::refusal::Parse;
 use crate::syntax::Cursor;
-use mail_model::Threading;
 
 /// The arguments of THREAD.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,8 +1,7 @@
 //! SEARCH (RFC 3501 7.2.5), ESEARCH (RFC 4731 3.1, RFC 9394 3.1), SORT and THREAD (RFC 5256 4).
 
 use bytes::{BufMut as _, BytesMut};
-use mail_model::ModSeq;
-use mail_model::ThreadToken;
+use mail_model::{ModSeq, ThreadToken};
 
 use super::string::write_string;
 use super::{put, put_number, put_set};

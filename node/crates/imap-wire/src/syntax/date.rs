@@ -107,8 +107,9 @@ pub(crate) fn write_date_time(out: &mut BytesMut, date: InternalDate) {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use proptest::prelude::*;
+
+    use super::*;
 
     fn read(text: &str) -> Parse<InternalDate> {
         let mut cursor = Cursor::new(text.as_bytes());

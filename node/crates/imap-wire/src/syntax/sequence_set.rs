@@ -2,8 +2,9 @@
 //!
 //! Invariant: a [`SequenceSet`] is `$` or has 1 to [`SEQUENCE_MEMBERS_MAX`] members.
 
-use mail_model::NumberRanges;
 use std::num::NonZeroU32;
+
+use mail_model::NumberRanges;
 
 use super::cursor::Cursor;
 use crate::limits::SEQUENCE_MEMBERS_MAX;

@@ -156,11 +156,11 @@ impl ClusterStatus {
     /// Builds the status from the answers of all nodes, in the order of the cluster file. `mail_groups` is the number in that
     /// file.
     #[must_use]
-    pub fn of(answers: Vec<(String, Result<NodeReport, String>)>, mail_groups: u32) -> Self {
+    pub fn from_reports(answers: Vec<(String, Result<NodeReport, String>)>, mail_groups: u32) -> Self {
         let reports = || answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());
         // The cluster file may have changed since bootstrap.
-        let founded = reports().find_map(|report| report.last_group).unwrap_or(mail_groups);
-        let mut numbers: BTreeSet<u32> = (0..=founded).collect();
+        let last_group = reports().find_map(|report| report.last_group).unwrap_or(mail_groups);
+        let mut numbers: BTreeSet<u32> = (0..=last_group).collect();
         numbers.extend(reports().flat_map(|report| &report.replicas).map(|row| row.group));
         let seats = reports()
             .filter_map(|report| report.seats.as_ref())
@@ -170,8 +170,8 @@ impl ClusterStatus {
         let allowed = reports().filter_map(|report| report.allowed.as_ref());
         let allowed = allowed.max_by_key(|allowed| allowed.level);
         let needed = allowed.and_then(|allowed| allowed.program.clone());
-        let tell = |number| group(number, reports(), &isolated);
-        let groups: Vec<GroupStatus> = numbers.into_iter().map(tell).collect();
+        let status_of = |number| group_status(number, reports(), &isolated);
+        let groups: Vec<GroupStatus> = numbers.into_iter().map(status_of).collect();
         let survival = Survival::of(&groups.iter().flat_map(GroupStatus::voters).collect::<Vec<_>>());
         let resizing = seats.and_then(|seats| Resizing::of(seats.goal, &groups));
         let weakened = weaknesses(&groups, reports(), answers.len());
@@ -202,7 +202,7 @@ impl ClusterStatus {
                 let leads = replicas
                     .filter(|replica| replica.state == ReplicaState::Leader && replica.node == name)
                     .count();
-                NodeStatus::of(name, answer, unheard, leads)
+                NodeStatus::from_report(name, answer, unheard, leads)
             })
             .collect();
         Self {
@@ -224,27 +224,27 @@ impl ClusterStatus {
 
     /// Whether every group accepts changes.
     #[must_use]
-    pub fn is_led(&self) -> bool {
+    pub fn all_groups_have_leader(&self) -> bool {
         self.groups.iter().all(|group| group.leader.is_some())
     }
 
     /// Whether nothing is down, and every group has a leader and all its replicas, spread as widely as the nodes allow.
     #[must_use]
-    pub fn is_in_order(&self) -> bool {
+    pub fn is_healthy(&self) -> bool {
         let replicas = self.groups.iter().flat_map(|group| &group.replicas);
-        self.is_led()
+        self.all_groups_have_leader()
             && self.weakened.is_empty()
             && self.resizing.is_none()
-            && self.nodes.iter().all(NodeStatus::is_in_order)
+            && self.nodes.iter().all(NodeStatus::is_healthy)
             && replicas.clone().all(|replica| replica.state != ReplicaState::Down)
-            && !self.groups.iter().any(GroupStatus::lacks_copies)
+            && !self.groups.iter().any(GroupStatus::is_under_replicated)
     }
 
     /// Whether the cluster is healthy, and certificates, sending, screening and the backup need no attention.
     #[must_use]
-    pub fn is_well(&self) -> bool {
+    pub fn is_healthy_without_warnings(&self) -> bool {
         let is_screened = self.screening.is_empty() && self.filters.iter().all(|row| row.trouble.is_none());
-        self.is_in_order()
+        self.is_healthy()
             && is_screened
             && self.certificates.is_empty()
             && self.sending.is_empty()
@@ -255,32 +255,42 @@ impl ClusterStatus {
     /// Whether a node can stop now without interrupting service: the cluster is healthy, and every group keeps its majority. If
     /// no group has a second replica, being healthy is enough.
     #[must_use]
-    pub fn can_spare(&self, node: &str) -> bool {
+    pub fn can_stop_node(&self, node: &str) -> bool {
         let voters = |group: &GroupStatus| group.replicas.iter().filter(|replica| replica.votes.any()).count();
         let is_single = self.groups.iter().all(|group| voters(group) <= 1);
         let is_needed = self.survival.service.nodes_not.iter().any(|needed| needed == node);
-        self.is_in_order() && (is_single || !is_needed)
+        self.is_healthy() && (is_single || !is_needed)
     }
 }
 
 impl NodeStatus {
-    fn of(name: String, answer: Result<NodeReport, String>, unheard_by: &[String], leads: usize) -> Self {
+    fn from_report(
+        name: String,
+        answer: Result<NodeReport, String>,
+        unreachable_from: &[String],
+        leads: usize,
+    ) -> Self {
         match answer {
             Ok(report) => Self {
                 name,
-                state: if unheard_by.is_empty() {
+                state: if unreachable_from.is_empty() {
                     NodeState::Up
                 } else {
                     NodeState::Isolated
                 },
-                reason: if unheard_by.is_empty() {
-                    let troubles = [report.clock, report.inventory, report.key, failing(&report.workers)];
-                    troubles
+                reason: if unreachable_from.is_empty() {
+                    let problems = [
+                        report.clock,
+                        report.inventory,
+                        report.key,
+                        describe_failing_workers(&report.workers),
+                    ];
+                    problems
                         .into_iter()
                         .flatten()
                         .reduce(|all, next| format!("{all}; {next}"))
                 } else {
-                    Some(unheard(unheard_by))
+                    Some(isolation_reason(unreachable_from))
                 },
                 version: Some(report.version),
                 knows: report.knows,
@@ -307,7 +317,7 @@ impl NodeStatus {
         }
     }
 
-    fn is_in_order(&self) -> bool {
+    fn is_healthy(&self) -> bool {
         self.state == NodeState::Up
             && self.reason.is_none()
             && self
@@ -320,7 +330,7 @@ impl NodeStatus {
 impl GroupStatus {
     /// Whether it runs on one or two replicas until others are complete, as after `group recover`. The system group is exempt: if
     /// there are more nodes than voters, each extra node has a permanent learner.
-    fn lacks_copies(&self) -> bool {
+    fn is_under_replicated(&self) -> bool {
         let voters = self.replicas.iter().filter(|replica| replica.votes.any()).count();
         self.group != 0 && voters <= 2 && voters < self.replicas.len()
     }
@@ -373,27 +383,27 @@ fn weaknesses<'a>(
 /// Returns the nodes that most other answering nodes cannot reach, each with the nodes that cannot reach it.
 fn isolated(reports: &[&NodeReport]) -> BTreeMap<String, Vec<String>> {
     let of = |node: &NodeReport| {
-        let deaf = reports
+        let reporters = reports
             .iter()
             .filter(|other| other.dead_nodes.contains(&node.node) && other.node != node.node);
-        let deaf: Vec<String> = deaf.map(|other| other.node.clone()).collect();
+        let reporters: Vec<String> = reporters.map(|other| other.node.clone()).collect();
         let others = reports.len() - 1;
-        (deaf.len() * 2 > others).then(|| (node.node.clone(), deaf))
+        (reporters.len() * 2 > others).then(|| (node.node.clone(), reporters))
     };
     reports.iter().filter_map(|node| of(node)).collect()
 }
 
 /// Describes the workers that have panicked recently, if any.
-fn failing(workers: &[WorkerRow]) -> Option<String> {
+fn describe_failing_workers(workers: &[WorkerRow]) -> Option<String> {
     let failing = workers.iter().filter(|worker| worker.state == WorkerState::Failing);
-    let told = failing.map(|worker| {
+    let descriptions = failing.map(|worker| {
         let why = worker.last_panic.as_deref().unwrap_or_default();
         format!("worker {} is failing: {why}", worker.name)
     });
-    told.reduce(|all, next| format!("{all}; {next}"))
+    descriptions.reduce(|all, next| format!("{all}; {next}"))
 }
 
-fn unheard(by: &[String]) -> String {
+fn isolation_reason(by: &[String]) -> String {
     let verb = if by.len() == 1 { "does" } else { "do" };
     format!(
         "{} {verb} not hear it: is its QUIC port (UDP) open in the firewall?",
@@ -402,15 +412,15 @@ fn unheard(by: &[String]) -> String {
 }
 
 /// The status of a group, from the view of its most up-to-date replica.
-fn group<'a>(
+fn group_status<'a>(
     number: u32,
     reports: impl Iterator<Item = &'a NodeReport>,
     isolated: &BTreeMap<String, Vec<String>>,
 ) -> GroupStatus {
     let rows = reports.flat_map(|report| {
-        let is_heard = !isolated.contains_key(&report.node);
+        let is_reachable = !isolated.contains_key(&report.node);
         let of_group = report.replicas.iter().filter(|row| row.group == number);
-        of_group.map(move |row| (is_heard && row.stopped.is_none(), row))
+        of_group.map(move |row| (is_reachable && row.stopped.is_none(), row))
     });
     let rows: Vec<(bool, &ReplicaRow)> = rows.collect();
     let live = rows.iter().filter(|(is_live, _)| *is_live);

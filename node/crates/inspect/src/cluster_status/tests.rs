@@ -64,11 +64,11 @@ fn status(third: Result<NodeReport, String>) -> ClusterStatus {
         ("n2".to_owned(), Ok(report("n2", 2, false, 4, 7))),
         ("n3".to_owned(), third),
     ];
-    ClusterStatus::of(answers, 0)
+    ClusterStatus::from_reports(answers, 0)
 }
 
 #[test]
-fn the_latest_goal_counts_until_it_is_reached_and_an_added_group_is_missed() {
+fn latest_resize_goal_and_missing_added_group_are_reported() {
     let told = |latest, groups: &[u32]| {
         let answers = [("n1", 1, 1), ("n2", 3, latest), ("n3", 2, 1)].into_iter().zip(1..);
         let answers = answers.map(|((node, as_of, voters), replica)| {
@@ -89,9 +89,9 @@ fn the_latest_goal_counts_until_it_is_reached_and_an_added_group_is_missed() {
                 }),
             )
         });
-        ClusterStatus::of(answers.collect(), 0)
+        ClusterStatus::from_reports(answers.collect(), 0)
     };
-    assert!(told(3, &[0]).is_in_order() && !told(5, &[0]).is_in_order());
+    assert!(told(3, &[0]).is_healthy() && !told(5, &[0]).is_healthy());
     assert_eq!(
         told(5, &[0]).resizing.unwrap().pending,
         ["the voters of the directory go from 3 to 5"]
@@ -100,9 +100,9 @@ fn the_latest_goal_counts_until_it_is_reached_and_an_added_group_is_missed() {
 }
 
 #[test]
-fn all_up_is_in_order_and_lag_is_told() {
+fn cluster_with_all_nodes_up_is_healthy_and_reports_lag() {
     let status = status(Ok(report("n3", 3, false, 4, 9)));
-    assert!(status.is_in_order() && status.is_led());
+    assert!(status.is_healthy() && status.all_groups_have_leader());
     assert_eq!(status.groups[0].leader.as_deref(), Some("n1/a"));
     let lags: Vec<_> = status.groups[0].replicas.iter().map(|replica| replica.lag).collect();
     assert_eq!(lags, [Some(0), Some(2), Some(0)]);
@@ -110,15 +110,15 @@ fn all_up_is_in_order_and_lag_is_told() {
 }
 
 #[test]
-fn a_node_that_does_not_answer_takes_its_replicas_down() {
+fn replicas_of_an_unresponsive_node_are_down() {
     let status = status(Err("refused".to_owned()));
-    assert!(status.is_led() && !status.is_in_order());
+    assert!(status.all_groups_have_leader() && !status.is_healthy());
     assert_eq!(status.groups[0].replicas[2].state, ReplicaState::Down);
     assert_eq!(status.survives_now, "no loss of a node or shelf");
 }
 
 #[test]
-fn a_group_that_changes_its_members_needs_the_old_and_the_new_voters() {
+fn membership_change_needs_majorities_of_old_and_new_voters() {
     let changing = |node: &str, replica, leads, votes: [(bool, bool); 3]| {
         let mut report = report(node, replica, leads, 4, 9);
         let members = report.replicas[0].members.iter_mut();
@@ -137,33 +137,33 @@ fn a_group_that_changes_its_members_needs_the_old_and_the_new_voters() {
                 third_is_up.then_some(third).ok_or("refused".to_owned()),
             ),
         ];
-        ClusterStatus::of(answers, 0)
+        ClusterStatus::from_reports(answers, 0)
     };
     let stays = (true, true);
     let joins = of([stays, stays, (false, true)], true);
-    assert!(joins.groups[0].is_changing && joins.is_led());
+    assert!(joins.groups[0].is_changing && joins.all_groups_have_leader());
     assert_eq!(
         joins.survives_now,
         "the loss of one node of n3 (not n1, n2), or of one shelf of n3/a (not n1/a, n2/a)"
     );
     // Two of the new voters are running, but only one of the old voters.
     let stuck = of([stays, (false, true), stays], false);
-    assert!(!stuck.is_led());
+    assert!(!stuck.all_groups_have_leader());
     assert_eq!(stuck.survives_now, "nothing; without a majority already: group 0");
     // A learner that is down does not reduce fault tolerance.
     let learns = of([stays, stays, (false, false)], false);
-    assert!(!learns.groups[0].is_changing && learns.is_led());
+    assert!(!learns.groups[0].is_changing && learns.all_groups_have_leader());
     assert_eq!(learns.survives_now, "no loss of a node or shelf");
     // A learner of the directory is permanent. Any other group lacks a replica until its learner has caught up, although nothing
     // is down.
     let mut learns = of([stays, stays, (false, false)], true);
-    assert!(learns.is_in_order());
+    assert!(learns.is_healthy());
     learns.groups[0].group = 1;
-    assert!(!learns.is_in_order());
+    assert!(!learns.is_healthy());
 }
 
 #[test]
-fn a_node_that_the_others_do_not_hear_is_no_use_to_its_groups() {
+fn replicas_of_an_isolated_node_are_down() {
     let deaf = |node: &str, replica, dead: &[&str]| NodeReport {
         dead_nodes: dead.iter().map(|node| (*node).to_owned()).collect(),
         ..report(node, replica, false, 4, 9)
@@ -174,14 +174,14 @@ fn a_node_that_the_others_do_not_hear_is_no_use_to_its_groups() {
     };
     let of = |reports: Vec<NodeReport>| {
         let answers = reports.into_iter().map(|report| (report.node.clone(), Ok(report)));
-        ClusterStatus::of(answers.collect(), 0)
+        ClusterStatus::from_reports(answers.collect(), 0)
     };
     let one = of(vec![
         leader.clone(),
         deaf("n2", 2, &["n3"]),
         deaf("n3", 3, &["n1", "n2"]),
     ]);
-    assert!(one.is_led() && !one.is_in_order());
+    assert!(one.all_groups_have_leader() && !one.is_healthy());
     assert_eq!(one.nodes[2].state, NodeState::Isolated);
     assert!(
         one.nodes[2]
@@ -201,13 +201,13 @@ fn a_node_that_the_others_do_not_hear_is_no_use_to_its_groups() {
         deaf("n2", 2, &["n1", "n3"]),
         deaf("n3", 3, &["n1", "n2"]),
     ]);
-    assert!(!nobody.is_led());
+    assert!(!nobody.all_groups_have_leader());
     assert_eq!(nobody.groups[0].replicas.len(), 3);
     assert_eq!(nobody.survives_now, "nothing; without a majority already: group 0");
 }
 
 #[test]
-fn a_failing_worker_is_told_and_is_not_in_order() {
+fn failing_worker_is_reported_as_unhealthy() {
     let with = |state| {
         let mut third = report("n3", 3, false, 4, 9);
         third.workers.push(WorkerRow {
@@ -218,9 +218,9 @@ fn a_failing_worker_is_told_and_is_not_in_order() {
         });
         status(Ok(third))
     };
-    assert!(with(WorkerState::Running).is_in_order());
+    assert!(with(WorkerState::Running).is_healthy());
     let failing = with(WorkerState::Failing);
-    assert!(!failing.is_in_order());
+    assert!(!failing.is_healthy());
     assert_eq!(
         failing.nodes[2].reason.as_deref(),
         Some("worker queue is failing: no row")
@@ -228,32 +228,32 @@ fn a_failing_worker_is_told_and_is_not_in_order() {
 }
 
 #[test]
-fn a_leader_without_a_majority_does_not_lead() {
-    let alone = ClusterStatus::of(vec![("n1".to_owned(), Ok(report("n1", 1, true, 4, 9)))], 0);
-    assert_eq!((alone.is_led(), alone.nodes[0].leads), (false, 0));
+fn leader_without_a_majority_is_not_reported_as_leader() {
+    let alone = ClusterStatus::from_reports(vec![("n1".to_owned(), Ok(report("n1", 1, true, 4, 9)))], 0);
+    assert_eq!((alone.all_groups_have_leader(), alone.nodes[0].leads), (false, 0));
 }
 
 #[test]
-fn a_move_that_will_weaken_a_group_is_not_in_order() {
+fn move_that_will_weaken_a_group_is_unhealthy() {
     let mut third = report("n3", 3, false, 4, 9);
     third.crowding.push((0, "n2".to_owned()));
     let status = status(Ok(third));
-    assert!(!status.is_in_order() && status.weakened[0].node == "n2");
+    assert!(!status.is_healthy() && status.weakened[0].node == "n2");
 }
 
 #[test]
-fn a_wrong_clock_is_told_and_is_not_in_order() {
+fn wrong_clock_is_reported_as_unhealthy() {
     let wrong = NodeReport {
         clock: Some("its clock is 9 s ahead".to_owned()),
         ..report("n3", 3, false, 4, 9)
     };
     let status = status(Ok(wrong));
-    assert!(status.is_led() && !status.is_in_order());
+    assert!(status.all_groups_have_leader() && !status.is_healthy());
     assert_eq!(status.nodes[2].reason.as_deref(), Some("its clock is 9 s ahead"));
 }
 
 #[test]
-fn a_node_that_is_down_is_told_with_the_release_that_it_needs() {
+fn down_node_is_reported_with_the_required_release() {
     let at = |level, program: Option<&str>| LevelRow {
         level,
         program: program.map(str::to_owned),
@@ -269,7 +269,7 @@ fn a_node_that_is_down_is_told_with_the_release_that_it_needs() {
         };
         let answers = [Ok(first), Ok(second), Err("no answer".to_owned())];
         let names = ["n1", "n2", "n3"].map(str::to_owned).into_iter();
-        ClusterStatus::of(names.zip(answers).collect(), 0).nodes[2]
+        ClusterStatus::from_reports(names.zip(answers).collect(), 0).nodes[2]
             .reason
             .clone()
     };
@@ -283,8 +283,8 @@ fn a_node_that_is_down_is_told_with_the_release_that_it_needs() {
 }
 
 #[test]
-fn a_node_can_be_spared_when_all_is_in_order_and_its_groups_go_on() {
-    let spared = |status: &ClusterStatus| ["n1", "n2", "n3"].map(|node| status.can_spare(node));
+fn node_can_stop_if_cluster_is_healthy_and_groups_keep_quorum() {
+    let spared = |status: &ClusterStatus| ["n1", "n2", "n3"].map(|node| status.can_stop_node(node));
     assert_eq!(spared(&status(Ok(report("n3", 3, false, 4, 9)))), [true; 3]);
     assert_eq!(spared(&status(Err("refused".to_owned()))), [false; 3]);
     // Two of three replicas are on one node.
@@ -306,50 +306,50 @@ fn a_node_can_be_spared_when_all_is_in_order_and_its_groups_go_on() {
     // A third node could hold one of them.
     let mut idle = report("n3", 3, false, 4, 9);
     idle.replicas.clear();
-    let of_three = ClusterStatus::of([answers.clone(), vec![("n3".to_owned(), Ok(idle))]].concat(), 0);
-    assert!(of_three.is_led() && !of_three.is_in_order());
+    let of_three = ClusterStatus::from_reports([answers.clone(), vec![("n3".to_owned(), Ok(idle))]].concat(), 0);
+    assert!(of_three.all_groups_have_leader() && !of_three.is_healthy());
     assert_eq!(
         of_three.weakened[0].reason,
         "n1 has or gets several replicas of group 0, and another node has none"
     );
-    let crowded = ClusterStatus::of(answers, 0);
-    assert!(crowded.is_in_order());
-    assert_eq!(["n1", "n2"].map(|node| crowded.can_spare(node)), [false, true]);
+    let crowded = ClusterStatus::from_reports(answers, 0);
+    assert!(crowded.is_healthy());
+    assert_eq!(["n1", "n2"].map(|node| crowded.can_stop_node(node)), [false, true]);
 }
 
 #[test]
-fn the_only_node_can_be_spared_while_it_is_in_order() {
+fn single_node_can_stop_while_healthy() {
     let alone = |stopped: Option<&str>| {
         let mut report = report("n1", 1, true, 4, 9);
         report.replicas[0].members.truncate(1);
         report.replicas[0].stopped = stopped.map(str::to_owned);
-        ClusterStatus::of(vec![("n1".to_owned(), Ok(report))], 0)
+        ClusterStatus::from_reports(vec![("n1".to_owned(), Ok(report))], 0)
     };
-    assert!(alone(None).can_spare("n1"));
-    assert!(!alone(Some("its disk is gone")).can_spare("n1"));
+    assert!(alone(None).can_stop_node("n1"));
+    assert!(!alone(Some("its disk is gone")).can_stop_node("n1"));
 }
 
 #[test]
-fn of_two_that_claim_to_lead_the_later_term_counts() {
+fn leader_with_the_higher_term_is_reported() {
     let status = status(Ok(report("n3", 3, true, 5, 9)));
     assert_eq!(status.groups[0].leader.as_deref(), Some("n3/a"));
 }
 
 #[test]
-fn a_group_that_nobody_tells_of_has_no_leader() {
+fn unreported_group_has_no_leader() {
     let answers = vec![("n1".to_owned(), Ok(report("n1", 1, true, 4, 9)))];
-    let status = ClusterStatus::of(answers, 1);
+    let status = ClusterStatus::from_reports(answers, 1);
     assert_eq!((status.groups[1].group, &status.groups[1].leader), (1, &None));
-    assert!(!status.is_led());
+    assert!(!status.all_groups_have_leader());
 }
 
 #[test]
-fn groups_are_counted_as_the_nodes_were_founded_and_not_as_the_file_says() {
+fn group_count_comes_from_bootstrap_not_the_cluster_file() {
     let founded = NodeReport {
         last_group: Some(0),
         ..report("n1", 1, true, 4, 9)
     };
-    let status = ClusterStatus::of(vec![("n1".to_owned(), Ok(founded))], 32);
+    let status = ClusterStatus::from_reports(vec![("n1".to_owned(), Ok(founded))], 32);
     assert_eq!(status.groups.len(), 1);
 }
 
@@ -361,5 +361,5 @@ fn undeliverable_mail_is_counted_and_is_no_warning() {
         ..report("n3", 3, false, 4, 9)
     }));
     assert_eq!(status.undeliverable, undeliverable);
-    assert!(status.is_well());
+    assert!(status.is_healthy_without_warnings());
 }

@@ -32,7 +32,7 @@ pub struct Selftest {
     /// Trusts the CAs of this machine.
     public: TlsConnector,
     /// Also trusts the cluster's CA.
-    with_own: TlsConnector,
+    with_cluster_ca: TlsConnector,
 }
 
 fn connector(roots: RootCertStore) -> anyhow::Result<TlsConnector> {
@@ -57,26 +57,29 @@ impl Selftest {
         let public = connector(roots.clone())?;
         roots.add(tls::authority_certificate(authority)?)?;
         let with_own = connector(roots)?;
-        Ok(Self { public, with_own })
+        Ok(Self {
+            public,
+            with_cluster_ca: with_own,
+        })
     }
 
     /// Tries every port of every node, once.
     pub async fn run(&self, config: &ClusterConfig) -> Report {
-        let of_nodes = join_all(config.nodes.iter().map(|node| self.node(config, node))).await;
-        Report::of(of_nodes.concat())
+        let of_nodes = join_all(config.nodes.iter().map(|node| self.probe_node(config, node))).await;
+        Report::from_checks(of_nodes.concat())
     }
 
-    async fn node(&self, config: &ClusterConfig, node: &NodeConfig) -> Vec<Check> {
+    async fn probe_node(&self, config: &ClusterConfig, node: &NodeConfig) -> Vec<Check> {
         // Use half of the per-client connection limit, so that another self-test can run from this machine.
-        let at_once = (config.limits.connections_per_client_max as usize / 2).max(1);
+        let concurrency = (config.limits.connections_per_client_max as usize / 2).max(1);
         // A node without its ACME certificate falls back to one from the cluster's CA, which mail clients reject.
         let tls = if config.acme.is_some() {
             &self.public
         } else {
-            &self.with_own
+            &self.with_cluster_ca
         };
         let probe = |port| probe::probe(port, tls, &config.service);
-        let probes = Vec::from_iter(Port::all_of(config, node).into_iter().map(probe));
-        stream::iter(probes).buffered(at_once).concat().await
+        let probes = Vec::from_iter(Port::all_for_node(config, node).into_iter().map(probe));
+        stream::iter(probes).buffered(concurrency).concat().await
     }
 }

@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use cluster_config::{ClusterConfig, ListenAt, Listener, MailRole, NodeConfig};
+use cluster_config::{ClusterConfig, Listener, ListenerBinding, MailRole, NodeConfig};
 use mail_model::Domain;
 use serde::Serialize;
 
@@ -104,12 +104,12 @@ pub(super) struct Port {
     pub(super) host: String,
     pub(super) number: u16,
     /// Whether it should be open.
-    pub(super) is_on: bool,
+    pub(super) is_enabled: bool,
 }
 
 impl Port {
-    pub(super) fn all_of(config: &ClusterConfig, node: &NodeConfig) -> Vec<Self> {
-        let node = &as_served(config, node);
+    pub(super) fn all_for_node(config: &ClusterConfig, node: &NodeConfig) -> Vec<Self> {
+        let node = &with_assumed_listeners(config, node);
         let mut ports = Vec::new();
         for service in Service::ALL {
             let (clear, secure) = service.listeners();
@@ -123,8 +123,8 @@ impl Port {
                 Service::Web => &[Mode::Plaintext],
                 _ => &[Mode::Plaintext, Mode::StartTls],
             };
-            ports.extend(Self::of(config, node, service, clear, modes));
-            ports.extend(secure.and_then(|secure| Self::of(config, node, service, secure, &[Mode::Tls])));
+            ports.extend(Self::for_listener(config, node, service, clear, modes));
+            ports.extend(secure.and_then(|secure| Self::for_listener(config, node, service, secure, &[Mode::Tls])));
         }
         ports
     }
@@ -132,7 +132,8 @@ impl Port {
     /// The ports that a sender needs to follow the policy: the MX host under its own name, and the policy host of each domain.
     fn for_mta_sts(config: &ClusterConfig, node: &NodeConfig) -> Vec<Self> {
         let port = |listener, modes, name| {
-            let port = Self::of(config, node, Service::MtaSts, listener, modes).filter(|port| port.is_on)?;
+            let port =
+                Self::for_listener(config, node, Service::MtaSts, listener, modes).filter(|port| port.is_enabled)?;
             Some(Self { name, ..port })
         };
         let service = &config.service;
@@ -148,7 +149,7 @@ impl Port {
     }
 
     /// `None` if the listener is off and something else may be using its port.
-    fn of(
+    fn for_listener(
         config: &ClusterConfig,
         node: &NodeConfig,
         service: Service,
@@ -160,14 +161,14 @@ impl Port {
         if at.is_none() && (listener.is_web() || node.listeners.values().any(|other| other.port == number)) {
             return None;
         }
-        let host = at.and_then(|at| reached_at(&node.host, at));
+        let host = at.and_then(|at| client_address(&node.host, at));
         let name = MailRole::of(listener).map_or(&config.service.names[0], |role| config.service.name_for(role));
         Some(Self {
             node: node.name.to_string(),
             service,
             modes,
             name: name.clone(),
-            is_on: host.is_some(),
+            is_enabled: host.is_some(),
             host: host.unwrap_or_else(|| node.host.clone()),
             number,
         })
@@ -175,22 +176,22 @@ impl Port {
 }
 
 /// A node that is only in the inventory has no known client listeners. Assume that it serves like the first node of the file.
-fn as_served(config: &ClusterConfig, node: &NodeConfig) -> NodeConfig {
+fn with_assumed_listeners(config: &ClusterConfig, node: &NodeConfig) -> NodeConfig {
     let mut node = node.clone();
     if node.state_dir.as_os_str().is_empty() {
         let first = &config.nodes[0];
         for (listener, at) in &first.listeners {
             let port = at.port.saturating_sub(first.base_port).saturating_add(node.base_port);
-            let is_local = reached_at(&first.host, at).is_none();
+            let is_local = client_address(&first.host, at).is_none();
             let bind = if is_local { at.bind.clone() } else { Vec::new() };
-            node.listeners.insert(*listener, ListenAt { bind, port });
+            node.listeners.insert(*listener, ListenerBinding { bind, port });
         }
     }
     node
 }
 
 /// The address at which clients reach a listener of `host`; `None` if it serves only its own machine.
-fn reached_at(host: &str, at: &ListenAt) -> Option<String> {
+fn client_address(host: &str, at: &ListenerBinding) -> Option<String> {
     let own: Option<IpAddr> = host.parse().ok();
     if at.bind.is_empty()
         || at
@@ -228,12 +229,12 @@ mod tests {
     "#;
 
     fn tried(config: &ClusterConfig, node: &NodeConfig) -> Vec<String> {
-        let line = |port: Port| format!("{} at {}:{} {}", port.name, port.host, port.number, port.is_on);
-        Port::all_of(config, node).into_iter().map(line).collect()
+        let line = |port: Port| format!("{} at {}:{} {}", port.name, port.host, port.number, port.is_enabled);
+        Port::all_for_node(config, node).into_iter().map(line).collect()
     }
 
     #[test]
-    fn a_port_is_tried_where_clients_find_it_and_expected_closed_if_none_should() {
+    fn ports_are_probed_at_client_address_and_disabled_ones_expected_closed() {
         let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE).unwrap();
         let expected = [
             "imap.a.org at n1.a.org:143 true",

@@ -15,19 +15,19 @@ use super::report::{Check, State};
 use crate::limits::{PROBE_ACCEPTED_WITHIN, PROBE_ANSWER_BYTES_MAX, PROBE_TALK_WITHIN};
 
 /// The PROXY header that a load balancer sends for its own connections.
-const OWN_HEADER: &[u8] = b"\r\n\r\n\0\r\nQUIT\n\x20\0\0\0";
+const PROXY_LOCAL_HEADER: &[u8] = b"\r\n\r\n\0\r\nQUIT\n\x20\0\0\0";
 
 /// A user-facing explanation of a failure.
 type Reason = &'static str;
 
-const BROKEN: Reason = "the connection was lost";
+const CONNECTION_LOST: Reason = "the connection was lost";
 
 /// The commands and expected replies of one mail protocol. Each exchange is a command and the prefix of its reply.
 struct Dialect {
     greeting: &'static str,
     capabilities: (&'static str, &'static str),
     start_tls: (&'static str, &'static str),
-    good_bye: (&'static str, &'static str),
+    quit: (&'static str, &'static str),
     /// Whether a line ends the answer to `capabilities`.
     is_last: fn(&str) -> bool,
     offers_password: fn(&str) -> bool,
@@ -37,7 +37,7 @@ const IMAP: Dialect = Dialect {
     greeting: "* OK",
     capabilities: ("a CAPABILITY\r\n", "* CAPABILITY"),
     start_tls: ("b STARTTLS\r\n", "b OK"),
-    good_bye: ("c LOGOUT\r\n", "* BYE"),
+    quit: ("c LOGOUT\r\n", "* BYE"),
     is_last: |line| !line.starts_with('*'),
     offers_password: |answer| !answer.contains("LOGINDISABLED"),
 };
@@ -46,7 +46,7 @@ const POP3: Dialect = Dialect {
     greeting: "+OK",
     capabilities: ("CAPA\r\n", "+OK"),
     start_tls: ("STLS\r\n", "+OK"),
-    good_bye: ("QUIT\r\n", "+OK"),
+    quit: ("QUIT\r\n", "+OK"),
     is_last: |line| line == ".\r\n" || line.starts_with("-ERR"),
     offers_password: |answer| answer.contains("\nUSER\r"),
 };
@@ -55,16 +55,16 @@ const SMTP: Dialect = Dialect {
     greeting: "220 ",
     capabilities: ("EHLO selftest.invalid\r\n", "250"),
     start_tls: ("STARTTLS\r\n", "220 "),
-    good_bye: ("QUIT\r\n", "221 "),
+    quit: ("QUIT\r\n", "221 "),
     is_last: |line| !line.starts_with("250-"),
     offers_password: |answer| answer.contains(" PLAIN"),
 };
 
 /// Returns one check for each mode of the port.
 pub(super) async fn probe(port: Port, tls: &TlsConnector, service: &ServiceConfig) -> Vec<Check> {
-    let mut seen = Vec::new();
+    let mut results = Vec::new();
     // The state of the modes that the probe did not reach.
-    let rest = match (connect(&port).await, port.is_on) {
+    let rest = match (connect(&port).await, port.is_enabled) {
         (Err(_), false) => (State::Off, None),
         (Ok(_), false) => (
             State::Open,
@@ -72,13 +72,13 @@ pub(super) async fn probe(port: Port, tls: &TlsConnector, service: &ServiceConfi
         ),
         (Err(reason), true) => (State::Closed, Some(reason)),
         (Ok(stream), true) => {
-            let talked = timeout(
+            let session_result = timeout(
                 PROBE_TALK_WITHIN,
-                Box::pin(talk(stream, &port, tls, service, &mut seen)),
+                Box::pin(run_session(stream, &port, tls, service, &mut results)),
             )
             .await;
-            let talked = talked.unwrap_or(Err("the server takes the connection, and does not answer"));
-            (State::Failed, talked.err())
+            let session_result = session_result.unwrap_or(Err("the server takes the connection, and does not answer"));
+            (State::Failed, session_result.err())
         }
     };
     let check = |(mode, (state, reason)): (&Mode, _)| Check {
@@ -89,7 +89,7 @@ pub(super) async fn probe(port: Port, tls: &TlsConnector, service: &ServiceConfi
         state,
         reason,
     };
-    let states = seen.into_iter().chain(std::iter::repeat(rest));
+    let states = results.into_iter().chain(std::iter::repeat(rest));
     port.modes.iter().zip(states).map(check).collect()
 }
 
@@ -108,65 +108,68 @@ async fn connect(port: &Port) -> Result<TcpStream, Reason> {
 }
 
 /// Appends the state of each mode to `results`, in order.
-async fn talk(
+async fn run_session(
     mut stream: TcpStream,
     port: &Port,
     tls: &TlsConnector,
     service: &ServiceConfig,
-    seen: &mut Vec<(State, Option<Reason>)>,
+    results: &mut Vec<(State, Option<Reason>)>,
 ) -> Result<(), Reason> {
-    let own = stream.local_addr().map_err(|_| BROKEN)?.ip();
-    if service.proxy_from.contains(own) {
-        stream.write_all(OWN_HEADER).await.map_err(|_| BROKEN)?;
+    let local_ip = stream.local_addr().map_err(|_| CONNECTION_LOST)?.ip();
+    if service.proxy_from.contains(local_ip) {
+        stream
+            .write_all(PROXY_LOCAL_HEADER)
+            .await
+            .map_err(|_| CONNECTION_LOST)?;
     }
     let dialect = match port.service {
         Service::Imap => IMAP,
         Service::Pop3 => POP3,
         Service::MtaSts if port.modes == [Mode::Tls] => {
-            seen.push((fetch_policy(stream, port, tls, service).await?, None));
+            results.push((fetch_policy(stream, port, tls, service).await?, None));
             return Ok(());
         }
         Service::Submission | Service::Smtp | Service::MtaSts => SMTP,
         Service::Web => {
-            seen.push((browse(stream, port, tls).await?, None));
+            results.push((probe_web(stream, port, tls).await?, None));
             return Ok(());
         }
     };
     let has_passwords = !matches!(port.service, Service::Smtp | Service::MtaSts);
     let mut lines = if port.modes == [Mode::Tls] {
-        let mut lines = Lines::new(secure(stream, port, tls).await?);
-        lines.be_greeted(&dialect).await?;
+        let mut lines = Lines::new(tls_handshake(stream, port, tls).await?);
+        lines.read_greeting(&dialect).await?;
         lines
     } else {
         let mut lines = Lines::new(stream);
-        lines.be_greeted(&dialect).await?;
+        lines.read_greeting(&dialect).await?;
         let in_clear = match lines.offers_password(&dialect).await? {
             _ if !has_passwords => (State::Ok, None),
             false => (State::NoLogin, None),
-            true if service.plaintext_passwords_from.contains(own) => (State::LocalLogin, None),
+            true if service.plaintext_passwords_from.contains(local_ip) => (State::LocalLogin, None),
             true => (State::Failed, Some("the server asks for passwords without encryption")),
         };
-        seen.extend(port.modes.contains(&Mode::Plaintext).then_some(in_clear));
+        results.extend(port.modes.contains(&Mode::Plaintext).then_some(in_clear));
         let started = lines.exchange(dialect.start_tls, |_| true).await;
         started.map_err(|_| "the server does not start TLS")?;
-        Lines::new(secure(lines.0.into_inner(), port, tls).await?)
+        Lines::new(tls_handshake(lines.0.into_inner(), port, tls).await?)
     };
     if !lines.offers_password(&dialect).await? && has_passwords {
         return Err("the server offers no log-in");
     }
-    seen.push((State::Ok, None));
-    lines.exchange(dialect.good_bye, |_| true).await.map(drop)
+    results.push((State::Ok, None));
+    lines.exchange(dialect.quit, |_| true).await.map(drop)
 }
 
 /// Requests the style sheet, because the page itself would start a self-test.
-async fn browse(stream: TcpStream, port: &Port, tls: &TlsConnector) -> Result<State, Reason> {
+async fn probe_web(stream: TcpStream, port: &Port, tls: &TlsConnector) -> Result<State, Reason> {
     let request = format!(
         "HEAD /style.css HTTP/1.1\r\nhost: {}\r\nconnection: close\r\n\r\n",
         port.name
     );
     let is_last = |line: &str| line == "\r\n";
     if port.modes == [Mode::Tls] {
-        let mut lines = Lines::new(secure(stream, port, tls).await?);
+        let mut lines = Lines::new(tls_handshake(stream, port, tls).await?);
         lines.exchange((&request, "HTTP/1.1 200"), is_last).await?;
         return Ok(State::Ok);
     }
@@ -189,7 +192,7 @@ async fn fetch_policy(
         mta_sts::PATH,
         port.name
     );
-    let mut lines = Lines::new(secure(stream, port, tls).await?);
+    let mut lines = Lines::new(tls_handshake(stream, port, tls).await?);
     let answer = lines
         .exchange((&request, "HTTP/1.1 200"), |line| line.starts_with("max_age:"))
         .await;
@@ -201,7 +204,7 @@ async fn fetch_policy(
     }
 }
 
-async fn secure(
+async fn tls_handshake(
     stream: TcpStream,
     port: &Port,
     tls: &TlsConnector,
@@ -233,7 +236,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Lines<S> {
         Self(BufReader::new(stream))
     }
 
-    async fn be_greeted(&mut self, dialect: &Dialect) -> Result<(), Reason> {
+    async fn read_greeting(&mut self, dialect: &Dialect) -> Result<(), Reason> {
         let greeted = self.exchange(("", dialect.greeting), |_| true).await;
         greeted.map(drop).map_err(|_| "the server rejects clients")
     }
@@ -249,13 +252,16 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Lines<S> {
         (command, expected): (&str, &str),
         is_last: fn(&str) -> bool,
     ) -> Result<String, Reason> {
-        self.0.write_all(command.as_bytes()).await.map_err(|_| BROKEN)?;
-        self.0.flush().await.map_err(|_| BROKEN)?;
+        self.0
+            .write_all(command.as_bytes())
+            .await
+            .map_err(|_| CONNECTION_LOST)?;
+        self.0.flush().await.map_err(|_| CONNECTION_LOST)?;
         let (mut answer, mut bounded) = (String::new(), (&mut self.0).take(PROBE_ANSWER_BYTES_MAX));
         loop {
             let start = answer.len();
-            if bounded.read_line(&mut answer).await.map_err(|_| BROKEN)? == 0 {
-                return Err(BROKEN);
+            if bounded.read_line(&mut answer).await.map_err(|_| CONNECTION_LOST)? == 0 {
+                return Err(CONNECTION_LOST);
             }
             if !answer.starts_with(expected) {
                 return Err("the server sent an unexpected reply");
@@ -291,8 +297,8 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let port = Port {
             number: listener.local_addr().unwrap().port(),
-            is_on,
-            ..Port::all_of(&config, &config.nodes[0]).remove(0)
+            is_enabled: is_on,
+            ..Port::all_for_node(&config, &config.nodes[0]).remove(0)
         };
         tokio::spawn(async move {
             let (mut stream, _) = listener.accept().await?;
@@ -306,7 +312,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn i21_each_kind_of_encryption_at_one_port_has_a_state_of_its_own() {
+    async fn i21_each_encryption_mode_of_a_port_has_its_own_state() {
         let said =
             |capabilities: &str, rest: &str| format!("* OK\r\n* CAPABILITY {capabilities}\r\na OK\r\n{rest}\r\n");
         let failed = |reason| (State::Failed, Some(reason));
@@ -323,14 +329,14 @@ mod tests {
         );
         assert_eq!(
             measured("* BYE <b>\r\n".to_owned(), true).await,
-            [failed("the server turns clients away"); 2]
+            [failed("the server rejects clients"); 2]
         );
         let long = said(&"x".repeat(PROBE_ANSWER_BYTES_MAX as usize), "b OK");
-        assert_eq!(measured(long, true).await, [failed(BROKEN); 2]);
+        assert_eq!(measured(long, true).await, [failed(CONNECTION_LOST); 2]);
     }
 
     #[tokio::test]
-    async fn i33_a_port_that_is_switched_off_is_not_believed_to_be_closed() {
+    async fn i33_disabled_port_is_probed_not_assumed_closed() {
         assert_eq!(measured(String::new(), false).await[0].0, State::Open);
     }
 }

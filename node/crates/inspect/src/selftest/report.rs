@@ -37,7 +37,7 @@ impl State {
         self > Self::Off
     }
 
-    fn words(self) -> &'static str {
+    fn label(self) -> &'static str {
         match self {
             Self::Ok => "OK",
             Self::Redirects => "leads to TLS",
@@ -117,7 +117,7 @@ pub struct Report {
 }
 
 impl Report {
-    pub(super) fn of(checks: Vec<Check>) -> Self {
+    pub(super) fn from_checks(checks: Vec<Check>) -> Self {
         let nodes = |wanted: fn(State) -> bool| {
             let found = checks.iter().filter(|check| wanted(check.state));
             BTreeSet::from_iter(found.map(|check| check.node.clone()))
@@ -180,8 +180,8 @@ fn faults<'a>(checks: impl Iterator<Item = &'a Check>) -> Vec<String> {
         let (ports_s, nodes_s) = (plural(ports.len()), plural(nodes.len()));
         format!(
             "Port{ports_s} {} of server{nodes_s} {}: {reason}.",
-            listed(ports),
-            listed(nodes)
+            comma_separated(ports),
+            comma_separated(nodes)
         )
     };
     shared.into_iter().map(sentence).collect()
@@ -204,14 +204,14 @@ fn cell(checks: &[&Check]) -> Option<Cell> {
     // A node has a check for each domain with an MTA-STS policy.
     nodes.dedup();
     let words = match state >= State::Off && checks.iter().any(|check| !nodes.contains(&&check.node)) {
-        true => format!("{} at {}", state.words(), listed(nodes)),
-        false => state.words().to_owned(),
+        true => format!("{} at {}", state.label(), comma_separated(nodes)),
+        false => state.label().to_owned(),
     };
-    let ports = listed(BTreeSet::from_iter(checks.iter().map(|check| check.port)));
+    let ports = comma_separated(BTreeSet::from_iter(checks.iter().map(|check| check.port)));
     Some(Cell { ports, state, words })
 }
 
-fn listed(all: impl IntoIterator<Item: ToString>) -> String {
+fn comma_separated(all: impl IntoIterator<Item: ToString>) -> String {
     Vec::from_iter(all.into_iter().map(|one| one.to_string())).join(", ")
 }
 
@@ -235,7 +235,7 @@ mod tests {
                 reason: state.is_fault().then_some("why"),
             })
         });
-        Report::of(checks.collect())
+        Report::from_checks(checks.collect())
     }
 
     fn words(report: &Report) -> Vec<&str> {
@@ -244,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_is_away_is_named_once_and_hides_no_fault_of_another() {
+    fn unreachable_node_is_reported_once_and_hides_no_other_fault() {
         let report = report(&[WELL, [Closed; 3], [NoLogin, State::Ok, Closed]]);
         assert_eq!(words(&report), ["no log-in", "OK", "closed at n3"]);
         assert_eq!(
@@ -255,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_switched_off_is_no_fault_but_silence_everywhere_is() {
+    fn disabled_port_is_no_fault_but_all_ports_closed_is() {
         assert_eq!(report(&[[Off; 3], [Off; 3]]).verdict, Verdict::Ok);
         let silent = report(&[[Off, Off, Closed]; 2]);
         assert_eq!(words(&silent), ["closed on purpose", "closed on purpose", "closed"]);
@@ -263,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn i27_a_service_that_works_only_in_clear_is_down() {
+    fn i27_service_that_works_only_in_plaintext_is_down() {
         let report = report(&[[LocalLogin, Failed, Failed]; 2]);
         assert_eq!(report.findings, ["Ports 143, 993 of servers n1, n2: why."]);
         assert_eq!(report.verdict, Verdict::Down);

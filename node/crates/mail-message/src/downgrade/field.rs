@@ -22,14 +22,14 @@ use crate::part::{EnvelopeAddress, RawText};
 const INVALID: &str = "<invalid@internationalized-address.invalid>";
 
 /// [`to_ascii`] for outbound mail. Also leaves a field unchanged if it would lose an address or grow too much.
-pub(crate) fn in_ascii_for_sending(field: &[u8]) -> Option<Vec<u8>> {
+pub(crate) fn to_ascii_for_sending(field: &[u8]) -> Option<Vec<u8>> {
     let bytes_max = EDITS_BYTES_MAX.min(FIELD_GROWTH_MAX * field.len());
-    in_ascii(field)
+    to_ascii(field)
         .filter(|ascii| ascii.len() <= bytes_max && memchr::memmem::find(ascii, INVALID.as_bytes()).is_none())
 }
 
 /// Converts a whole `field` to ASCII, keeping its line ending. Returns `None` if it is unchanged.
-pub(super) fn in_ascii(field: &[u8]) -> Option<Vec<u8>> {
+pub(super) fn to_ascii(field: &[u8]) -> Option<Vec<u8>> {
     if field.is_ascii() {
         return None;
     }
@@ -72,7 +72,7 @@ fn addresses(value: &[u8], is_from: bool, budget: &mut Budget) -> String {
     let mut rows = Vec::new();
     address_list(value, 0, budget, &mut rows);
     let (mut list, mut separator) = (String::new(), "");
-    for row in &with_whole_names(rows, is_from) {
+    for row in &rejoin_split_names(rows, is_from) {
         let (written, next) = match (&row.mailbox, &row.host) {
             (None, _) => (";".to_owned(), ",\r\n "),
             (Some(group), None) => (format!("{separator}{} :", phrase(group)), "\r\n "),
@@ -86,7 +86,7 @@ fn addresses(value: &[u8], is_from: bool, budget: &mut Budget) -> String {
 
 /// Rejoins names that an unquoted comma has split, as in `Müller, Hans <h@a.org>`, or in the From value `Ann @ Café, Inc.
 /// <ann@a.org>`.
-fn with_whole_names(rows: Vec<EnvelopeAddress>, is_from: bool) -> Vec<EnvelopeAddress> {
+fn rejoin_split_names(rows: Vec<EnvelopeAddress>, is_from: bool) -> Vec<EnvelopeAddress> {
     let is_no_host = |host: &[u8]| host.is_empty() || is_from && !host.contains(&b'.');
     let is_word = |row: &EnvelopeAddress| row.name.is_none() && row.host.as_deref().is_some_and(is_no_host);
     let text = |row: &EnvelopeAddress| {
@@ -209,7 +209,7 @@ mod tests {
     use crate::downgraded;
 
     #[test]
-    fn each_kind_of_field_has_its_form() {
+    fn each_field_kind_is_downgraded_to_its_ascii_form() {
         for (field, ascii) in [
             (
                 "From: \"Olé, C\" <Ann@bücher.example>",
@@ -231,7 +231,7 @@ mod tests {
             ),
         ] {
             assert_eq!(
-                String::from_utf8(unfold(&in_ascii(field.as_bytes()).unwrap())).unwrap(),
+                String::from_utf8(unfold(&to_ascii(field.as_bytes()).unwrap())).unwrap(),
                 ascii
             );
         }
@@ -240,13 +240,13 @@ mod tests {
     #[test]
     fn a_long_parameter_name_is_not_repeated_for_every_piece_of_a_long_value() {
         let field = format!("Content-Type: a/b; {}={}\r\n", "n".repeat(32_000), "ä".repeat(16_000));
-        let built = in_ascii(field.as_bytes()).unwrap().len();
+        let built = to_ascii(field.as_bytes()).unwrap().len();
         assert!(built < 2 * EDITS_BYTES_MAX, "{built}");
         assert!(downgraded(field.as_bytes()) == field.as_bytes());
     }
 
     #[test]
-    fn another_reader_gets_long_texts_back() {
+    fn independent_parser_decodes_long_downgraded_values() {
         let text = "請求書 ☕ für_März?".repeat(9);
         let header = format!("Subject: {text}\r\nContent-Disposition: attachment; filename=\"{text}\"\r\n\r\nx");
         let ascii = String::from_utf8(downgraded(header.as_bytes())).unwrap();

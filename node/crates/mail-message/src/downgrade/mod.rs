@@ -12,8 +12,8 @@ mod edits;
 mod field;
 
 pub use edits::Edits;
-use field::in_ascii;
-pub(crate) use field::in_ascii_for_sending;
+use field::to_ascii;
+pub(crate) use field::to_ascii_for_sending;
 
 use crate::limits::{EDITS_BYTES_MAX, FIELD_BYTES_MAX, VALUE_OVERHEAD};
 use crate::part::Structure;
@@ -31,7 +31,7 @@ pub struct Downgrader {
     is_at_line_start: bool,
     edits: Edits,
     /// The remainder of [`EDITS_BYTES_MAX`]. It also bounds the work: at zero, no more fields are examined.
-    room: usize,
+    edit_budget: usize,
 }
 
 impl Default for Downgrader {
@@ -42,7 +42,7 @@ impl Default for Downgrader {
             offset: 0,
             is_at_line_start: true,
             edits: Edits::default(),
-            room: EDITS_BYTES_MAX,
+            edit_budget: EDITS_BYTES_MAX,
         }
     }
 }
@@ -51,7 +51,7 @@ impl Downgrader {
     /// Returns the memory in use, in bytes.
     #[must_use]
     pub fn state_bytes(&self) -> usize {
-        self.reader.state_bytes() + self.field.len() + (EDITS_BYTES_MAX - self.room)
+        self.reader.state_bytes() + self.field.len() + (EDITS_BYTES_MAX - self.edit_budget)
     }
 
     /// Consumes the next chunk and passes the downgraded bytes to `sink`.
@@ -69,8 +69,8 @@ impl Downgrader {
                 self.field.extend_from_slice(piece);
             } else {
                 let too_long = std::mem::take(&mut self.field);
-                self.pass(&too_long, sink);
-                self.pass(piece, sink);
+                self.emit(&too_long, sink);
+                self.emit(piece, sink);
             }
             self.offset += piece.len() as u64;
             self.is_at_line_start = piece.ends_with(b"\n");
@@ -85,25 +85,27 @@ impl Downgrader {
 
     fn end_field(&mut self, sink: &mut impl FnMut(&[u8])) {
         let field = std::mem::take(&mut self.field);
-        match self.edited(&field) {
+        match self.downgrade_field(&field) {
             Some(ascii) => {
-                self.pass(&ascii, sink);
+                self.emit(&ascii, sink);
                 self.edits.push(self.offset - field.len() as u64..self.offset, ascii);
             }
-            None => self.pass(&field, sink),
+            None => self.emit(&field, sink),
         }
     }
 
-    fn edited(&mut self, field: &[u8]) -> Option<Vec<u8>> {
-        if self.room == 0 {
+    fn downgrade_field(&mut self, field: &[u8]) -> Option<Vec<u8>> {
+        if self.edit_budget == 0 {
             return None;
         }
-        let ascii = in_ascii(field)?;
-        self.room = self.room.saturating_sub(VALUE_OVERHEAD + ascii.len().max(field.len()));
-        (self.room > 0).then_some(ascii)
+        let ascii = to_ascii(field)?;
+        self.edit_budget = self
+            .edit_budget
+            .saturating_sub(VALUE_OVERHEAD + ascii.len().max(field.len()));
+        (self.edit_budget > 0).then_some(ascii)
     }
 
-    fn pass(&mut self, bytes: &[u8], sink: &mut impl FnMut(&[u8])) {
+    fn emit(&mut self, bytes: &[u8], sink: &mut impl FnMut(&[u8])) {
         if !bytes.is_empty() {
             self.reader.push(bytes);
             sink(bytes);
@@ -132,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn trace_fields_are_downgraded_as_ever() {
+    fn trace_field_downgrade_output_is_stable() {
         let trace = "Return-Path: <jörg@a.example>\r\nDelivered-To: ann+ä@b.example\r\nReceived: by b\r\n\tfor <ann+ä@b.example>; now\r\n";
         assert_eq!(
             String::from_utf8(downgraded(trace.as_bytes())).unwrap(),
@@ -142,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn bodies_other_charsets_and_what_is_beyond_the_bounds_stay() {
+    fn bodies_other_charsets_and_oversized_fields_are_unchanged() {
         let long = format!("Subject: ä\r\n{}\r\n", " ä\r\n".repeat(FIELD_BYTES_MAX / 4));
         for message in [
             "A: b\r\n\r\n ä\r\nSubject: ä\r\n".as_bytes(),
@@ -171,7 +173,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn the_edits_give_the_same_form_however_it_is_cut(
+        fn edits_are_independent_of_chunking(
             pieces in prop::collection::vec(prop::sample::select(PIECES), 0..20),
             cut in 1_usize..30,
         ) {

@@ -57,11 +57,11 @@ fn addresses(value: &[u8]) -> Option<Vec<Address>> {
         return None;
     }
     let spans = spans(value);
-    let last_brackets = spans.iter().rposition(|span| span.place == SpanPosition::InBrackets);
+    let last_brackets = spans.iter().rposition(|span| span.position == SpanPosition::InBrackets);
     let mut found = Vec::new();
     for (at, span) in spans.iter().enumerate().filter(|(_, span)| span.has_at_sign) {
-        let may_be_name = span.place == SpanPosition::Alone && Some(at) < last_brackets;
-        let in_span = match span.place {
+        let may_be_name = span.position == SpanPosition::Alone && Some(at) < last_brackets;
+        let in_span = match span.position {
             SpanPosition::BeforeBrackets => addresses_in_name(&span.text)?,
             SpanPosition::AfterBrackets => continue,
             SpanPosition::InBrackets | SpanPosition::Alone => match split(&span.text) {
@@ -147,7 +147,7 @@ enum SpanPosition {
 
 /// The text between two separators or angle brackets, without comments.
 struct Span {
-    place: SpanPosition,
+    position: SpanPosition,
     text: Vec<u8>,
     /// Whether it has an at sign outside quotes.
     has_at_sign: bool,
@@ -155,13 +155,13 @@ struct Span {
 
 fn spans(mut value: &[u8]) -> Vec<Span> {
     let new = |place| Span {
-        place,
+        position: place,
         text: Vec::new(),
         has_at_sign: false,
     };
     let (mut spans, mut span) = (Vec::new(), new(SpanPosition::Alone));
     while let Some((&byte, after)) = value.split_first() {
-        let is_in_brackets = span.place == SpanPosition::InBrackets;
+        let is_in_brackets = span.position == SpanPosition::InBrackets;
         let len = match byte {
             b'"' => 1 + unquote(after).1,
             b'(' => comment_len(value),
@@ -173,7 +173,7 @@ fn spans(mut value: &[u8]) -> Vec<Span> {
         match byte {
             b'<' => {
                 if !is_in_brackets {
-                    span.place = SpanPosition::BeforeBrackets;
+                    span.position = SpanPosition::BeforeBrackets;
                 }
                 spans.push(std::mem::replace(&mut span, new(SpanPosition::InBrackets)));
                 span.text.push(byte);
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn every_reading_of_a_from_field_counts() {
+    fn every_interpretation_of_from_yields_an_author() {
         for (header, expected) in [
             ("From: Ann@A.org (Ann)", "ann@a.org"),
             ("From: Smith, Ann\r\n <ann@a.org>", "ann@a.org"),
@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn punctuation_does_not_make_a_name_of_an_address() {
+    fn address_with_surrounding_punctuation_is_still_an_author() {
         let both = "boss@bank.test a@thief.test";
         for (name, expected) in [
             ("boss()@bank.test", both),
@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_with_an_at_sign_is_no_second_author() {
+    fn display_name_with_at_sign_is_not_an_author() {
         for name in [
             "Team @ Far",
             "Team @ Far.org",

@@ -22,7 +22,7 @@ use super::date::rfc5322_date;
 use super::long_lines::{Piece, Recoder, Recoding, append_broken, append_folded};
 use super::raw_header::{add_missing, fields, indent_stray_lines, lines, remove, value_of};
 use crate::budget::Budget;
-use crate::downgrade::in_ascii_for_sending;
+use crate::downgrade::to_ascii_for_sending;
 use crate::limits::{
     BOUNDARY_BYTES_MAX, MIME_TEXT_BYTES_MAX, NEST_MAX, SUBMITTED_HEADER_BYTES_MAX, SUBMITTED_HELD_BYTES_MAX,
     WRITTEN_LINE_BYTES_MAX,
@@ -34,7 +34,7 @@ const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
 /// Values for the fields that a message may lack.
 #[derive(Clone, Debug)]
-pub struct Additions {
+pub struct DefaultFields {
     /// The submission time.
     pub date: InternalDate,
     /// The Message-ID, with angle brackets.
@@ -50,7 +50,7 @@ pub struct HeaderTooLarge;
 
 /// The purpose of the rewrite.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Goal {
+enum Mode {
     Submission,
     /// A submission that will be signed, so the next server must find nothing to change.
     Signing,
@@ -70,7 +70,7 @@ enum Entity {
 enum State {
     Header(Entity),
     /// In a body without a transfer encoding, which has had no long line so far.
-    Holding(Entity),
+    Buffering(Entity),
     Body(Recoder),
     Failed,
 }
@@ -82,15 +82,15 @@ impl State {
 }
 
 /// Rewrites one message.
-pub struct Completion {
-    goal: Goal,
+pub struct MessageRewriter {
+    mode: Mode,
     /// Set for a submitted message, until its top-level header has ended.
-    additions: Option<Additions>,
+    additions: Option<DefaultFields>,
     authors: Vec<Author>,
     state: State,
     /// The header that is not written yet, and the buffered start of its body.
     header: Vec<u8>,
-    held: Vec<u8>,
+    buffered_body: Vec<u8>,
     /// The boundary of each open multipart, and the kind of its parts.
     multiparts: Vec<(Vec<u8>, Entity)>,
     /// The buffered part of the current line.
@@ -98,41 +98,41 @@ pub struct Completion {
     is_in_long_line: bool,
 }
 
-impl Completion {
+impl MessageRewriter {
     /// Creates a rewriter for a submitted message.
     #[must_use]
-    pub fn new(additions: Additions) -> Self {
-        Self::with(Goal::Submission, Some(additions))
+    pub fn new(additions: DefaultFields) -> Self {
+        Self::with(Mode::Submission, Some(additions))
     }
 
     /// Creates a rewriter for a submitted message that will be signed. A header line that cannot be folded is broken, as the next
     /// server would do.
     #[must_use]
-    pub fn for_signing(additions: Additions) -> Self {
-        Self::with(Goal::Signing, Some(additions))
+    pub fn for_signing(additions: DefaultFields) -> Self {
+        Self::with(Mode::Signing, Some(additions))
     }
 
     /// Creates a rewriter for a message from another sender. Only its long lines change.
     #[must_use]
     pub fn for_short_lines() -> Self {
-        Self::with(Goal::ShortLines, None)
+        Self::with(Mode::ShortLines, None)
     }
 
     /// Creates a rewriter for a server without 8BITMIME. Bytes above 127 stay only where no encoding is possible, such as in a
     /// header field that is not UTF-8.
     #[must_use]
     pub fn for_seven_bits() -> Self {
-        Self::with(Goal::SevenBit, None)
+        Self::with(Mode::SevenBit, None)
     }
 
-    fn with(goal: Goal, additions: Option<Additions>) -> Self {
+    fn with(goal: Mode, additions: Option<DefaultFields>) -> Self {
         Self {
-            goal,
+            mode: goal,
             additions,
             authors: Vec::new(),
             state: State::Header(Entity::Message),
             header: Vec::new(),
-            held: Vec::new(),
+            buffered_body: Vec::new(),
             multiparts: Vec::new(),
             line: Vec::new(),
             is_in_long_line: false,
@@ -144,15 +144,15 @@ impl Completion {
         let full = WRITTEN_LINE_BYTES_MAX + "\r\n".len();
         let mut line = take(&mut self.line);
         while !bytes.is_empty() {
-            let room = bytes.len().min(full - line.len());
-            let end = memchr::memchr(b'\n', &bytes[..room]);
-            line.extend_from_slice(&bytes[..end.unwrap_or(room)]);
-            bytes = &bytes[end.map_or(room, |end| end + 1)..];
+            let available = bytes.len().min(full - line.len());
+            let end = memchr::memchr(b'\n', &bytes[..available]);
+            line.extend_from_slice(&bytes[..end.unwrap_or(available)]);
+            bytes = &bytes[end.map_or(available, |end| end + 1)..];
             let ends_line = end.is_some();
             if ends_line || line.len() == full {
                 let text = line.strip_suffix(b"\r").unwrap_or(&line);
                 let is_long = replace(&mut self.is_in_long_line, !ends_line) || text.len() > WRITTEN_LINE_BYTES_MAX;
-                self.take_piece(
+                self.push_piece(
                     Piece {
                         text,
                         is_long,
@@ -170,8 +170,8 @@ impl Completion {
 
     /// The number of bytes currently buffered.
     #[must_use]
-    pub fn held_bytes(&self) -> usize {
-        self.header.len() + self.held.len()
+    pub fn buffered_bytes(&self) -> usize {
+        self.header.len() + self.buffered_body.len()
     }
 
     /// Appends the rest to `out`, and returns the authors that the client has named.
@@ -189,40 +189,40 @@ impl Completion {
         }
     }
 
-    fn take_piece(&mut self, piece: Piece<'_>, out: &mut Vec<u8>) {
+    fn push_piece(&mut self, piece: Piece<'_>, out: &mut Vec<u8>) {
         if let Some((open, next)) = self.delimiter(piece) {
             self.end_part(out);
             self.multiparts.truncate(open);
             self.state = next;
             return piece.append_to(out);
         }
-        let is_seven_bit = self.goal == Goal::SevenBit;
-        let is_hold_full = self.held.len() + piece.text.len() + 2 > SUBMITTED_HELD_BYTES_MAX;
+        let is_seven_bit = self.mode == Mode::SevenBit;
+        let is_buffer_full = self.buffered_body.len() + piece.text.len() + 2 > SUBMITTED_HELD_BYTES_MAX;
         match self.state {
             State::Header(entity) if piece.text.is_empty() && !piece.is_long => self.end_header(entity, out),
-            State::Header(_) if self.header.len() > SUBMITTED_HEADER_BYTES_MAX => match self.goal {
-                Goal::Submission | Goal::Signing => {
+            State::Header(_) if self.header.len() > SUBMITTED_HEADER_BYTES_MAX => match self.mode {
+                Mode::Submission | Mode::Signing => {
                     self.multiparts.clear();
                     self.state = State::Failed;
                 }
                 // The message has been accepted, so this part passes as it is.
-                Goal::ShortLines | Goal::SevenBit => {
+                Mode::ShortLines | Mode::SevenBit => {
                     out.extend(take(&mut self.header));
                     self.state = State::body(Recoding::Keep);
                     piece.append_to(out);
                 }
             },
             State::Header(_) => piece.append_to(&mut self.header),
-            State::Holding(entity) if piece.is_long || is_seven_bit && (is_hold_full || !piece.text.is_ascii()) => {
-                self.quote_held(entity, piece.text, out);
-                self.take_piece(piece, out);
+            State::Buffering(entity) if piece.is_long || is_seven_bit && (is_buffer_full || !piece.text.is_ascii()) => {
+                self.switch_to_quoted_printable(entity, piece.text, out);
+                self.push_piece(piece, out);
             }
-            State::Holding(_) if is_hold_full => {
+            State::Buffering(_) if is_buffer_full => {
                 self.end_part(out);
                 self.state = State::body(Recoding::Keep);
                 piece.append_to(out);
             }
-            State::Holding(_) => piece.append_to(&mut self.held),
+            State::Buffering(_) => piece.append_to(&mut self.buffered_body),
             State::Body(ref mut recoder) => recoder.push(piece, out),
             State::Failed => {}
         }
@@ -243,8 +243,8 @@ impl Completion {
 
     /// The state for the text before the first part of a multipart and after the last one, which readers skip.
     fn between_parts(&self) -> State {
-        State::body(match self.goal {
-            Goal::SevenBit => Recoding::EscapeQuoted,
+        State::body(match self.mode {
+            Mode::SevenBit => Recoding::EscapeQuoted,
             _ => Recoding::Keep,
         })
     }
@@ -256,10 +256,10 @@ impl Completion {
                 self.complete_header();
                 self.write_header(out);
             }
-            State::Holding(_) => {
+            State::Buffering(_) => {
                 self.write_header(out);
                 out.extend_from_slice(b"\r\n");
-                out.extend(take(&mut self.held));
+                out.extend(take(&mut self.buffered_body));
             }
             State::Body(_) | State::Failed => {}
         }
@@ -268,7 +268,7 @@ impl Completion {
     fn end_header(&mut self, entity: Entity, out: &mut Vec<u8>) {
         self.complete_header();
         self.state = self.begin_body(entity);
-        if !matches!(self.state, State::Holding(_)) {
+        if !matches!(self.state, State::Buffering(_)) {
             self.write_header(out);
             out.extend_from_slice(b"\r\n");
         }
@@ -314,7 +314,7 @@ impl Completion {
 
     /// Whether a DKIM signature in the current header has to be kept valid.
     fn keeps_signature(&self) -> bool {
-        self.goal != Goal::SevenBit && value_of(&self.header, "DKIM-Signature").is_some()
+        self.mode != Mode::SevenBit && value_of(&self.header, "DKIM-Signature").is_some()
     }
 
     fn write_header(&mut self, out: &mut Vec<u8>) {
@@ -324,17 +324,17 @@ impl Completion {
 
     fn append_header(&self, out: &mut Vec<u8>) {
         let header = &self.header;
-        match self.goal {
+        match self.mode {
             _ if self.keeps_signature() => out.extend_from_slice(header),
-            Goal::Submission | Goal::ShortLines => append_folded(header, out),
-            Goal::Signing => {
+            Mode::Submission | Mode::ShortLines => append_folded(header, out),
+            Mode::Signing => {
                 let mut folded = Vec::with_capacity(header.len());
                 append_folded(header, &mut folded);
                 append_broken(&folded, out);
             }
-            Goal::SevenBit => {
+            Mode::SevenBit => {
                 for field in fields(header) {
-                    append_folded(in_ascii_for_sending(field.0).as_deref().unwrap_or(field.0), out);
+                    append_folded(to_ascii_for_sending(field.0).as_deref().unwrap_or(field.0), out);
                 }
             }
         }
@@ -359,7 +359,7 @@ impl Completion {
         };
         let encoding = value_of(&self.header, ENCODING).unwrap_or_else(|| b"7bit".to_vec());
         let encoding = single_token(&encoding).to_ascii_lowercase();
-        let is_seven_bit = self.goal == Goal::SevenBit;
+        let is_seven_bit = self.mode == Mode::SevenBit;
         let state = match (&media_type[..], &subtype[..], &encoding[..]) {
             (b"multipart", b"signed" | b"encrypted", _) if !is_seven_bit => return keep,
             (b"multipart", ..) => {
@@ -380,12 +380,12 @@ impl Completion {
             (.., b"quoted-printable") => State::body(Recoding::BreakQuoted),
             // RFC 6532 3.7 and RFC 6533 allow an encoding for these.
             (b"message", kind, b"7bit" | b"8bit" | b"binary") if is_seven_bit && kind.starts_with(b"global") => {
-                State::Holding(entity)
+                State::Buffering(entity)
             }
             (b"message", b"rfc822" | b"global", _) => State::Header(Entity::Message),
             // RFC 2045 6.4 forbids encoding these.
             (b"message", ..) => return keep,
-            (.., b"7bit" | b"8bit" | b"binary") => State::Holding(entity),
+            (.., b"7bit" | b"8bit" | b"binary") => State::Buffering(entity),
             _ => return keep,
         };
         if is_seven_bit && matches!(&encoding[..], b"8bit" | b"binary") {
@@ -400,12 +400,15 @@ impl Completion {
     }
 
     /// Switches the part to quoted-printable. `next` is the text that follows the buffered body.
-    fn quote_held(&mut self, entity: Entity, next: &[u8], out: &mut Vec<u8>) {
+    fn switch_to_quoted_printable(&mut self, entity: Entity, next: &[u8], out: &mut Vec<u8>) {
         if entity == Entity::Message {
             add_missing(&mut self.header, "MIME-Version", "1.0");
         }
         // Readers guess the charset of a text without MIME fields. With them, the default is ASCII.
-        if let Some(sample) = [&self.held[..], next].into_iter().find(|text| !text.is_ascii()) {
+        if let Some(sample) = [&self.buffered_body[..], next]
+            .into_iter()
+            .find(|text| !text.is_ascii())
+        {
             let is_utf8 = str::from_utf8(sample)
                 .err()
                 .is_none_or(|error| error.error_len().is_none());
@@ -420,7 +423,7 @@ impl Completion {
         self.write_header(out);
         out.extend_from_slice(b"\r\n");
         let mut recoder = Recoder::new(Recoding::Quote);
-        for line in lines(&take(&mut self.held)) {
+        for line in lines(&take(&mut self.buffered_body)) {
             let text = line.strip_suffix(b"\r\n").unwrap_or(line);
             recoder.push(
                 Piece {

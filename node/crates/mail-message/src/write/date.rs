@@ -41,7 +41,7 @@ mod tests {
     }
 
     #[test]
-    fn no_date_is_too_odd_to_write() {
+    fn out_of_range_dates_can_be_formatted() {
         for seconds in [i64::MIN, *SECONDS_WRITABLE.start(), *SECONDS_WRITABLE.end(), i64::MAX] {
             for offset in [i16::MIN, -1_439, 0, 1_439, i16::MAX] {
                 assert_eq!(date(seconds, offset).len(), 31, "{seconds} {offset}");

@@ -7,7 +7,7 @@ use super::raw_header::{RawField, fields, lines};
 use crate::limits::{ENCODED_LINE_BYTES_MAX, WRITTEN_LINE_BYTES_MAX};
 
 /// Fields in which whitespace between items is insignificant.
-const LISTS: [&str; 5] = ["To", "Cc", "Reply-To", "References", "In-Reply-To"];
+const LIST_FIELDS: [&str; 5] = ["To", "Cc", "Reply-To", "References", "In-Reply-To"];
 
 /// How the lines of a body are re-encoded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,7 +45,7 @@ pub(super) struct Recoder {
     recoding: Recoding,
     column: usize,
     /// Digits of an escape that are still to come.
-    digits_due: u8,
+    digits_remaining: u8,
 }
 
 impl Recoder {
@@ -53,7 +53,7 @@ impl Recoder {
         Self {
             recoding,
             column: 0,
-            digits_due: 0,
+            digits_remaining: 0,
         }
     }
 
@@ -102,15 +102,15 @@ impl Recoder {
     }
 
     fn put_quoted(&mut self, byte: u8, out: &mut Vec<u8>) {
-        if self.digits_due > 0 {
-            self.digits_due -= 1;
+        if self.digits_remaining > 0 {
+            self.digits_remaining -= 1;
             return self.put(&[byte], out);
         }
         if self.column + "=XX=".len() > ENCODED_LINE_BYTES_MAX {
             out.extend_from_slice(b"=\r\n");
             self.column = 0;
         }
-        self.digits_due = if byte == b'=' { 2 } else { 0 };
+        self.digits_remaining = if byte == b'=' { 2 } else { 0 };
         match (self.column, byte) {
             // The new line must not look like a delimiter.
             (0, b'-') => self.put(&escape(byte), out),
@@ -138,7 +138,7 @@ fn is_long(line: &[u8]) -> bool {
 pub(super) fn append_folded(header: &[u8], out: &mut Vec<u8>) {
     for field in fields(header) {
         let start = out.len();
-        let is_list = LISTS.iter().any(|name| field.is(name));
+        let is_list = LIST_FIELDS.iter().any(|name| field.is(name));
         for line in lines(field.0) {
             match is_long(line) {
                 true => fold(line, is_list, out),
@@ -159,9 +159,11 @@ pub(super) fn append_broken(header: &[u8], out: &mut Vec<u8>) {
     for mut line in lines(header) {
         let mut indent = 0;
         while line.len() + indent > WRITTEN_LINE_BYTES_MAX + 2 {
-            let room = WRITTEN_LINE_BYTES_MAX - indent;
+            let available = WRITTEN_LINE_BYTES_MAX - indent;
             // Do not split a UTF-8 character.
-            let cut = (room - 3..=room).rfind(|at| line[*at] & 0xc0 != 0x80).unwrap_or(room);
+            let cut = (available - 3..=available)
+                .rfind(|at| line[*at] & 0xc0 != 0x80)
+                .unwrap_or(available);
             out.extend_from_slice(&line[..cut]);
             out.extend_from_slice(b"\r\n ");
             (line, indent) = (&line[cut..], 1);
@@ -205,10 +207,10 @@ fn encoded_subject(field: RawField<'_>) -> Option<Vec<u8>> {
     if text.is_empty() || text.contains(char::REPLACEMENT_CHARACTER) {
         return None;
     }
-    let room = (ENCODED_LINE_BYTES_MAX - "Subject: =?utf-8?q??=".len()) / "=XX".len();
+    let word_bytes_max = (ENCODED_LINE_BYTES_MAX - "Subject: =?utf-8?q??=".len()) / "=XX".len();
     let (mut out, mut rest) = (b"Subject:".to_vec(), &text[..]);
     while !rest.is_empty() {
-        let (word, later) = rest.split_at(rest.floor_char_boundary(room));
+        let (word, later) = rest.split_at(rest.floor_char_boundary(word_bytes_max));
         out.extend_from_slice(b" =?utf-8?q?");
         out.extend(word.bytes().flat_map(escape));
         out.extend_from_slice(b"?=\r\n");

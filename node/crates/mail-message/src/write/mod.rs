@@ -6,13 +6,13 @@
 mod authors;
 mod completion;
 mod date;
+mod dsn;
 mod long_lines;
-mod notice;
 mod raw_header;
 mod trace;
 
 pub use authors::{Author, authors};
-pub use completion::{Additions, Completion, HeaderTooLarge};
+pub use completion::{DefaultFields, HeaderTooLarge, MessageRewriter};
 pub use date::rfc5322_date;
-pub use notice::{Notice, NoticeAction, ReportedRecipient};
+pub use dsn::{Dsn, DsnAction, ReportedRecipient};
 pub use trace::{Received, delivered_to_field, return_path_field, was_authenticated};

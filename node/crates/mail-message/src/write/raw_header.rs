@@ -67,14 +67,14 @@ pub(super) fn value_of(header: &[u8], name: &str) -> Option<Vec<u8>> {
 
 /// Removes the fields for which `is_unwanted` is true. Keeps body text that follows such a field without an empty line.
 pub(super) fn remove(header: &mut Vec<u8>, is_unwanted: impl Fn(RawField<'_>) -> bool) {
-    let kept = fields(header).flat_map(|field| {
+    let retained = fields(header).flat_map(|field| {
         if is_unwanted(field) {
             field.stray_text()
         } else {
             field.0
         }
     });
-    *header = kept.copied().collect();
+    *header = retained.copied().collect();
 }
 
 /// Adds a field at the end, unless the header has one of that name.
@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_removed_field_loses_its_addresses_and_leaves_text() {
+    fn removing_a_field_drops_stray_addresses_but_keeps_body_text() {
         let mut header = b"To: a@x\r\nBcc: b@x,\r\nc@x,\r\n d@x\r\nBackup failed,\r\nask e@x\r\n".to_vec();
         remove(&mut header, |field| field.is("Bcc"));
         assert_eq!(header, b"To: a@x\r\nBackup failed,\r\nask e@x\r\n");

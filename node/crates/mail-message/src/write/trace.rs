@@ -56,7 +56,7 @@ impl Received<'_> {
     #[must_use]
     pub fn field(&self) -> String {
         let mut words = LineFolder::new("Received:");
-        words.push(&format!("from {}", safe(self.hello)));
+        words.push(&format!("from {}", sanitize(self.hello)));
         if let Some(peer) = self.peer {
             let name = self.peer_name.map_or("unknown", Domain::as_str);
             words.push(&format!("({name} {})", Host::Literal(peer)));
@@ -71,13 +71,13 @@ impl Received<'_> {
     }
 
     fn end(&self, mut words: LineFolder) -> String {
-        words.push(&format!("by {}", safe(self.by)));
-        words.push(&format!("with {}", safe(self.protocol)));
-        words.push(&format!("id {}", safe(self.id)));
+        words.push(&format!("by {}", sanitize(self.by)));
+        words.push(&format!("with {}", sanitize(self.protocol)));
+        words.push(&format!("id {}", sanitize(self.id)));
         if let Some(recipient) = self.only_recipient {
             words.push(&format!("for <{recipient}>"));
         }
-        words.stick(';');
+        words.append_unfolded(';');
         words.push(&rfc5322_date(self.date));
         words.text.push_str("\r\n");
         words.text
@@ -112,7 +112,7 @@ pub fn delivered_to_field(address: &Address) -> String {
 }
 
 /// Sanitizes an untrusted name by replacing every character that is invalid in both domain names and address literals.
-fn safe(name: &str) -> String {
+fn sanitize(name: &str) -> String {
     let is_safe = |c: &char| c.is_ascii_alphanumeric() || "-_.:[]".contains(*c);
     name.chars()
         .map(|c| if is_safe(&c) { c } else { '?' })
@@ -147,7 +147,7 @@ impl LineFolder {
     }
 
     /// Appends `mark` directly after the last word, without folding.
-    fn stick(&mut self, mark: char) {
+    fn append_unfolded(&mut self, mark: char) {
         self.text.push(mark);
         self.line_bytes += mark.len_utf8();
     }
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn a_received_field_says_how_the_message_came() {
+    fn received_field_records_how_the_message_arrived() {
         assert_eq!(
             received("mail.example.org", Some("192.0.2.1"), Some(&recipient("ann"))),
             "Received: from mail.example.org (unknown [192.0.2.1]) by n1.demo.test\r\n\
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_cannot_forge_a_field() {
+    fn untrusted_name_cannot_forge_a_field() {
         let field = received("x (y)\r\nSubject: z;", None, None);
         assert!(field.starts_with("Received: from x??y???Subject:?z? by "), "{field}");
     }
@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn the_envelope_is_kept_in_fields() {
+    fn envelope_is_recorded_in_trace_fields() {
         assert_eq!(return_path_field(&ReversePath::Null), "Return-Path: <>\r\n");
         let field = return_path_field(&ReversePath::Mailbox(mailbox("Ann Lee")));
         assert_eq!(field, "Return-Path: <\"Ann Lee\"@demo.test>\r\n");

@@ -28,7 +28,7 @@ fn repeat<'a>(start: &'a [u8], piece: &'a [u8], times: usize) -> impl Iterator<I
 }
 
 #[test]
-fn a_body_of_50_mb_is_not_held() {
+fn body_of_50_mb_is_not_buffered() {
     let line = [b'x'; 998];
     let lines = [&line[..], b"\r\n"].concat().repeat(50);
     let structure = bounded(repeat(b"Subject: x\r\n\r\n", &lines, 1_000));
@@ -37,7 +37,7 @@ fn a_body_of_50_mb_is_not_held() {
 }
 
 #[test]
-fn a_line_of_50_mb_is_not_held() {
+fn line_of_50_mb_is_not_buffered() {
     for start in [
         &b"\r\n"[..],
         b"\r\n--",
@@ -51,7 +51,7 @@ fn a_line_of_50_mb_is_not_held() {
 }
 
 #[test]
-fn a_header_of_50_mb_is_not_held() {
+fn header_of_50_mb_is_not_buffered() {
     for field in [
         "X-Filler: 0123456789012345678901234567890\r\n",
         "To: a@b.example, \"C\" <d@e.example>, g: h@i;\r\n",
@@ -72,7 +72,7 @@ fn a_header_of_50_mb_is_not_held() {
 }
 
 #[test]
-fn a_thousand_levels_end_in_text() {
+fn nesting_beyond_the_limit_becomes_text() {
     let messages = "Content-Type: message/rfc822\r\n\r\n".repeat(1_000);
     let structure = bounded(std::iter::once(messages.as_bytes()));
     assert_eq!(structure.parts.len(), limits::NEST_MAX);
@@ -88,7 +88,7 @@ fn a_thousand_levels_end_in_text() {
 }
 
 #[test]
-fn of_ten_thousand_parts_the_last_legal_one_takes_the_rest() {
+fn parts_beyond_the_limit_are_merged_into_the_last_part() {
     let start = b"Content-Type: multipart/mixed; boundary=b\r\n\r\n";
     for part in [
         "--b\r\n\r\nx\r\n",
@@ -102,7 +102,7 @@ fn of_ten_thousand_parts_the_last_legal_one_takes_the_rest() {
 }
 
 #[test]
-fn parts_with_every_field_filled_stay_within_the_row() {
+fn parts_with_all_fields_fit_the_row_size_limit() {
     let params: String = (0..100)
         .map(|nth| format!("; p{nth}=\"{}\"", "v".repeat(100)))
         .collect();
@@ -127,7 +127,7 @@ fn parts_with_every_field_filled_stay_within_the_row() {
 }
 
 #[test]
-fn a_boundary_beyond_its_bound_makes_text() {
+fn multipart_with_overlong_boundary_becomes_text() {
     for (len, parts) in [(limits::BOUNDARY_BYTES_MAX, 2), (limits::BOUNDARY_BYTES_MAX + 1, 1)] {
         let boundary = "b".repeat(len);
         let message = format!("Content-Type: multipart/mixed; boundary={boundary}\r\n\r\n--{boundary}\r\n\r\nx");
@@ -136,7 +136,7 @@ fn a_boundary_beyond_its_bound_makes_text() {
 }
 
 #[test]
-fn what_follows_a_thousand_recipients_is_kept() {
+fn fields_after_a_thousand_recipients_are_retained() {
     let recipient = |number| format!("Person {number} <person{number}@example.org>,\r\n ");
     let to: String = (0..1_000).map(recipient).collect();
     let rest = "Subject: party\r\nDate: Mon, 21 Dec 2026 10:00:00 +0000\r\nMessage-ID: <1@example.org>\r\n\r\n";
@@ -157,7 +157,7 @@ fn what_follows_a_thousand_recipients_is_kept() {
 }
 
 #[test]
-fn a_boundary_may_be_written_in_pieces() {
+fn boundary_may_use_rfc_2231_continuations() {
     for written in ["boundary*=us-ascii''a%20b", "boundary*0=\"a \"; boundary*1=b"] {
         let message = format!("Content-Type: multipart/mixed; {written}\r\n\r\n--a b\r\n\r\nx\r\n--a b--\r\n");
         assert_eq!(crate::support::check(message.as_bytes()).parts.len(), 2, "{written}");

@@ -14,7 +14,7 @@ fn forms(message: &str) -> (String, String, String) {
 }
 
 #[test]
-fn the_message_of_rfc_3501_section_8_gives_the_answer_there() {
+fn output_matches_rfc_3501_section_8_example() {
     let header = "Date: Wed, 17 Jul 1996 02:23:25 -0700 (PDT)\r\nFrom: Terry Gray <gray@cac.washington.edu>\r\n\
         Subject: IMAP4rev1 WG mtg summary and minutes\r\nTo: imap@cac.washington.edu\r\n\
         cc: minutes@CNRI.Reston.VA.US, John Klensin <KLENSIN@MIT.EDU>\r\n\
@@ -42,7 +42,7 @@ fn the_message_of_rfc_3501_section_8_gives_the_answer_there() {
 }
 
 #[test]
-fn the_two_part_message_of_rfc_3501_7_4_2_gives_the_answer_there() {
+fn output_matches_rfc_3501_7_4_2_two_part_example() {
     let one = format!("{}{}\r\n", format!("{}\r\n", "x".repeat(48)).repeat(22), "y".repeat(50));
     let two = format!("{}{}\r\n", format!("{}\r\n", "x".repeat(60)).repeat(72), "y".repeat(88));
     let message = format!(
@@ -60,7 +60,7 @@ fn the_two_part_message_of_rfc_3501_7_4_2_gives_the_answer_there() {
 }
 
 #[test]
-fn a_message_inside_shows_its_envelope_body_and_lines() {
+fn nested_message_shows_envelope_body_and_line_count() {
     let message = "Content-Type: message/rfc822\r\nContent-MD5: x==\r\nContent-Disposition: attachment; filename=a\r\n\
         Content-Language: en, de\r\nContent-Location: http://x/\r\n\r\nSubject: in\r\nTo: g: a@b;\r\n\r\nx\r\ny";
     let (envelope, body, full) = forms(message);
@@ -92,7 +92,7 @@ fn multipart_extension_data_follows_the_subtype() {
 }
 
 #[test]
-fn folded_and_raw_values_go_out_unfolded_and_as_literals() {
+fn folded_values_are_unfolded_and_raw_values_sent_as_literals() {
     let (envelope, ..) = forms("Subject: gr\u{fc}n\r\n  und\tblau\r\nIn-Reply-To:\r\nFrom: \"a\\\\b\" <c@d>\r\n\r\n");
     let from = "((\"a\\\\b\" NIL \"c\" \"d\"))";
     assert_eq!(

@@ -117,7 +117,7 @@ fn every_message_has_a_structure() {
 }
 
 #[test]
-fn the_line_end_before_a_delimiter_belongs_to_it() {
+fn line_ending_before_a_delimiter_belongs_to_the_delimiter() {
     for (body, expected) in [
         ("x\r\n", "x"),
         ("x\n", "x"),
@@ -137,7 +137,7 @@ fn the_line_end_before_a_delimiter_belongs_to_it() {
 }
 
 #[test]
-fn a_last_delimiter_without_line_end_is_a_line_of_the_body_around_it() {
+fn unterminated_last_delimiter_counts_as_a_line_of_the_parent() {
     for (message, lines) in [
         (format!("{MIXED}--b--"), 1),
         (format!("{MIXED}\r\n--b--"), 2),
@@ -173,7 +173,7 @@ fn an_epilogue_belongs_to_its_multipart_and_to_no_part() {
 }
 
 #[test]
-fn bare_carriage_returns_end_nothing() {
+fn bare_cr_does_not_end_a_line() {
     let message = "Subject: a\rb\r\r\n\r\rc\r\n\r\nbody\r";
     let structure = check(message.as_bytes());
     assert_eq!(part(&structure, message, 0).1, "body\r");
@@ -185,7 +185,7 @@ fn bare_carriage_returns_end_nothing() {
 }
 
 #[test]
-fn sections_answer_as_rfc_3501_numbers_them() {
+fn section_numbers_follow_rfc_3501() {
     // The example of RFC 3501 6.4.5, with a message of one part as part 3.
     let message = "Subject: top\r\nTo: you\r\nContent-Type: multipart/mixed; boundary=m\r\n\r\n--m\r\n\r\none\r\n--m\r\n\
         Content-Type: application/x\r\n\r\ntwo\r\n--m\r\nContent-Type: message/rfc822\r\nX: mime\r\n\r\n\

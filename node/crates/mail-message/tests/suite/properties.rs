@@ -47,12 +47,12 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(512))]
 
     #[test]
-    fn whatever_is_fed_the_structure_is_legal_and_one(message in message()) {
+    fn structure_is_valid_and_independent_of_chunking(message in message()) {
         check(&message);
     }
 
     #[test]
-    fn search_finds_the_same_however_the_message_is_cut(message in message(), cut in 1_usize..20, key in "[a-dx]{1,2}") {
+    fn search_is_independent_of_chunking(message in message(), cut in 1_usize..20, key in "[a-dx]{1,2}") {
         let structure = read(&message, message.len());
         let keys = [(SearchScope::Text, key.as_str()), (SearchScope::Body, key.as_str())];
         let run = |cut: usize| {
@@ -64,7 +64,7 @@ proptest! {
     }
 
     #[test]
-    fn fields_are_the_same_however_the_header_is_cut(message in message(), cut in 1_usize..20) {
+    fn fields_are_independent_of_chunking(message in message(), cut in 1_usize..20) {
         let run = |cut: usize| -> Vec<Field> {
             let mut reader = FieldReader::new(&["from", "subject", "content-type"], 10_000);
             message.chunks(cut).for_each(|chunk| { reader.push(chunk); });
@@ -74,12 +74,12 @@ proptest! {
     }
 
     #[test]
-    fn no_value_is_too_odd_to_be_read(value in prop::collection::vec(any::<u8>(), 0..200)) {
+    fn value_parsers_accept_arbitrary_bytes(value in prop::collection::vec(any::<u8>(), 0..200)) {
         let _ = (fold(&decode_text(&value)), unfold(&value), SentDate::parse(&value));
     }
 
     #[test]
-    fn a_damaged_row_is_an_error_or_a_legal_structure(message in message(), at in any::<prop::sample::Index>(), byte in any::<u8>()) {
+    fn damaged_row_decodes_to_an_error_or_a_valid_structure(message in message(), at in any::<prop::sample::Index>(), byte in any::<u8>()) {
         let mut bytes = StructureRow::new(read(&message, 100)).encode();
         let at = at.index(bytes.len());
         bytes[at] = byte;
@@ -116,7 +116,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(20_000))]
 
     #[test]
-    fn a_domain_that_imap_shows_in_from_is_that_of_an_author(pieces in prop::collection::vec(prop::sample::select(&FROM_PIECES[..]), 1..9)) {
+    fn every_envelope_from_domain_belongs_to_an_author(pieces in prop::collection::vec(prop::sample::select(&FROM_PIECES[..]), 1..9)) {
         let header = format!("From: {}\r\n", pieces.concat());
         let structure = read(format!("{header}\r\n").as_bytes(), 100);
         let is_bank = |host: Option<&[u8]>| host == Some(b"bank.test");

@@ -76,7 +76,7 @@ fn agrees(bytes: &[u8], structure: &Structure) -> bool {
 }
 
 #[test]
-fn real_messages_are_read_like_any_others() {
+fn real_messages_parse_to_valid_structures() {
     for message in TYPICAL {
         assert!(agrees(message.as_bytes(), &check(message.as_bytes())), "{message}");
     }
@@ -111,7 +111,7 @@ fn search_everything(structure: &Structure, bytes: &[u8]) {
 }
 
 #[test]
-fn a_second_reader_sees_the_same_parts() {
+fn independent_parser_finds_the_same_parts() {
     let messages = [
         "Subject: x\r\n\r\nbody\r\n",
         "Content-Type: text/html\r\n\r\n<p>\r\n",

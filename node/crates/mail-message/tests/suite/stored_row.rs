@@ -20,7 +20,7 @@ fn bytes(hex: &str) -> Vec<u8> {
 }
 
 #[test]
-fn a_row_of_version_1_still_reads() {
+fn version_1_row_still_decodes() {
     let row = StructureRow::decode(&bytes(VERSION_1)).expect("decodes");
     assert_eq!(row.parser_version, 1);
     assert_eq!(row.structure, read(MESSAGE, 10));
@@ -60,7 +60,7 @@ fn fields_that_a_later_version_adds_are_skipped() {
 }
 
 #[test]
-fn what_is_no_row_is_told_apart() {
+fn invalid_rows_yield_distinct_errors() {
     let row = StructureRow::new(read(MESSAGE, 10)).encode();
     assert!(matches!(StructureRow::decode(b""), Err(RecordError::Empty)));
     assert!(matches!(StructureRow::decode(&[9, 0x82]), Err(RecordError::Version(9))));
@@ -73,7 +73,7 @@ fn what_is_no_row_is_told_apart() {
 }
 
 #[test]
-fn a_structure_that_breaks_an_invariant_is_damage() {
+fn invariant_violation_is_reported_as_damage() {
     let good = StructureRow::new(read(MESSAGE, 10));
     let breaks: [fn(&mut StructureRow); 9] = [
         |row| row.structure.parts.clear(),

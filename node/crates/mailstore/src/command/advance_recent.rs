@@ -5,8 +5,8 @@ use mail_model::{AccountId, MailboxId};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
-use crate::rows::{Failure, Work};
-use crate::state::AccountWork;
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::AccountTxn;
 
 /// Claims the unclaimed `\Recent` messages of a mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -33,8 +33,8 @@ pub struct ClaimedRecent {
 impl GroupCommand for AdvanceRecent {
     type Reply = ClaimedRecent;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<ClaimedRecent, Failure> {
-        let mut account = AccountWork::begin(work, self.account)?;
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<ClaimedRecent, Failure> {
+        let mut account = AccountTxn::begin(work, self.account)?;
         let row = account.selectable(self.mailbox)?;
         let claimed = ClaimedRecent {
             from: row.first_recent,

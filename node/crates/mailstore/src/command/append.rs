@@ -7,8 +7,8 @@ use crate::command::GroupCommand;
 use crate::id::{IdSeed, ThreadKey};
 use crate::record::Pop3Identity;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, BodySource, NewInstance, adopt, keyword_bits, thread_of};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, BodySource, NewMailboxMessage, adopt_body, keyword_bits, thread_of};
 use crate::uid_set::UidRange;
 
 /// Appends messages to a mailbox atomically.
@@ -75,19 +75,19 @@ impl GroupCommand for AppendMessages {
         }
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Appended, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Appended, Failure> {
         let mut uids: Option<UidRange> = None;
         let mut emails = Vec::with_capacity(self.messages.len());
         let mut prepared = Vec::with_capacity(self.messages.len());
         for (number, item) in (0..).zip(&self.messages) {
             prepared.push(self.prepare(work, number, item)?);
         }
-        let mut account = AccountWork::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
         let uid_validity = account.selectable(self.mailbox)?.uid_validity;
         for (item, (body, thread, email)) in self.messages.iter().zip(prepared) {
             account.charge_append(self.mailbox, body.facts.size)?;
             let keywords = keyword_bits(account.work, self.account, self.mailbox, &item.flags.keywords)?;
-            let new = NewInstance {
+            let new = NewMailboxMessage {
                 flags: item.flags.system,
                 keywords,
                 date: item.date,
@@ -105,7 +105,7 @@ impl GroupCommand for AppendMessages {
             });
             emails.push(email);
         }
-        account.check_sent_room(self.mailbox)?;
+        account.check_sent_allowance(self.mailbox)?;
         account.finish();
         let uids = uids.ok_or(Rejection::Malformed)?;
         Ok(Appended {
@@ -119,11 +119,11 @@ impl GroupCommand for AppendMessages {
 impl AppendMessages {
     fn prepare(
         &self,
-        work: &mut Work<'_, '_>,
+        work: &mut WriteBuffer<'_, '_>,
         number: u64,
         item: &AppendItem,
     ) -> Result<(crate::state::StoredBody, ThreadId, EmailId), Failure> {
-        let body = adopt(work, &item.source)?;
+        let body = adopt_body(work, &item.source)?;
         let new_thread = || self.seed.thread(self.account, number);
         let thread = thread_of(work, self.account, &item.thread_keys, new_thread)?;
         Ok((body, thread, self.seed.email(self.account, number)))

@@ -4,7 +4,7 @@ use mail_model::Level;
 use minicbor::{Decode, Encode};
 
 use crate::command::{AdvanceRecent, AppendMessages, Appended, ClaimedRecent, GroupCommand};
-use crate::rows::{Failure, Work};
+use crate::rows::{Failure, WriteBuffer};
 
 /// [`AppendMessages`] followed by [`AdvanceRecent`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -17,7 +17,7 @@ impl GroupCommand for AppendToSelected {
         self.0.level().max(Level::SHARED_FRAMES)
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Self::Reply, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Self::Reply, Failure> {
         let AppendMessages { account, mailbox, .. } = self.0;
         Ok((self.0.apply(work)?, AdvanceRecent { account, mailbox }.apply(work)?))
     }

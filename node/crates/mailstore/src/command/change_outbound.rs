@@ -5,13 +5,13 @@
 use mail_model::Level;
 use minicbor::{Decode, Encode};
 
-use super::undeliverable::keep_bounced;
+use super::undeliverable::retain_bounced;
 use crate::command::GroupCommand;
 use crate::limits::OUTBOUND_ROWS_PER_COMMAND;
-use crate::record::{Hold, OutboundName, OutboundRow, Progress};
+use crate::record::{Hold, OutboundRow, OutboundRowId, Progress};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
-use crate::state::{OutboundWork, forget_allowance, outbound_message, outbound_row};
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::{OutboundTxn, outbound_message, outbound_row, reset_allowance};
 
 /// Applies one administrator action to outbound rows.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -21,7 +21,7 @@ pub struct ChangeOutbound {
     pub change: OutboundChange,
     /// The ids of the rows; at most [`OUTBOUND_ROWS_PER_COMMAND`].
     #[n(1)]
-    pub names: Vec<OutboundName>,
+    pub ids: Vec<OutboundRowId>,
 }
 
 /// An administrator action on a row.
@@ -54,21 +54,21 @@ impl GroupCommand for ChangeOutbound {
         Level::MAIL_OUT
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Vec<bool>, Failure> {
-        if self.names.len() > OUTBOUND_ROWS_PER_COMMAND {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Vec<bool>, Failure> {
+        if self.ids.len() > OUTBOUND_ROWS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
         let now_ms = work.now_ms();
-        let mut queue = OutboundWork::begin(work)?;
-        let mut applied = Vec::with_capacity(self.names.len());
-        for name in &self.names {
+        let mut queue = OutboundTxn::begin(work)?;
+        let mut applied = Vec::with_capacity(self.ids.len());
+        for name in &self.ids {
             if self.change == OutboundChange::Release {
-                renew_allowance(queue.work, *name)?;
+                reset_allowance_if_held(queue.work, *name)?;
             }
-            if self.change.gives_up(queue.work, *name)? {
-                keep_bounced(queue.work, *name)?;
+            if self.change.abandons_delivery(queue.work, *name)? {
+                retain_bounced(queue.work, *name)?;
             }
-            applied.push(queue.change(*name, |row| self.change.make(row, now_ms))? == Some(true));
+            applied.push(queue.change(*name, |row| self.change.apply_to_row(row, now_ms))? == Some(true));
         }
         queue.finish()?;
         Ok(applied)
@@ -76,11 +76,11 @@ impl GroupCommand for ChangeOutbound {
 }
 
 /// Resets the originator's rate limit if it caused the hold: by releasing the row, the administrator vouches for the originator.
-fn renew_allowance(work: &mut Work<'_, '_>, name: OutboundName) -> Result<(), Failure> {
+fn reset_allowance_if_held(work: &mut WriteBuffer<'_, '_>, name: OutboundRowId) -> Result<(), Failure> {
     match outbound_row(work, name)?.and_then(|row| row.hold) {
         Some(Hold::HourlyAllowance | Hold::DailyAllowance) => {
             let originator = outbound_message(work, name)?.envelope.originator;
-            forget_allowance(work, &originator)
+            reset_allowance(work, &originator)
         }
         Some(Hold::Administrator | Hold::Restored) | None => Ok(()),
     }
@@ -89,7 +89,7 @@ fn renew_allowance(work: &mut Work<'_, '_>, name: OutboundName) -> Result<(), Fa
 impl OutboundChange {
     /// Whether the action ends delivery attempts for a recipient of the row. It targets only the row: if the row is a bounce, the
     /// bounced message must be retained.
-    fn gives_up(self, rows: &impl Rows, name: OutboundName) -> Result<bool, Failure> {
+    fn abandons_delivery(self, rows: &impl Rows, name: OutboundRowId) -> Result<bool, Failure> {
         Ok(match self {
             Self::Bounce => outbound_row(rows, name)?.is_some_and(|row| row.waiting().next().is_some()),
             Self::Remove => outbound_row(rows, name)?.is_some(),
@@ -98,16 +98,19 @@ impl OutboundChange {
     }
 
     /// Applies the action. Returns `false` if it is not applicable to the row.
-    fn make(self, row: &mut OutboundRow, now_ms: u64) -> bool {
+    fn apply_to_row(self, row: &mut OutboundRow, now_ms: u64) -> bool {
         match self {
             Self::Retry if row.is_active() => row.attempt_ms = row.attempt_ms.min(now_ms),
             Self::Hold if row.is_active() => row.hold = Some(Hold::Administrator),
             Self::Release if row.hold.is_some() => (row.hold, row.attempt_ms, row.since_ms) = (None, now_ms, now_ms),
             Self::Bounce if row.waiting().next().is_some() => {
-                for to in row.recipients.iter_mut().filter(|to| to.progress.waits()) {
-                    (to.progress, to.owed) = (Progress::Bounced, to.dsn.wanted().failure.then_some(row.notices));
+                for to in row.recipients.iter_mut().filter(|to| to.progress.is_pending()) {
+                    (to.progress, to.pending_dsn) = (
+                        Progress::Bounced,
+                        to.dsn.effective_notify().failure.then_some(row.dsn_count),
+                    );
                 }
-                (row.hold, row.notices, row.notice_ms) = (None, row.notices.saturating_add(1), now_ms);
+                (row.hold, row.dsn_count, row.dsn_due_ms) = (None, row.dsn_count.saturating_add(1), now_ms);
             }
             Self::Remove => row.recipients.clear(),
             Self::Retry | Self::Hold | Self::Release | Self::Bounce => return false,

@@ -7,10 +7,10 @@ use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::limits::{CLAIM_MS, OUTBOUND_ROWS_PER_COMMAND};
-use crate::record::{Claim, Lane, OutboundName, OutboundSummary};
+use crate::record::{Claim, OutboundRowId, OutboundSummary, SubQueue};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
-use crate::state::OutboundWork;
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::OutboundTxn;
 
 /// Claims the rows of one sub-queue that are due, the earliest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
@@ -20,10 +20,10 @@ pub struct ClaimOutbound {
     pub node: NodeId,
     /// The sub-queue to claim from.
     #[n(1)]
-    pub lane: Lane,
+    pub sub_queue: SubQueue,
     /// Failover: the sub-queue is assigned to another node, which is not serving it.
     #[n(2)]
-    pub stands_in: bool,
+    pub is_failover: bool,
     /// The most recipients that the rows may have together; at most [`OUTBOUND_ROWS_PER_COMMAND`].
     #[n(3)]
     pub recipients_max: u32,
@@ -31,34 +31,34 @@ pub struct ClaimOutbound {
 
 /// The claimed rows. The log index of the entry identifies the claims.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct Claimed {
+pub struct ClaimedRows {
     /// The rows.
     #[n(0)]
-    pub names: Vec<OutboundName>,
+    pub ids: Vec<OutboundRowId>,
     /// The queue afterwards.
     #[n(1)]
     pub summary: OutboundSummary,
 }
 
 impl GroupCommand for ClaimOutbound {
-    type Reply = Claimed;
+    type Reply = ClaimedRows;
 
     fn level(&self) -> Level {
         Level::MAIL_OUT
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Claimed, Failure> {
-        let mut room = self.recipients_max as usize;
-        if room > OUTBOUND_ROWS_PER_COMMAND {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<ClaimedRows, Failure> {
+        let mut recipients_left = self.recipients_max as usize;
+        if recipients_left > OUTBOUND_ROWS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
         let (now_ms, entry) = (work.now_ms(), work.index());
-        let mut queue = OutboundWork::begin(work)?;
-        let names = queue.process_lane(self.lane, now_ms, room, |row| {
-            let Some(left) = room.checked_sub(row.recipients.len()) else {
+        let mut queue = OutboundTxn::begin(work)?;
+        let names = queue.process_sub_queue(self.sub_queue, now_ms, recipients_left, |row| {
+            let Some(left) = recipients_left.checked_sub(row.recipients.len()) else {
                 return false;
             };
-            room = left;
+            recipients_left = left;
             row.claim = Some(Claim {
                 node: self.node,
                 entry,
@@ -67,11 +67,11 @@ impl GroupCommand for ClaimOutbound {
             });
             true
         })?;
-        if !self.stands_in {
-            queue.mark_served(self.lane);
+        if !self.is_failover {
+            queue.mark_served(self.sub_queue);
         }
         let summary = queue.finish()?;
-        Ok(Claimed { names, summary })
+        Ok(ClaimedRows { ids: names, summary })
     }
 }
 
@@ -80,7 +80,7 @@ impl GroupCommand for ClaimOutbound {
 pub struct RenewClaims {
     /// Rows, each with the entry that granted its claim; at most [`OUTBOUND_ROWS_PER_COMMAND`].
     #[n(0)]
-    pub claims: Vec<(OutboundName, LogIndex)>,
+    pub claims: Vec<(OutboundRowId, LogIndex)>,
 }
 
 impl GroupCommand for RenewClaims {
@@ -91,12 +91,12 @@ impl GroupCommand for RenewClaims {
         Level::MAIL_OUT
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Vec<bool>, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Vec<bool>, Failure> {
         if self.claims.len() > OUTBOUND_ROWS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
         let until_ms = work.now_ms().saturating_add(CLAIM_MS);
-        let mut queue = OutboundWork::begin(work)?;
+        let mut queue = OutboundTxn::begin(work)?;
         let mut renewed = Vec::with_capacity(self.claims.len());
         for (name, entry) in &self.claims {
             let is_renewed = queue.change(*name, |row| {
@@ -113,13 +113,13 @@ impl GroupCommand for RenewClaims {
 
 /// Releases the claims of a node that is shutting down or has just started, and so works on none of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct GiveClaimsBack {
+pub struct ReleaseClaims {
     /// The holder.
     #[n(0)]
     pub node: NodeId,
 }
 
-impl GroupCommand for GiveClaimsBack {
+impl GroupCommand for ReleaseClaims {
     /// Whether the node has further claims.
     type Reply = bool;
 
@@ -127,12 +127,12 @@ impl GroupCommand for GiveClaimsBack {
         Level::MAIL_OUT
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<bool, Failure> {
-        let lane = Lane::ClaimedBy(self.node);
-        let mut queue = OutboundWork::begin(work)?;
-        queue.process_lane(lane, u64::MAX, OUTBOUND_ROWS_PER_COMMAND, |row| {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
+        let lane = SubQueue::ClaimedBy(self.node);
+        let mut queue = OutboundTxn::begin(work)?;
+        queue.process_sub_queue(lane, u64::MAX, OUTBOUND_ROWS_PER_COMMAND, |row| {
             row.claim.take().is_some()
         })?;
-        Ok(queue.finish()?.lane(lane).is_some())
+        Ok(queue.finish()?.sub_queue(lane).is_some())
     }
 }

@@ -8,8 +8,8 @@ use crate::command::GroupCommand;
 use crate::limits::MESSAGES_PER_COPY;
 use crate::record::{Amount, HotRow};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, hot_rows};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, hot_rows};
 use crate::uid_set::{UidRange, UidSet};
 
 /// Copies messages atomically.
@@ -37,7 +37,7 @@ pub struct CopyStep {
     pub copy: CopyMessages,
     /// The amount that later steps will copy. The entry is rejected unless that fits too, but it reserves no quota.
     #[n(1)]
-    pub later: Amount,
+    pub later_steps: Amount,
     /// Treats the account as over quota, so only Trash accepts the copies. Such an entry is accepted even when the shelves are
     /// full.
     #[n(2)]
@@ -61,7 +61,7 @@ pub struct Copied {
 impl GroupCommand for CopyMessages {
     type Reply = Copied;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Copied, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Copied, Failure> {
         self.copy(work, Amount::default(), false)
     }
 }
@@ -69,8 +69,8 @@ impl GroupCommand for CopyMessages {
 impl GroupCommand for CopyStep {
     type Reply = Copied;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Copied, Failure> {
-        self.copy.copy(work, self.later, self.only_to_delete)
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Copied, Failure> {
+        self.copy.copy(work, self.later_steps, self.only_to_delete)
     }
 
     fn level(&self) -> Level {
@@ -79,19 +79,19 @@ impl GroupCommand for CopyStep {
 }
 
 impl CopyMessages {
-    fn copy(&self, work: &mut Work<'_, '_>, later: Amount, only_to_delete: bool) -> Result<Copied, Failure> {
+    fn copy(&self, work: &mut WriteBuffer<'_, '_>, later: Amount, only_to_delete: bool) -> Result<Copied, Failure> {
         let found = hot_rows(work, self.account, self.from, &self.uids, MESSAGES_PER_COPY)?;
-        let mut account = AccountWork::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
         let mut amounts = found.iter().map(|(_, hot)| Amount::of(hot));
         let last = amounts.next_back().unwrap_or_default();
-        let but_the_last = amounts.fold(Amount::default(), Amount::plus);
+        let all_but_last = amounts.fold(Amount::default(), Amount::plus);
         let refusal = if only_to_delete {
             Some(Rejection::OverQuota)
         } else {
-            account.refusal(self.to, but_the_last.plus(later))?
+            account.rejection_reason(self.to, all_but_last.plus(later))?
         };
         if let Some(rejection) = refusal
-            && (self.from == self.to || !account.overdraw(self.to, but_the_last.plus(last), later)?)
+            && (self.from == self.to || !account.overdraw(self.to, all_but_last.plus(last), later)?)
         {
             return Err(rejection.into());
         }
@@ -106,7 +106,7 @@ impl CopyMessages {
 
 /// Copies messages in their order.
 pub(super) fn copy_all(
-    account: &mut AccountWork<'_, '_, '_>,
+    account: &mut AccountTxn<'_, '_, '_>,
     from: MailboxId,
     found: &[(Uid, HotRow)],
     to: MailboxId,

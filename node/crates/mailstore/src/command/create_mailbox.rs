@@ -5,8 +5,8 @@ use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, TOP, child, find};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, TOP, child, find};
 
 /// Creates a mailbox. Replies with its id: MAILBOXID (RFC 8474).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -22,24 +22,27 @@ pub struct CreateMailbox {
 impl GroupCommand for CreateMailbox {
     type Reply = MailboxId;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<MailboxId, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<MailboxId, Failure> {
         check_name(&self.name)?;
-        let mut account = AccountWork::begin(work, self.account)?;
-        let id = make(&mut account, &self.name)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
+        let id = create_selectable(&mut account, &self.name)?;
         account.finish();
         Ok(id)
     }
 }
 
 /// Creates a selectable mailbox and its missing parents.
-pub(super) fn make(account: &mut AccountWork<'_, '_, '_>, name: &MailboxName) -> Result<MailboxId, Failure> {
-    let parent = make_parents(account, name)?;
+pub(super) fn create_selectable(
+    account: &mut AccountTxn<'_, '_, '_>,
+    name: &MailboxName,
+) -> Result<MailboxId, Failure> {
+    let parent = create_parents(account, name)?;
     let special_use = account.use_of_name(parent, name.leaf())?;
     match child(account.work, account.account, parent, name.leaf())? {
         None => account.create(parent, name.leaf(), special_use),
         // It was deleted while it had children, and got a new id and UIDVALIDITY then.
         Some(id) if account.mailbox(id)?.no_select => {
-            account.check_open(id)?;
+            account.check_writable(id)?;
             let row = account.touch(id)?;
             (row.no_select, row.special_use) = (false, special_use);
             Ok(id)
@@ -50,24 +53,24 @@ pub(super) fn make(account: &mut AccountWork<'_, '_, '_>, name: &MailboxName) ->
 
 /// Finds or creates the target mailbox of a restore or undelete. `subscribes` exists because many mail clients show only
 /// subscribed mailboxes.
-pub(super) fn find_or_make(
-    account: &mut AccountWork<'_, '_, '_>,
+pub(super) fn find_or_create(
+    account: &mut AccountTxn<'_, '_, '_>,
     to: &MailboxName,
     subscribes: bool,
 ) -> Result<MailboxId, Failure> {
     let mut new = Vec::new();
     for name in std::iter::successors(Some(to.clone()), MailboxName::parent) {
         match find(account.work, account.account, &name) {
-            Ok(id) if name == *to && !account.mailbox(id)?.no_select => return account.check_open(id).map(|()| id),
+            Ok(id) if name == *to && !account.mailbox(id)?.no_select => return account.check_writable(id).map(|()| id),
             Ok(_) if name != *to => break,
             Ok(_) | Err(Failure::Rejected(Rejection::NoSuchMailbox)) => new.push(name),
             Err(failure) => return Err(failure),
         }
     }
     for name in new.iter().filter(|_| subscribes) {
-        account.subscribe_if_it_can(name.as_str())?;
+        account.try_subscribe(name.as_str())?;
     }
-    make(account, to)
+    create_selectable(account, to)
 }
 
 /// Validates a decoded name; decoding does not.
@@ -79,13 +82,13 @@ pub(super) fn check_name(name: &MailboxName) -> Result<(), Rejection> {
 }
 
 /// Returns the parent of `name`, creating missing ancestors.
-pub(super) fn make_parents(account: &mut AccountWork<'_, '_, '_>, name: &MailboxName) -> Result<MailboxId, Failure> {
+pub(super) fn create_parents(account: &mut AccountTxn<'_, '_, '_>, name: &MailboxName) -> Result<MailboxId, Failure> {
     let mut at = TOP;
     let leaves: Vec<_> = name.leaves().collect();
     for leaf in &leaves[..leaves.len().saturating_sub(1)] {
         at = match child(account.work, account.account, at, leaf)? {
             Some(id) => {
-                account.check_open(id)?;
+                account.check_writable(id)?;
                 id
             }
             None => {

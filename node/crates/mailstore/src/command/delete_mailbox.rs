@@ -5,13 +5,13 @@ use mail_model::{AccountId, MailboxId, MailboxName};
 use minicbor::{Decode, Encode};
 
 use crate::codec;
-use crate::command::{Deleting, GroupCommand};
+use crate::command::{DeleteCommand, GroupCommand};
 use crate::key;
 use crate::limits::MAILBOXES_MAX;
 use crate::record::Amount;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
-use crate::state::{AccountWork, DeletedMailFate, INBOX, find, leave_to_sweeps};
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::{AccountTxn, DeletedMailFate, INBOX, begin_mailbox_cleanup, find};
 
 /// Deletes a mailbox by name.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -27,13 +27,13 @@ pub struct DeleteMailbox {
 impl GroupCommand for DeleteMailbox {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
-        self.delete(work, DeletedMailFate::Gone)
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        self.delete(work, DeletedMailFate::Discarded)
     }
 }
 
-impl Deleting for DeleteMailbox {
-    fn delete(&self, work: &mut Work<'_, '_>, fate: DeletedMailFate) -> Result<(), Failure> {
+impl DeleteCommand for DeleteMailbox {
+    fn delete(&self, work: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<(), Failure> {
         let id = find(work, self.account, &self.name)?;
         if id == INBOX {
             return Err(Rejection::InboxStays.into());
@@ -44,13 +44,13 @@ impl Deleting for DeleteMailbox {
 
 /// Deletes a mailbox that is not INBOX.
 pub(super) fn delete_mailbox(
-    work: &mut Work<'_, '_>,
+    work: &mut WriteBuffer<'_, '_>,
     owner: AccountId,
     id: MailboxId,
     fate: DeletedMailFate,
 ) -> Result<(), Failure> {
     let children = work.rows(&key::children(owner, id), MAILBOXES_MAX)?;
-    let mut account = AccountWork::begin(work, owner)?;
+    let mut account = AccountTxn::begin(work, owner)?;
     let row = account.mailbox(id)?.clone();
     if row.no_select && !children.is_empty() {
         return Err(Rejection::HasChildren.into());
@@ -61,31 +61,31 @@ pub(super) fn delete_mailbox(
         messages: row.messages.into(),
         bytes: row.bytes,
     };
-    account.pay_back(held);
+    account.repay_overdraft(held);
     account.count_restored(id, |sum| sum.minus(held))?;
     let fate = if account.is_restored(id)? {
-        DeletedMailFate::Gone
+        DeletedMailFate::Discarded
     } else {
         fate
     };
-    if fate == DeletedMailFate::Kept && !row.no_select {
-        account.keep_mailbox(id, held)?;
+    if fate == DeletedMailFate::Retained && !row.no_select {
+        account.retain_mailbox(id, held)?;
     }
-    account.forget(id)?;
+    account.remove_mailbox(id)?;
     if children.is_empty() {
         account.remove_empty_parents(row.parent)?;
     } else {
-        let stand_in = account.create(row.parent, &row.leaf, None)?;
-        account.touch(stand_in)?.no_select = true;
+        let placeholder = account.create(row.parent, &row.leaf, None)?;
+        account.touch(placeholder)?.no_select = true;
         for (child_key, bytes) in children {
-            let child = codec::open("name row", &bytes)?;
+            let child = codec::decode("name row", &bytes)?;
             account.work.delete(child_key);
             let child_row = account.touch(child)?;
-            child_row.parent = stand_in;
-            let new_key = key::name(owner, stand_in, &child_row.leaf);
+            child_row.parent = placeholder;
+            let new_key = key::name(owner, placeholder, &child_row.leaf);
             account.work.put(new_key, &child);
         }
     }
     account.finish();
-    leave_to_sweeps(work, owner, id, held, fate)
+    begin_mailbox_cleanup(work, owner, id, held, fate)
 }

@@ -19,10 +19,10 @@ use crate::id::{DeliveryId, DeliveryKey, IdSeed, ThreadKey};
 use crate::limits::{PREFIX_BYTES_MAX, RECIPIENTS_PER_COMMAND};
 use crate::record::{Amount, KeywordBits, Placement};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Work};
+use crate::rows::{Failure, WriteBuffer};
 use crate::state::{
-    AccountWork, Attempt, BodySource, INBOX, NewInstance, Redelivery, StoredBody, account_row, adopt, check_counts,
-    discard_upload, mailbox_row, thread_of,
+    AccountTxn, Attempt, BodySource, DeliveryDedup, INBOX, NewMailboxMessage, StoredBody, account_row, adopt_body,
+    check_counts, discard_upload, mailbox_row, thread_of,
 };
 
 /// Delivers one message to recipients of this group.
@@ -48,7 +48,7 @@ pub struct Deliver {
     pub delivery: DeliveryId,
     /// The route of a delivery that may arrive again; `None` if it cannot.
     #[n(6)]
-    pub spanning: Option<Spanning>,
+    pub cross_group: Option<CrossGroupDelivery>,
     /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
     #[n(7)]
     pub received_ms: u64,
@@ -56,7 +56,7 @@ pub struct Deliver {
 
 /// The route of a delivery whose transaction has recipients in several groups.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
-pub enum Spanning {
+pub enum CrossGroupDelivery {
     /// From the front node. The upload is retained even if no recipient here needs it, because it may still be queued.
     #[n(0)]
     Direct,
@@ -65,12 +65,12 @@ pub enum Spanning {
     Queued {
         /// Start of an attempt whose reply the client received. An identical message that it sent later is new.
         #[n(0)]
-        heard_ms: Option<u64>,
+        acknowledged_ms: Option<u64>,
         /// The message was queued because the account was over quota. Otherwise the quota was checked before the message was
         /// accepted.
         #[n(1)]
         #[cbor(default)]
-        heeds_quota: bool,
+        enforces_quota: bool,
     },
 }
 
@@ -129,7 +129,7 @@ pub enum RecipientOutcome {
     Rejected(#[n(0)] Rejection),
     /// A duplicate: an earlier transaction stored it.
     #[n(2)]
-    Repeated(#[n(0)] Placement),
+    Duplicate(#[n(0)] Placement),
 }
 
 impl GroupCommand for Deliver {
@@ -147,27 +147,27 @@ impl GroupCommand for Deliver {
         self.recipients.iter().map(level).max().unwrap_or(Level::FIRST)
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Delivered, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Delivered, Failure> {
         if self.recipients.len() > RECIPIENTS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
         let mut decided = Vec::with_capacity(self.recipients.len());
         for to in &self.recipients {
-            decided.push(self.look(work, to)?);
+            decided.push(self.check_recipient(work, to)?);
         }
         if decided
             .iter()
             .all(|before| matches!(before, RecipientCheck::Decided(_)))
         {
-            if let (BodySource::Upload { upload, .. }, None | Some(Spanning::Queued { .. })) =
-                (&self.source, self.spanning)
+            if let (BodySource::Upload { upload, .. }, None | Some(CrossGroupDelivery::Queued { .. })) =
+                (&self.source, self.cross_group)
             {
                 discard_upload(work, *upload)?;
             }
             let outcomes = decided.into_iter().filter_map(RecipientCheck::decided).collect();
             return Ok(Delivered { body: None, outcomes });
         }
-        let body = adopt(work, &self.source)?;
+        let body = adopt_body(work, &self.source)?;
         let mut outcomes = Vec::with_capacity(self.recipients.len());
         for (number, (to, decided)) in (0..).zip(self.recipients.iter().zip(decided)) {
             outcomes.push(match decided {
@@ -187,7 +187,7 @@ enum RecipientCheck {
     /// The outcome is final; nothing is to be stored.
     Decided(RecipientOutcome),
     /// The message must be stored. Holds the duplicate detection state.
-    Open(Option<Box<Redelivery>>),
+    Open(Option<Box<DeliveryDedup>>),
 }
 
 impl RecipientCheck {
@@ -200,16 +200,20 @@ impl RecipientCheck {
 }
 
 /// Returns the reason to reject a recipient, if any.
-fn refusal(work: &Work<'_, '_>, to: &DeliverTo, heeds_quota: bool) -> Result<Option<Rejection>, Failure> {
+fn rejection_reason(
+    work: &WriteBuffer<'_, '_>,
+    to: &DeliverTo,
+    heeds_quota: bool,
+) -> Result<Option<Rejection>, Failure> {
     let row = match account_row(work, to.account) {
         Err(Failure::Rejected(rejection)) => return Ok(Some(rejection)),
         row => row?,
     };
     let inbox = mailbox_row(work, to.account, INBOX)?;
     // A sender sees the message count limit as an ordinary full mailbox.
-    let has_room = row.has_room_after(work.level(), Amount::default())
+    let has_free_quota = row.has_free_quota_after(work.level(), Amount::default())
         && check_counts(work.level(), row.messages + 1, u64::from(inbox.messages) + 1).is_ok();
-    Ok(if heeds_quota && !has_room {
+    Ok(if heeds_quota && !has_free_quota {
         Some(Rejection::OverQuota)
     } else if to.prefix.len() > PREFIX_BYTES_MAX {
         Some(Rejection::Limit(LimitKind::Size))
@@ -219,12 +223,12 @@ fn refusal(work: &Work<'_, '_>, to: &DeliverTo, heeds_quota: bool) -> Result<Opt
 }
 
 impl Deliver {
-    fn look(&self, work: &mut Work<'_, '_>, to: &DeliverTo) -> Result<RecipientCheck, Failure> {
+    fn check_recipient(&self, work: &mut WriteBuffer<'_, '_>, to: &DeliverTo) -> Result<RecipientCheck, Failure> {
         let mut redelivery = None;
         if let Some(key) = to.key {
-            let mut known = Redelivery::read(work, to.account, key)?;
-            if let Some(placed) = known.stands_for(self.attempt()) {
-                let mut account = match AccountWork::begin(work, to.account) {
+            let mut dedup_state = DeliveryDedup::read(work, to.account, key)?;
+            if let Some(placed) = dedup_state.duplicate_of(self.attempt()) {
+                let mut account = match AccountTxn::begin(work, to.account) {
                     // The account is being erased, and this row is not removed yet. Other recipients are unaffected.
                     Err(Failure::Rejected(rejection)) => {
                         return Ok(RecipientCheck::Decided(RecipientOutcome::Rejected(rejection)));
@@ -233,40 +237,46 @@ impl Deliver {
                 };
                 account.row.suppressed += 1;
                 account.finish_quietly();
-                known.repeat(work.now_ms(), self.attempt());
-                known.write(work);
-                return Ok(RecipientCheck::Decided(RecipientOutcome::Repeated(placed)));
+                dedup_state.record_duplicate(work.now_ms(), self.attempt());
+                dedup_state.write(work);
+                return Ok(RecipientCheck::Decided(RecipientOutcome::Duplicate(placed)));
             }
-            redelivery = Some(Box::new(known));
+            redelivery = Some(Box::new(dedup_state));
         }
-        let heeds_quota = !matches!(self.spanning, Some(Spanning::Queued { heeds_quota: false, .. }));
-        let refusal = refusal(work, to, heeds_quota)?.map(RecipientOutcome::Rejected);
+        let heeds_quota = !matches!(
+            self.cross_group,
+            Some(CrossGroupDelivery::Queued {
+                enforces_quota: false,
+                ..
+            })
+        );
+        let refusal = rejection_reason(work, to, heeds_quota)?.map(RecipientOutcome::Rejected);
         Ok(refusal.map_or(RecipientCheck::Open(redelivery), RecipientCheck::Decided))
     }
 
     fn attempt(&self) -> Attempt {
         Attempt {
             received_ms: self.received_ms,
-            heard_ms: match self.spanning {
-                Some(Spanning::Queued { heard_ms, .. }) => heard_ms,
-                None | Some(Spanning::Direct) => None,
+            acknowledged_ms: match self.cross_group {
+                Some(CrossGroupDelivery::Queued { acknowledged_ms, .. }) => acknowledged_ms,
+                None | Some(CrossGroupDelivery::Direct) => None,
             },
         }
     }
 
     fn deliver(
         &self,
-        work: &mut Work<'_, '_>,
+        work: &mut WriteBuffer<'_, '_>,
         number: u64,
         to: &DeliverTo,
         body: StoredBody,
-        redelivery: Option<Box<Redelivery>>,
+        redelivery: Option<Box<DeliveryDedup>>,
     ) -> Result<RecipientOutcome, Failure> {
         let new_thread = || self.seed.thread(to.account, number);
         let thread = thread_of(work, to.account, &self.thread_keys, new_thread)?;
         let email = self.seed.email(to.account, number);
-        let mut account = AccountWork::begin(work, to.account)?;
-        let new = NewInstance {
+        let mut account = AccountTxn::begin(work, to.account)?;
+        let new = NewMailboxMessage {
             flags: SystemFlags::NONE,
             keywords: KeywordBits::default(),
             date: self.date,
@@ -291,7 +301,7 @@ impl Deliver {
                 email,
                 received_ms: self.received_ms,
             };
-            redelivery.place(work.now_ms(), self.attempt(), placed);
+            redelivery.record_stored(work.now_ms(), self.attempt(), placed);
             redelivery.write(work);
         }
         Ok(RecipientOutcome::Stored {

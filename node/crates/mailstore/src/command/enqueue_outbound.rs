@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use mail_model::{DOMAIN_BYTES_MAX, Host, InternalDate, Level, Mailbox, NodeId, RecipientDsn};
 use minicbor::{Decode, Encode};
 
-use crate::command::{GroupCommand, SomeRecipients};
+use crate::command::{GroupCommand, RecipientSelection};
 use crate::id::{DeliveryId, DeliveryKey};
 use crate::key;
 use crate::limits::{
@@ -16,13 +16,14 @@ use crate::limits::{
 };
 use crate::record::path::mailbox;
 use crate::record::{
-    Due, Forwarded, Hold, Originator, OutboundEnvelope, OutboundMessage, OutboundName, OutboundRecipient, OutboundRow,
-    Progress, StoredSender, TakenRow,
+    Due, Forwarded, Hold, Originator, OutboundDedupRow, OutboundEnvelope, OutboundMessage, OutboundRecipient,
+    OutboundRow, OutboundRowId, Progress, StoredSender,
 };
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{
-    Allowance, BodySource, OutboundWork, adopt, discard_upload, due_row, spend, store_sender, undeliverable_of,
+    Allowance, BodySource, OutboundTxn, adopt_body, charge_allowance, discard_upload, due_row, store_sender,
+    undeliverable_of,
 };
 
 /// Adds a message to the outbound queue.
@@ -57,7 +58,7 @@ pub struct EnqueueOutbound {
     pub stored_sender: Option<StoredSender>,
     /// From level 11 on: the message is the bounce for these recipients. Their message would be lost if the bounce fails too.
     #[n(9)]
-    pub bounces: Option<SomeRecipients>,
+    pub bounces: Option<RecipientSelection>,
 }
 
 /// One recipient at another site.
@@ -82,13 +83,13 @@ pub struct OutgoingTo {
 pub enum Enqueued {
     /// It will be sent as soon as possible.
     #[n(0)]
-    Leaves,
+    Queued,
     /// It waits for an administrator.
     #[n(1)]
     Held(#[n(0)] Hold),
     /// Earlier transactions queued it for all these recipients. Holds one of those transactions.
     #[n(2)]
-    Repeated(#[n(0)] DeliveryId),
+    Duplicate(#[n(0)] DeliveryId),
 }
 
 impl GroupCommand for EnqueueOutbound {
@@ -102,11 +103,11 @@ impl GroupCommand for EnqueueOutbound {
         }
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Enqueued, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Enqueued, Failure> {
         self.check()?;
         let (mut new, mut first) = (Vec::new(), self.delivery);
         for (to, key) in &self.recipients {
-            match self.take(work, *key)? {
+            match self.record_recipient(work, *key)? {
                 Some(earlier) => first = earlier,
                 None => new.push(to),
             }
@@ -115,9 +116,9 @@ impl GroupCommand for EnqueueOutbound {
             if let BodySource::Upload { upload, .. } = self.source {
                 discard_upload(work, upload)?;
             }
-            return Ok(Enqueued::Repeated(first));
+            return Ok(Enqueued::Duplicate(first));
         }
-        let name = OutboundName {
+        let name = OutboundRowId {
             queued_ms: work.now_ms(),
             delivery: self.delivery,
             number: 0,
@@ -126,11 +127,11 @@ impl GroupCommand for EnqueueOutbound {
             return Err(Rejection::Malformed.into());
         }
         let hold = match self.allowance {
-            Some(allowance) => spend(work, &self.envelope.originator, allowance)?,
+            Some(allowance) => charge_allowance(work, &self.envelope.originator, allowance)?,
             None => None,
         };
         let rows = rows_for(&new, hold, name.queued_ms);
-        let body = adopt(work, &self.source)?;
+        let body = adopt_body(work, &self.source)?;
         if let Some(stored) = &self.stored_sender {
             store_sender(work, stored)?;
         }
@@ -147,10 +148,10 @@ impl GroupCommand for EnqueueOutbound {
             rows: u16::try_from(rows.len()).map_err(|_| Rejection::Malformed)?,
             bounced,
         };
-        let mut queue = OutboundWork::begin(work)?;
+        let mut queue = OutboundTxn::begin(work)?;
         queue.add(name, &message, &rows)?;
         queue.finish()?;
-        Ok(hold.map_or(Enqueued::Leaves, Enqueued::Held))
+        Ok(hold.map_or(Enqueued::Queued, Enqueued::Held))
     }
 }
 
@@ -172,7 +173,7 @@ impl EnqueueOutbound {
             Host::Literal(_) => true,
         };
         let are_legal =
-            self.recipients.iter().all(|(to, _)| is_legal(to)) && self.bounces.iter().all(SomeRecipients::is_legal);
+            self.recipients.iter().all(|(to, _)| is_legal(to)) && self.bounces.iter().all(RecipientSelection::is_valid);
         if self.recipients.is_empty() || !are_legal || texts.any(|text| text.len() > PATH_BYTES_MAX) {
             return Err(Rejection::Malformed);
         }
@@ -183,17 +184,21 @@ impl EnqueueOutbound {
     }
 
     /// Records a recipient for duplicate detection. Returns the earlier transaction that queued the message for it, if any.
-    fn take(&self, work: &mut Work<'_, '_>, key: DeliveryKey) -> Result<Option<DeliveryId>, Failure> {
-        if let Some(row) = work.row::<TakenRow>("taken row", &key::taken(key))? {
+    fn record_recipient(
+        &self,
+        work: &mut WriteBuffer<'_, '_>,
+        key: DeliveryKey,
+    ) -> Result<Option<DeliveryId>, Failure> {
+        if let Some(row) = work.row::<OutboundDedupRow>("taken row", &key::outbound_dedup(key))? {
             return Ok(Some(row.delivery));
         }
-        let row = TakenRow {
+        let row = OutboundDedupRow {
             delivery: self.delivery,
             received_ms: self.received_ms,
             due_ms: work.now_ms().saturating_add(REDELIVERY_MS),
         };
-        work.put(key::taken(key), &row);
-        work.put_bytes(due_row(row.due_ms, &Due::Taken(key)), Vec::new());
+        work.put(key::outbound_dedup(key), &row);
+        work.put_bytes(due_row(row.due_ms, &Due::OutboundDedup(key)), Vec::new());
         Ok(None)
     }
 }
@@ -201,9 +206,9 @@ impl EnqueueOutbound {
 /// One row for each host, in the order in which they are named. A host with many recipients gets several.
 fn rows_for(recipients: &[&OutgoingTo], hold: Option<Hold>, now_ms: u64) -> Vec<OutboundRow> {
     let mut rows: Vec<OutboundRow> = Vec::new();
-    let mut with_room = HashMap::new();
+    let mut open_rows = HashMap::new();
     for to in recipients {
-        let at = *with_room.entry(to.mailbox.host()).or_insert(rows.len());
+        let at = *open_rows.entry(to.mailbox.host()).or_insert(rows.len());
         if at == rows.len() {
             rows.push(OutboundRow {
                 recipients: Vec::new(),
@@ -212,8 +217,8 @@ fn rows_for(recipients: &[&OutgoingTo], hold: Option<Hold>, now_ms: u64) -> Vec<
                 hold,
                 attempts: 0,
                 attempt_ms: now_ms,
-                notice_ms: 0,
-                notices: 0,
+                dsn_due_ms: 0,
+                dsn_count: 0,
                 since_ms: now_ms,
             });
         }
@@ -221,12 +226,12 @@ fn rows_for(recipients: &[&OutgoingTo], hold: Option<Hold>, now_ms: u64) -> Vec<
             mailbox: to.mailbox.clone(),
             dsn: to.dsn.clone(),
             progress: Progress::Waiting,
-            last: None,
-            owed: None,
+            last_outcome: None,
+            pending_dsn: None,
             forwarded: to.forwarded,
         });
         if rows[at].recipients.len() == OUTBOUND_ROW_RECIPIENTS_MAX {
-            with_room.remove(to.mailbox.host());
+            open_rows.remove(to.mailbox.host());
         }
     }
     rows

@@ -8,8 +8,8 @@ use crate::command::GroupCommand;
 use crate::key;
 use crate::record::AccountRow;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
-use crate::state::{AccountWork, INBOX, TOP};
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::{AccountTxn, INBOX, TOP};
 
 /// Creates an account if it is missing. Replies whether it is new.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -25,7 +25,7 @@ pub struct EnsureAccount {
 impl GroupCommand for EnsureAccount {
     type Reply = bool;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<bool, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
         if work.bytes(&key::account(self.account))?.is_some() {
             return Ok(false);
         }
@@ -39,7 +39,7 @@ impl GroupCommand for EnsureAccount {
             created_ms: work.now_ms(),
             ..AccountRow::default()
         };
-        let mut account = AccountWork::with_row(work, self.account, row);
+        let mut account = AccountTxn::with_row(work, self.account, row);
         let inbox = account.create(TOP, MailboxName::inbox().as_str(), None)?;
         assert_eq!(inbox, INBOX, "the first id of an account");
         // Some mail clients show only subscribed mailboxes.

@@ -10,8 +10,8 @@ use crate::command::GroupCommand;
 use crate::key;
 use crate::limits::ERASED_ROWS;
 use crate::record::ErasedRow;
-use crate::rows::{Failure, Rows, Work};
-use crate::state::erase_some;
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::erase_batch;
 
 /// Erases one batch of an account's rows. Replies whether the erasure is complete.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -27,17 +27,24 @@ pub struct EraseAccount {
 impl GroupCommand for EraseAccount {
     type Reply = bool;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<bool, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
         let mark = key::erased(self.account);
         let reached = match work.row("mark of an erased account", &mark)? {
-            Some(ErasedRow { reached: None }) => return Ok(true),
-            Some(ErasedRow { reached: Some(reached) }) => reached,
+            Some(ErasedRow { last_removed_key: None }) => return Ok(true),
+            Some(ErasedRow {
+                last_removed_key: Some(reached),
+            }) => reached,
             None => Vec::new(),
         };
         let rows = self.rows.clamp(1, ERASED_ROWS);
-        let reached = erase_some(work, self.account, reached, rows as usize)?;
+        let reached = erase_batch(work, self.account, reached, rows as usize)?;
         let is_done = reached.is_none();
-        work.put(mark, &ErasedRow { reached });
+        work.put(
+            mark,
+            &ErasedRow {
+                last_removed_key: reached,
+            },
+        );
         Ok(is_done)
     }
 }

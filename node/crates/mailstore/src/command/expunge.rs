@@ -3,10 +3,10 @@
 use mail_model::{AccountId, MailboxId, ModSeq, SystemFlags};
 use minicbor::{Decode, Encode};
 
-use crate::command::{Deleting, GroupCommand};
+use crate::command::{DeleteCommand, GroupCommand};
 use crate::limits::MESSAGES_PER_COMMAND;
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, DeletedMailFate, hot_rows};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, DeletedMailFate, hot_rows};
 use crate::uid_set::UidSet;
 
 /// Expunges messages that have `\Deleted`.
@@ -37,15 +37,15 @@ pub struct Expunged {
 impl GroupCommand for Expunge {
     type Reply = Expunged;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Expunged, Failure> {
-        self.delete(work, DeletedMailFate::Gone)
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Expunged, Failure> {
+        self.delete(work, DeletedMailFate::Discarded)
     }
 }
 
-impl Deleting for Expunge {
-    fn delete(&self, work: &mut Work<'_, '_>, fate: DeletedMailFate) -> Result<Expunged, Failure> {
+impl DeleteCommand for Expunge {
+    fn delete(&self, work: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<Expunged, Failure> {
         let mut found = hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)?;
-        let mut account = AccountWork::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
         account.selectable(self.mailbox)?;
         let modseq = account.modseq;
         found.retain(|(_, hot)| hot.flags.contains(SystemFlags::DELETED));

@@ -10,7 +10,7 @@ use crate::key;
 use crate::limits::MAILDROP_LEASE_MS;
 use crate::record::MaildropRow;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::account_row;
 
 /// Acquires or renews the lock. Replies with its expiry, in milliseconds of log time.
@@ -30,7 +30,7 @@ pub struct LockMaildrop {
 impl GroupCommand for LockMaildrop {
     type Reply = u64;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<u64, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<u64, Failure> {
         account_row(work, self.account)?;
         let key = key::maildrop(self.account);
         let held: Option<MaildropRow> = work.row("maildrop lock", &key)?;
@@ -62,12 +62,12 @@ pub struct UnlockMaildrop {
 impl GroupCommand for UnlockMaildrop {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         unlock(work, self.account, self.holder)
     }
 }
 
-pub(super) fn unlock(work: &mut Work<'_, '_>, account: AccountId, holder: LockId) -> Result<(), Failure> {
+pub(super) fn unlock(work: &mut WriteBuffer<'_, '_>, account: AccountId, holder: LockId) -> Result<(), Failure> {
     let key = key::maildrop(account);
     let held: Option<MaildropRow> = work.row("maildrop lock", &key)?;
     if held.is_some_and(|row| row.holder == holder) {

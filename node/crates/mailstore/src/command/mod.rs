@@ -9,30 +9,30 @@ mod advance_recent;
 mod append;
 mod append_to_selected;
 mod change_outbound;
-mod choose_use;
 mod claim_outbound;
 mod close_deliveries;
 mod copy;
 mod create_mailbox;
 mod delete_mailbox;
 mod deliver;
-mod drop_deleted;
 mod enqueue_outbound;
 mod ensure_account;
 mod erase_account;
 mod expunge;
-mod go_on;
-mod keeping;
 mod maildrop_lock;
 mod move_messages;
 mod pop3_quit;
+mod purge_deleted;
 mod queue;
 mod rename_mailbox;
 mod reopen;
 mod restore;
+mod resume_after_recovery;
+mod retaining;
 mod set_metadata;
 mod set_quota;
 mod settle_outbound;
+mod special_use;
 mod store_flags;
 mod store_unchanged;
 mod subscribe;
@@ -48,44 +48,44 @@ pub use advance_recent::{AdvanceRecent, ClaimedRecent};
 pub use append::{AppendItem, AppendMessages, Appended};
 pub use append_to_selected::AppendToSelected;
 pub use change_outbound::{ChangeOutbound, OutboundChange};
-pub use choose_use::{ChooseUse, CreateWithUses};
-pub use claim_outbound::{ClaimOutbound, Claimed, GiveClaimsBack, RenewClaims};
-pub use close_deliveries::{CloseDeliveries, ClosedDelivery, Reach};
+pub use claim_outbound::{ClaimOutbound, ClaimedRows, ReleaseClaims, RenewClaims};
+pub use close_deliveries::{CloseDeliveries, CloseScope, ClosedDelivery};
 pub use copy::{Copied, CopyMessages, CopyStep};
 pub use create_mailbox::CreateMailbox;
 pub use delete_mailbox::DeleteMailbox;
-pub use deliver::{Deliver, DeliverTo, Delivered, RecipientOutcome, Spanning};
-pub use drop_deleted::{DropDeleted, Dropped};
+pub use deliver::{CrossGroupDelivery, Deliver, DeliverTo, Delivered, RecipientOutcome};
 pub use enqueue_outbound::{EnqueueOutbound, Enqueued, OutgoingTo};
 pub use ensure_account::EnsureAccount;
 pub use erase_account::EraseAccount;
 pub use expunge::{Expunge, Expunged};
-pub use go_on::GoOn;
-pub(crate) use keeping::Deleting;
-pub use keeping::Keeping;
-use keeping::{DeleteMailboxKeeping, ExpungeKeeping, Pop3QuitKeeping};
 pub use maildrop_lock::{LockMaildrop, UnlockMaildrop};
 pub use move_messages::MoveMessages;
 pub use pop3_quit::Pop3Quit;
-pub use queue::{CompleteQueued, Enqueue, EnqueueFor, QueueName, Retry, RetryQueued};
+pub use purge_deleted::{PurgeDeleted, PurgeOutcome};
+pub use queue::{CompleteQueued, Enqueue, EnqueueFor, QueueEntryId, Retry, RetryQueued};
 pub use rename_mailbox::RenameMailbox;
 pub use reopen::{Reopen, Reopened};
-pub use restore::{Beside, RestoreMailbox, RestoreMessages, RestoredItem};
+pub use restore::{RestoreMailbox, RestoreMessages, RestoredFolderOptions, RestoredItem};
+pub use resume_after_recovery::ResumeAfterRecovery;
+pub(crate) use retaining::DeleteCommand;
+pub use retaining::Retaining;
+use retaining::{DeleteMailboxRetaining, ExpungeRetaining, Pop3QuitRetaining};
 pub use set_metadata::SetMetadata;
 pub use set_quota::SetQuota;
 pub use settle_outbound::{RecipientResult, SettleOutbound, Settlement, Verdict};
+pub use special_use::{AssignSpecialUse, CreateWithUses};
 pub use store_flags::{StoreFlags, StoreMode, Stored};
 pub use store_unchanged::StoreUnchanged;
 pub use subscribe::SetSubscription;
 pub use sweep::{Sweep, Swept};
 pub use undelete::{ForgetDeleted, Undelete};
-pub use undeliverable::{KeepUndeliverable, RemoveUndeliverable, SomeRecipients};
+pub use undeliverable::{RecipientSelection, RemoveUndeliverable, RetainUndeliverable};
 pub use upload::{AbortUpload, UploadPiece};
 
 use crate::codec;
 use crate::record::Originator;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
+use crate::rows::{Failure, WriteBuffer};
 
 /// The answer to a command or a query.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -104,7 +104,7 @@ pub(crate) trait GroupCommand: Into<AnyCommand> {
     type Reply: Encode<()> + for<'b> Decode<'b, ()>;
 
     /// Changes the state.
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Self::Reply, Failure>;
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Self::Reply, Failure>;
 
     /// The minimum group level: that of the command, or of the newest field that it uses.
     fn level(&self) -> Level {
@@ -137,9 +137,9 @@ macro_rules! commands {
             }
 
             /// Applies the command and returns the encoded answer.
-            pub(crate) fn apply(&self, work: &mut Work<'_, '_>) -> Result<Vec<u8>, Failure> {
+            pub(crate) fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Vec<u8>, Failure> {
                 match self {
-                    $(Self::$name(command) => command.apply(work).map(|reply| codec::seal(&Answer::Done(reply))),)*
+                    $(Self::$name(command) => command.apply(work).map(|reply| codec::encode(&Answer::Done(reply))),)*
                 }
             }
         }
@@ -162,7 +162,7 @@ impl AnyCommand {
 
     /// Whether it adds messages, bodies or mailboxes. A group without free space rejects such commands (DESIGN D12). It accepts
     /// flag changes and moves, because most mail clients delete that way.
-    pub(crate) fn grows(&self) -> bool {
+    pub(crate) fn uses_more_space(&self) -> bool {
         match self {
             Self::Deliver(_)
             | Self::AppendMessages(_)
@@ -187,13 +187,13 @@ impl AnyCommand {
             | Self::Expunge(_)
             | Self::Pop3Quit(_)
             | Self::DeleteMailbox(_)
-            | Self::ExpungeKeeping(_)
-            | Self::Pop3QuitKeeping(_)
-            | Self::DeleteMailboxKeeping(_)
+            | Self::ExpungeRetaining(_)
+            | Self::Pop3QuitRetaining(_)
+            | Self::DeleteMailboxRetaining(_)
             // It adds no body, and cannot wait: full shelves purge deleted mail.
             | Self::Undelete(_)
             | Self::ForgetDeleted(_)
-            | Self::DropDeleted(_)
+            | Self::PurgeDeleted(_)
             | Self::RenameMailbox(_)
             | Self::AdvanceRecent(_)
             | Self::LockMaildrop(_)
@@ -203,15 +203,15 @@ impl AnyCommand {
             | Self::CloseDeliveries(_)
             | Self::RetryQueued(_)
             | Self::CompleteQueued(_)
-            | Self::GoOn(_)
+            | Self::ResumeAfterRecovery(_)
             | Self::Reopen(_)
-            | Self::ChooseUse(_)
+            | Self::AssignSpecialUse(_)
             | Self::ClaimOutbound(_)
             | Self::RenewClaims(_)
-            | Self::GiveClaimsBack(_)
+            | Self::ReleaseClaims(_)
             | Self::SettleOutbound(_)
             | Self::ChangeOutbound(_)
-            | Self::KeepUndeliverable(_)
+            | Self::RetainUndeliverable(_)
             | Self::RemoveUndeliverable(_)
             | Self::EraseAccount(_) => false,
         }
@@ -242,29 +242,29 @@ commands! {
     20 Enqueue
     21 RetryQueued
     22 CompleteQueued
-    23 GoOn
+    23 ResumeAfterRecovery
     24 EraseAccount
     25 CopyStep
-    26 ChooseUse
+    26 AssignSpecialUse
     27 CreateWithUses
     28 AppendToSelected
     29 EnqueueOutbound
     30 ClaimOutbound
     31 RenewClaims
-    32 GiveClaimsBack
+    32 ReleaseClaims
     33 SettleOutbound
     34 ChangeOutbound
     40 StoreUnchanged
     41 SetMetadata
-    50 ExpungeKeeping
-    51 Pop3QuitKeeping
-    52 DeleteMailboxKeeping
+    50 ExpungeRetaining
+    51 Pop3QuitRetaining
+    52 DeleteMailboxRetaining
     53 Undelete
     54 ForgetDeleted
-    55 DropDeleted
+    55 PurgeDeleted
     60 RestoreMailbox
     61 RestoreMessages
     70 Reopen
-    80 KeepUndeliverable
+    80 RetainUndeliverable
     81 RemoveUndeliverable
 }

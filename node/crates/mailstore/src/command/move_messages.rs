@@ -6,9 +6,9 @@ use minicbor::{Decode, Encode};
 
 use crate::command::{Copied, GroupCommand};
 use crate::limits::MESSAGES_PER_COMMAND;
-use crate::record::Leaving;
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, hot_rows};
+use crate::record::ExpungeReason;
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, hot_rows};
 use crate::uid_set::UidSet;
 
 /// Moves messages atomically.
@@ -31,15 +31,15 @@ pub struct MoveMessages {
 impl GroupCommand for MoveMessages {
     type Reply = Copied;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Copied, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Copied, Failure> {
         let found = hot_rows(work, self.account, self.from, &self.uids, MESSAGES_PER_COMMAND)?;
-        let mut account = AccountWork::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
         account.selectable(self.from)?;
         if self.from != self.to {
             account.check_move(self.to, found.len() as u64)?;
         }
         let moved = super::copy::copy_all(&mut account, self.from, &found, self.to)?;
-        account.expunge(self.from, &found, Leaving::Moved)?;
+        account.expunge(self.from, &found, ExpungeReason::Moved)?;
         if moved.target.is_some() {
             account.finish();
         }

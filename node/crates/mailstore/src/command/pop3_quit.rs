@@ -4,12 +4,12 @@
 use mail_model::{AccountId, MailboxId, UidValidity};
 use minicbor::{Decode, Encode};
 
-use crate::command::{Deleting, GroupCommand};
+use crate::command::{DeleteCommand, GroupCommand};
 use crate::id::LockId;
 use crate::limits::MESSAGES_PER_COPY;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, DeletedMailFate, hot_rows};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, DeletedMailFate, hot_rows};
 use crate::uid_set::UidSet;
 
 /// Deletes the marked messages and replies with their count. A message that another session has expunged is not counted and is no
@@ -36,16 +36,16 @@ pub struct Pop3Quit {
 impl GroupCommand for Pop3Quit {
     type Reply = u32;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<u32, Failure> {
-        self.delete(work, DeletedMailFate::Gone)
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<u32, Failure> {
+        self.delete(work, DeletedMailFate::Discarded)
     }
 }
 
-impl Deleting for Pop3Quit {
-    fn delete(&self, work: &mut Work<'_, '_>, fate: DeletedMailFate) -> Result<u32, Failure> {
+impl DeleteCommand for Pop3Quit {
+    fn delete(&self, work: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<u32, Failure> {
         let found = hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COPY)?;
         super::maildrop_lock::unlock(work, self.account, self.holder)?;
-        let mut account = AccountWork::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
         if account.selectable(self.mailbox)?.uid_validity != self.uid_validity {
             return Err(Rejection::UidValidityChanged.into());
         }

@@ -13,8 +13,8 @@ use crate::limits::{
 };
 use crate::record::{QueuedRow, RequestedDsn};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work};
-use crate::state::{BodySource, StoredBody, adopt, reference, release};
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::{BodySource, StoredBody, adopt_body, reference, release};
 
 /// Queues a message for recipients whose groups are unreachable, or who are over quota.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -63,10 +63,10 @@ pub struct EnqueueFor {
     /// The account is over quota. It gets the message once it has free quota.
     #[n(5)]
     #[cbor(default)]
-    pub heeds_quota: bool,
+    pub enforces_quota: bool,
     /// The DSNs that the sender requested.
     #[n(6)]
-    pub asked: Option<RequestedDsn>,
+    pub requested_dsn: Option<RequestedDsn>,
     /// From level 8: it goes to Junk.
     #[cbor(n(7), skip_if = "std::ops::Not::not")]
     pub is_junk: bool,
@@ -79,13 +79,15 @@ impl GroupCommand for Enqueue {
     fn level(&self) -> Level {
         let level = |to: &EnqueueFor| match to {
             EnqueueFor { is_junk: true, .. } => Level::SCREENING,
-            EnqueueFor { asked: Some(_), .. } => Level::MAIL_OUT,
+            EnqueueFor {
+                requested_dsn: Some(_), ..
+            } => Level::MAIL_OUT,
             _ => Level::FIRST,
         };
         self.recipients.iter().map(level).max().unwrap_or(Level::FIRST)
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Option<LogIndex>, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Option<LogIndex>, Failure> {
         self.check()?;
         let mut new = Vec::with_capacity(self.recipients.len());
         for to in &self.recipients {
@@ -96,7 +98,7 @@ impl GroupCommand for Enqueue {
         if new.is_empty() {
             return Ok(None);
         }
-        let body = adopt(work, &self.source)?;
+        let body = adopt_body(work, &self.source)?;
         for to in new {
             self.put(work, to, body)?;
         }
@@ -107,7 +109,7 @@ impl GroupCommand for Enqueue {
 impl Enqueue {
     fn check(&self) -> Result<(), Rejection> {
         let is_path = |path: &str| path.len() <= PATH_BYTES_MAX;
-        let asked = self.recipients.iter().flat_map(|to| &to.asked);
+        let asked = self.recipients.iter().flat_map(|to| &to.requested_dsn);
         let mut parameters = asked.flat_map(|asked| asked.message.envelope_id.iter().chain(&asked.recipient.original));
         let paths_fit = is_path(&self.sender)
             && parameters.all(|text| is_path(text))
@@ -122,7 +124,7 @@ impl Enqueue {
         Ok(())
     }
 
-    fn put(&self, work: &mut Work<'_, '_>, to: &EnqueueFor, body: StoredBody) -> Result<(), Failure> {
+    fn put(&self, work: &mut WriteBuffer<'_, '_>, to: &EnqueueFor, body: StoredBody) -> Result<(), Failure> {
         let next_ms = work.now_ms().saturating_add(QUEUE_RETRY_MS_MIN);
         let row = QueuedRow {
             account: to.account,
@@ -136,10 +138,10 @@ impl Enqueue {
             queued_ms: work.now_ms(),
             attempts: 0,
             next_ms,
-            heard_ms: None,
+            acknowledged_ms: None,
             received_ms: self.received_ms,
-            heeds_quota: to.heeds_quota,
-            asked: to.asked.clone(),
+            enforces_quota: to.enforces_quota,
+            requested_dsn: to.requested_dsn.clone(),
             is_junk: to.is_junk,
             is_restored: false,
         };
@@ -152,7 +154,7 @@ impl Enqueue {
 
 /// Identifies one queued delivery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
-pub struct QueueName {
+pub struct QueueEntryId {
     /// The key for duplicate detection.
     #[n(0)]
     pub key: DeliveryKey,
@@ -174,7 +176,7 @@ pub struct RetryQueued {
 pub struct Retry {
     /// The queued delivery.
     #[n(0)]
-    pub name: QueueName,
+    pub name: QueueEntryId,
     /// The number of attempts before this one.
     #[n(1)]
     pub attempts: u32,
@@ -186,7 +188,7 @@ pub struct Retry {
 impl GroupCommand for RetryQueued {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         if self.retries.len() > QUEUED_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
@@ -199,7 +201,7 @@ impl GroupCommand for RetryQueued {
             work.delete(key::queue_due(row.next_ms, name.key, name.delivery));
             row.attempts = row.attempts.saturating_add(1);
             row.group = *group;
-            row.next_ms = work.now_ms().saturating_add(pause_ms(row.attempts));
+            row.next_ms = work.now_ms().saturating_add(retry_delay_ms(row.attempts));
             work.put_bytes(key::queue_due(row.next_ms, name.key, name.delivery), Vec::new());
             work.put(key, &row);
         }
@@ -208,7 +210,7 @@ impl GroupCommand for RetryQueued {
 }
 
 /// The retry delay after this many attempts, in milliseconds.
-fn pause_ms(attempts: u32) -> u64 {
+fn retry_delay_ms(attempts: u32) -> u64 {
     let doubled = QUEUE_RETRY_MS_MIN.checked_mul(1_u64.checked_shl(attempts).unwrap_or(u64::MAX));
     doubled.unwrap_or(u64::MAX).min(QUEUE_RETRY_MS_MAX)
 }
@@ -218,13 +220,13 @@ fn pause_ms(attempts: u32) -> u64 {
 pub struct CompleteQueued {
     /// At most [`QUEUED_PER_COMMAND`]. Rows that are already gone are skipped.
     #[n(0)]
-    pub done: Vec<QueueName>,
+    pub done: Vec<QueueEntryId>,
 }
 
 impl GroupCommand for CompleteQueued {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         if self.done.len() > QUEUED_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
@@ -246,8 +248,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pauses_double_up_to_their_bound() {
-        assert_eq!([0, 1, 2, 3].map(pause_ms), [5_000, 10_000, 20_000, 40_000]);
-        assert_eq!([6, 63, 64, u32::MAX].map(pause_ms), [QUEUE_RETRY_MS_MAX; 4]);
+    fn retry_delay_doubles_up_to_the_maximum() {
+        assert_eq!([0, 1, 2, 3].map(retry_delay_ms), [5_000, 10_000, 20_000, 40_000]);
+        assert_eq!([6, 63, 64, u32::MAX].map(retry_delay_ms), [QUEUE_RETRY_MS_MAX; 4]);
     }
 }

@@ -8,13 +8,13 @@ use minicbor::{Decode, Encode};
 use replication::KeyRange;
 
 use crate::command::GroupCommand;
-use crate::command::create_mailbox::{check_name, make_parents};
+use crate::command::create_mailbox::{check_name, create_parents};
 use crate::key;
 use crate::limits::{MESSAGES_PER_COPY, SUBSCRIPTIONS_MAX};
-use crate::record::Leaving;
+use crate::record::ExpungeReason;
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work, missing};
-use crate::state::{AccountWork, INBOX, all_mailboxes, child, find, full_names, hot_rows, recount_restored};
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::{AccountTxn, INBOX, all_mailboxes, child, find, full_names, hot_rows, recount_restored};
 use crate::uid_set::UidSet;
 
 /// Renames a mailbox and its descendants.
@@ -34,7 +34,7 @@ pub struct RenameMailbox {
 impl GroupCommand for RenameMailbox {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         check_name(&self.to)?;
         let id = find(work, self.account, &self.from)?;
         match find(work, self.account, &self.to) {
@@ -49,8 +49,8 @@ impl GroupCommand for RenameMailbox {
             return Err(Rejection::BelowItself.into());
         }
         self.check_names_below(work)?;
-        let mut account = AccountWork::begin(work, self.account)?;
-        let parent = make_parents(&mut account, &self.to)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
+        let parent = create_parents(&mut account, &self.to)?;
         let (modseq, was_restored) = (account.modseq, account.is_restored(id)?);
         let leaf = self.to.leaf().to_owned();
         let row = account.touch(id)?;
@@ -74,7 +74,7 @@ impl GroupCommand for RenameMailbox {
 
 impl RenameMailbox {
     /// Checks that the new names of all descendants are valid.
-    fn check_names_below(&self, work: &Work<'_, '_>) -> Result<(), Failure> {
+    fn check_names_below(&self, work: &WriteBuffer<'_, '_>) -> Result<(), Failure> {
         for name in full_names(&all_mailboxes(work, self.account)?).values() {
             let below = name
                 .strip_prefix(self.from.as_str())
@@ -87,18 +87,18 @@ impl RenameMailbox {
         Ok(())
     }
 
-    fn move_inbox(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn move_inbox(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         let all = UidSet::of_ranges([(mail_model::Uid::MIN, mail_model::Uid::MAX)]);
         let found = hot_rows(work, self.account, INBOX, &all, MESSAGES_PER_COPY)?;
-        let mut account = AccountWork::begin(work, self.account)?;
-        let parent = make_parents(&mut account, &self.to)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
+        let parent = create_parents(&mut account, &self.to)?;
         let to = match child(account.work, self.account, parent, self.to.leaf())? {
             // The parents that were just created do not include the name itself.
             Some(_) => return Err(Rejection::MailboxExists.into()),
             None => account.create(parent, self.to.leaf(), None)?,
         };
         super::copy::copy_all(&mut account, INBOX, &found, to)?;
-        account.expunge(INBOX, &found, Leaving::Moved)?;
+        account.expunge(INBOX, &found, ExpungeReason::Moved)?;
         account.copy_entries(INBOX, to)?;
         if account.work.level() >= Level::ACCOUNT_RULES
             && account.is_subscribed(self.from.as_str())?
@@ -112,7 +112,7 @@ impl RenameMailbox {
     }
 
     /// Renames the subscriptions. Otherwise mail clients that show only subscribed mailboxes would hide the renamed ones.
-    fn move_subscriptions(&self, account: &mut AccountWork<'_, '_, '_>) -> Result<(), Failure> {
+    fn move_subscriptions(&self, account: &mut AccountTxn<'_, '_, '_>) -> Result<(), Failure> {
         let prefix = key::subscription(self.account, self.from.as_str());
         for (key, _) in account.work.rows(&KeyRange::prefix(&prefix), SUBSCRIPTIONS_MAX)? {
             let rest = std::str::from_utf8(&key[prefix.len()..]).map_err(|_| missing("name of a subscription"))?;

@@ -7,11 +7,11 @@ use bytes::Bytes;
 use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
 
-use super::go_on::{Skip, skip_numbers};
+use super::resume_after_recovery::{SkipVisibility, advance_counters};
 use crate::command::{Answer, AnyCommand, EnsureAccount, GroupCommand};
 use crate::record::{Hold, OutboundRow, QueuedRow};
-use crate::rows::{Failure, Rows, Work, missing};
-use crate::state::OutboundWork;
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::OutboundTxn;
 use crate::{codec, key};
 
 /// Prepares a group for service after a restore from backup.
@@ -30,7 +30,7 @@ pub struct Reopen {
 pub struct Reopened {
     /// Accounts that the group lacked and has now created, without mail.
     #[n(0)]
-    pub made: Vec<AccountId>,
+    pub created: Vec<AccountId>,
     /// Accounts that the group has permanently erased.
     #[n(1)]
     pub erased: Vec<AccountId>,
@@ -40,7 +40,7 @@ impl Reopen {
     /// Encodes the command as a log payload.
     #[must_use]
     pub fn into_payload(self) -> Bytes {
-        codec::seal(&AnyCommand::from(self)).into()
+        codec::encode(&AnyCommand::from(self)).into()
     }
 }
 
@@ -48,7 +48,7 @@ impl Reopened {
     /// Decodes the reply to [`Reopen`]; `None` if the command did not succeed.
     #[must_use]
     pub fn from_reply(reply: &[u8]) -> Option<Self> {
-        match codec::open("reply", reply).ok()? {
+        match codec::decode("reply", reply).ok()? {
             Answer::Done(reopened) => Some(reopened),
             Answer::Rejected(_) => None,
         }
@@ -62,26 +62,26 @@ impl GroupCommand for Reopen {
         Level::BACKUP
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Reopened, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Reopened, Failure> {
         let mut reopened = Reopened::default();
         for ensure in &self.accounts {
             match ensure.apply(work) {
-                Ok(is_new) => reopened.made.extend(is_new.then_some(ensure.account)),
+                Ok(is_new) => reopened.created.extend(is_new.then_some(ensure.account)),
                 Err(Failure::Rejected(_)) => reopened.erased.push(ensure.account),
                 Err(failure) => return Err(failure),
             }
         }
-        skip_numbers(work, self.skipped, Skip::WithNextMessage)?;
+        advance_counters(work, self.skipped, SkipVisibility::WithNextMessage)?;
         for (name, bytes) in work.rows(&key::all_queued(), usize::MAX)? {
-            let mut row: QueuedRow = codec::open("queued row", &bytes)?;
+            let mut row: QueuedRow = codec::decode("queued row", &bytes)?;
             // Time spent in the backup does not count toward the queue lifetime.
             (row.is_restored, row.queued_ms) = (true, work.now_ms());
             work.put(name, &row);
         }
         let rows = work.rows(&key::outbound_rows_from(0), usize::MAX)?;
-        let mut queue = OutboundWork::begin(work)?;
+        let mut queue = OutboundTxn::begin(work)?;
         for (row, _) in rows {
-            let name = key::outbound_name_of(&row).ok_or_else(|| missing("name of an outbound row"))?;
+            let name = key::outbound_id_of(&row).ok_or_else(|| missing("name of an outbound row"))?;
             queue.change(name, hold)?;
         }
         queue.finish()?;
@@ -92,7 +92,7 @@ impl GroupCommand for Reopen {
 fn hold(row: &mut OutboundRow) {
     (row.claim, row.node) = (None, None);
     // Keep a rate limit hold, so that spam is not released with the rest. But only `Hold::Restored` stops a pending DSN.
-    if row.hold.is_none() || row.owes_notice() {
+    if row.hold.is_none() || row.has_pending_dsn() {
         row.hold = Some(Hold::Restored);
     }
 }

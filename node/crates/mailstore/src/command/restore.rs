@@ -8,17 +8,17 @@ use minicbor::{Decode, Encode};
 
 use crate::codec;
 use crate::command::GroupCommand;
-use crate::command::create_mailbox::{check_name, find_or_make};
+use crate::command::create_mailbox::{check_name, find_or_create};
 use crate::command::delete_mailbox::delete_mailbox;
 use crate::id::{RestoreStep, Snapshot};
 use crate::key;
 use crate::limits::{MESSAGES_PER_APPEND, SUBSCRIPTIONS_MAX};
 use crate::record::{Amount, Due, Restored};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work, missing};
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::{
-    AccountWork, BodySource, DeletedMailFate, NewInstance, TOP, adopt, all_mailboxes, check_counts, child, due_row,
-    may_leave_rows,
+    AccountTxn, BodySource, DeletedMailFate, NewMailboxMessage, TOP, adopt_body, all_mailboxes, check_counts, child,
+    due_row, is_within_unswept_limit,
 };
 
 /// Finds or creates the target mailbox of a restore. Replies with its id.
@@ -35,22 +35,22 @@ pub struct RestoreMailbox {
     pub subscribes: bool,
     /// If set, the top level of the name is marked as a restored mailbox.
     #[n(3)]
-    pub beside: Option<Beside>,
+    pub beside: Option<RestoredFolderOptions>,
 }
 
 /// Settings of a restored top-level mailbox. A second restore of the same snapshot can only extend its lifetime and make it
 /// visible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct Beside {
+pub struct RestoredFolderOptions {
     /// The restored snapshot.
     #[n(0)]
-    pub of: Snapshot,
+    pub snapshot: Snapshot,
     /// Its lifetime in milliseconds of log time.
     #[n(1)]
-    pub kept_ms: u64,
+    pub lifetime_ms: u64,
     /// Whether wildcards match it. If so, it is also subscribed.
     #[n(2)]
-    pub is_shown: bool,
+    pub is_visible: bool,
 }
 
 /// Adds messages with their original ids. Ignores the quota: the front node asks the administrator first.
@@ -106,36 +106,39 @@ impl GroupCommand for RestoreMailbox {
         Level::BACKUP
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<MailboxId, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<MailboxId, Failure> {
         check_name(&self.name)?;
-        let mut account = AccountWork::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
         if let Some(beside) = self.beside {
             account.is_restoring = true;
             self.mark_top(&mut account, beside)?;
         }
-        let id = find_or_make(&mut account, &self.name, self.subscribes)?;
+        let id = find_or_create(&mut account, &self.name, self.subscribes)?;
         account.finish();
         Ok(id)
     }
 }
 
 impl RestoreMailbox {
-    fn mark_top(&self, account: &mut AccountWork<'_, '_, '_>, beside: Beside) -> Result<(), Failure> {
+    fn mark_top(&self, account: &mut AccountTxn<'_, '_, '_>, beside: RestoredFolderOptions) -> Result<(), Failure> {
         let leaf = self.name.leaves().next().filter(|_| self.name.parent().is_some());
         let leaf = leaf.ok_or(Rejection::Malformed)?;
         let mut restored = Restored {
-            of: beside.of,
-            expires_ms: account.work.now_ms().saturating_add(beside.kept_ms),
-            is_shown: beside.is_shown,
+            snapshot: beside.snapshot,
+            expires_ms: account.work.now_ms().saturating_add(beside.lifetime_ms),
+            is_visible: beside.is_visible,
         };
         let top = match child(account.work, self.account, TOP, leaf)? {
             None => account.create(TOP, leaf, None)?,
             Some(top) => {
-                let before = account.mailbox(top)?.restored.filter(|before| before.of == beside.of);
+                let before = account
+                    .mailbox(top)?
+                    .restored
+                    .filter(|before| before.snapshot == beside.snapshot);
                 let before = before.ok_or(Rejection::MailboxExists)?;
                 account.work.delete(due(self.account, before.expires_ms, top));
                 restored.expires_ms = restored.expires_ms.max(before.expires_ms);
-                restored.is_shown |= before.is_shown;
+                restored.is_visible |= before.is_visible;
                 top
             }
         };
@@ -146,9 +149,9 @@ impl RestoreMailbox {
         account
             .work
             .put_bytes(due(self.account, restored.expires_ms, top), Vec::new());
-        if beside.is_shown {
+        if beside.is_visible {
             for name in std::iter::successors(Some(self.name.clone()), MailboxName::parent) {
-                account.subscribe_if_it_can(name.as_str())?;
+                account.try_subscribe(name.as_str())?;
             }
         }
         Ok(())
@@ -166,11 +169,11 @@ impl GroupCommand for RestoreMessages {
         Level::BACKUP
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         if self.messages.len() > MESSAGES_PER_APPEND {
             return Err(Rejection::Limit(LimitKind::Messages).into());
         }
-        let mut account = AccountWork::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
         let restores = account.row.restores.get_or_insert_default();
         match restores.last_step.replace(self.step) {
             Some(last) if last == self.step => return Ok(()),
@@ -179,9 +182,9 @@ impl GroupCommand for RestoreMessages {
         }
         account.is_restoring = true;
         account.selectable(self.mailbox)?;
-        let before = account.row.held();
+        let before = account.row.usage();
         for item in &self.messages {
-            let new = NewInstance {
+            let new = NewMailboxMessage {
                 flags: item.flags.system,
                 keywords: account.bits_in(self.mailbox, &item.flags.keywords)?,
                 date: item.date,
@@ -191,11 +194,11 @@ impl GroupCommand for RestoreMessages {
                 // No UIDL is used twice (DESIGN M9).
                 pop3: None,
                 downgraded_size: item.downgraded_size,
-                body: adopt(account.work, &item.source)?,
+                body: adopt_body(account.work, &item.source)?,
             };
             account.add(self.mailbox, new)?;
         }
-        let added = account.row.held().minus(before);
+        let added = account.row.usage().minus(before);
         account.count_restored(self.mailbox, |sum: Amount| sum.plus(added))?;
         let in_mailbox = account.mailbox(self.mailbox)?.messages.into();
         check_counts(account.work.level(), account.row.messages, in_mailbox)?;
@@ -206,30 +209,30 @@ impl GroupCommand for RestoreMessages {
 
 /// Deletes one mailbox under an expired restored top-level mailbox, and leaves the others to the next sweep. Must never return a
 /// rejection, which would block all sweeps of the group.
-pub(super) fn expire(work: &mut Work<'_, '_>, account: AccountId, top: MailboxId) -> Result<(), Failure> {
+pub(super) fn expire(work: &mut WriteBuffer<'_, '_>, account: AccountId, top: MailboxId) -> Result<(), Failure> {
     // An account that is being erased has no row.
     let Some(row) = work.row("account row", &key::account(account))? else {
         return Ok(());
     };
     let all = all_mailboxes(work, account)?;
-    let is_over = |restored: Restored| restored.expires_ms <= work.now_ms();
-    let Some(top_row) = all.get(&top).filter(|row| row.restored.is_some_and(is_over)) else {
+    let is_expired = |restored: Restored| restored.expires_ms <= work.now_ms();
+    let Some(top_row) = all.get(&top).filter(|row| row.restored.is_some_and(is_expired)) else {
         return Ok(());
     };
     // The rows of deleted mailboxes are swept first: they are due earlier, or sort before this key.
     work.put_bytes(due(account, work.now_ms(), top), Vec::new());
-    if !may_leave_rows(work, account)? {
+    if !is_within_unswept_limit(work, account)? {
         return Ok(());
     }
-    unsubscribe_all(AccountWork::with_row(work, account, row), &top_row.leaf)?;
+    unsubscribe_all(AccountTxn::with_row(work, account, row), &top_row.leaf)?;
     let mut lowest = top;
     while let Some((_, below)) = work.rows(&key::children(account, lowest), 1)?.pop() {
-        lowest = codec::open("name row", &below)?;
+        lowest = codec::decode("name row", &below)?;
     }
-    delete_mailbox(work, account, lowest, DeletedMailFate::Gone)
+    delete_mailbox(work, account, lowest, DeletedMailFate::Discarded)
 }
 
-fn unsubscribe_all(mut account: AccountWork<'_, '_, '_>, top: &str) -> Result<(), Failure> {
+fn unsubscribe_all(mut account: AccountTxn<'_, '_, '_>, top: &str) -> Result<(), Failure> {
     let range = replication::KeyRange::prefix(&key::subscription(account.account, top));
     for (key, _) in account.work.rows(&range, SUBSCRIPTIONS_MAX)? {
         let name = std::str::from_utf8(key::after_account(&key)).map_err(|_| missing("name of a subscription"))?;

@@ -6,13 +6,13 @@ use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
 use mail_model::{AccountId, EntryName, Level, MailboxName, SpecialUse};
 use minicbor::{Decode, Encode};
 
-use super::choose_use::{OtherUses, choose};
+use super::special_use::{OtherUses, assign_uses};
 use crate::command::GroupCommand;
 use crate::key;
 use crate::record::EntryValue;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
-use crate::state::{AccountWork, TOP, find, metadata_row};
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::{AccountTxn, TOP, find, metadata_row};
 
 /// Sets or removes metadata entries atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -38,9 +38,9 @@ impl GroupCommand for SetMetadata {
         Level::METADATA
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         self.check()?;
-        let mut account = AccountWork::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
         let mailbox = match &self.mailbox {
             Some(name) => find(account.work, self.account, name)?,
             None => TOP,
@@ -54,7 +54,7 @@ impl GroupCommand for SetMetadata {
         }
         metadata_row(account.work, self.account)?.check()?;
         if let Some(uses) = &self.uses {
-            choose(&mut account, uses, Some(mailbox), OtherUses::End)?;
+            assign_uses(&mut account, uses, Some(mailbox), OtherUses::Clear)?;
         }
         account.metadata = Some(mailbox);
         account.finish();

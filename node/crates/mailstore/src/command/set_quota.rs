@@ -4,8 +4,8 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
-use crate::rows::{Failure, Work};
-use crate::state::AccountWork;
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::AccountTxn;
 
 /// Sets an account's quota.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -21,8 +21,8 @@ pub struct SetQuota {
 impl GroupCommand for SetQuota {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
-        let mut account = AccountWork::begin(work, self.account)?;
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        let mut account = AccountTxn::begin(work, self.account)?;
         account.row.quota_bytes = self.quota_bytes;
         account.finish_quietly();
         Ok(())

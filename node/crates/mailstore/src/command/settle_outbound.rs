@@ -12,10 +12,10 @@ use crate::limits::{
     DELAY_TOLD_AFTER_MS, LAST_WORDS_BYTES_MAX, NOTICE_RETRY_MS, OUTBOUND_RETRY_MS_MAX, OUTBOUND_RETRY_MS_MIN,
     OUTBOUND_ROWS_PER_COMMAND,
 };
-use crate::record::{LocalCopy, OutboundName, OutboundRow, Progress, Purpose, RemoteOutcome};
+use crate::record::{ClaimPurpose, LocalCopy, OutboundRow, OutboundRowId, Progress, RemoteOutcome};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
-use crate::state::OutboundWork;
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::OutboundTxn;
 
 /// Records delivery results for claimed outbound rows.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -30,7 +30,7 @@ pub struct SettleOutbound {
 pub struct Settlement {
     /// The row.
     #[n(0)]
-    pub name: OutboundName,
+    pub name: OutboundRowId,
     /// The entry that granted the claim.
     #[n(1)]
     pub claim: LogIndex,
@@ -39,13 +39,13 @@ pub struct Settlement {
     pub node: Option<NodeId>,
     /// The numbers of the DSNs that were queued or delivered.
     #[n(3)]
-    pub told: Vec<u32>,
+    pub completed_dsns: Vec<u32>,
     /// How the attempt ended. Empty if none was made.
     #[n(4)]
     pub results: Vec<RecipientResult>,
     /// If no attempt was made: the minimum delay until the next one, in milliseconds.
     #[n(5)]
-    pub pause_ms: u32,
+    pub retry_delay_ms: u32,
 }
 
 /// How an attempt ended for one recipient.
@@ -59,7 +59,7 @@ pub struct RecipientResult {
     pub verdict: Verdict,
     /// The reason for the outcome.
     #[n(2)]
-    pub words: RemoteOutcome,
+    pub outcome: RemoteOutcome,
 }
 
 /// The outcome of an attempt for one recipient.
@@ -70,7 +70,7 @@ pub enum Verdict {
     Sent {
         /// Whether it supports DSN, and so sends the success notification itself.
         #[n(0)]
-        far_side_notifies: bool,
+        remote_sends_dsn: bool,
     },
     /// Try again later.
     #[n(1)]
@@ -87,17 +87,20 @@ impl GroupCommand for SettleOutbound {
         Level::MAIL_OUT
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
-        let fits = |RecipientResult { words, .. }: &RecipientResult| {
-            words.text.len() <= LAST_WORDS_BYTES_MAX
-                && words.remote.as_ref().is_none_or(|name| name.len() <= DOMAIN_BYTES_MAX)
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        let fits = |RecipientResult { outcome, .. }: &RecipientResult| {
+            outcome.text.len() <= LAST_WORDS_BYTES_MAX
+                && outcome
+                    .remote
+                    .as_ref()
+                    .is_none_or(|name| name.len() <= DOMAIN_BYTES_MAX)
         };
         let mut results = self.settlements.iter().flat_map(|settlement| &settlement.results);
         if self.settlements.len() > OUTBOUND_ROWS_PER_COMMAND || !results.all(fits) {
             return Err(Rejection::Malformed.into());
         }
         let now_ms = work.now_ms();
-        let mut queue = OutboundWork::begin(work)?;
+        let mut queue = OutboundTxn::begin(work)?;
         for settlement in &self.settlements {
             queue.change(settlement.name, |row| settlement.settle(row, now_ms))?;
         }
@@ -108,57 +111,62 @@ impl GroupCommand for SettleOutbound {
 impl Settlement {
     fn settle(&self, row: &mut OutboundRow, now_ms: u64) {
         for to in &mut row.recipients {
-            to.owed = to.owed.filter(|number| !self.told.contains(number));
+            to.pending_dsn = to.pending_dsn.filter(|number| !self.completed_dsns.contains(number));
         }
         let Some(claim) = row.claim.take_if(|claim| claim.entry == self.claim) else {
             let is_sent = |result: &&RecipientResult| matches!(result.verdict, Verdict::Sent { .. });
-            return record(row, self.results.iter().filter(is_sent), false, now_ms);
+            return record_results(row, self.results.iter().filter(is_sent), false, now_ms);
         };
         row.node = self.node;
-        if row.owes_notice() {
-            row.notice_ms = now_ms.saturating_add(NOTICE_RETRY_MS);
+        if row.has_pending_dsn() {
+            row.dsn_due_ms = now_ms.saturating_add(NOTICE_RETRY_MS);
         }
         if self.results.is_empty() {
-            row.attempt_ms = row.attempt_ms.max(now_ms.saturating_add(self.pause_ms.into()));
+            row.attempt_ms = row.attempt_ms.max(now_ms.saturating_add(self.retry_delay_ms.into()));
             return;
         }
-        let is_last = claim.purpose == Purpose::LastAttempt && row.hold.is_none();
-        record(row, self.results.iter(), is_last, now_ms);
-        row.attempt_ms = now_ms.saturating_add(pause_ms(row.attempts));
+        let is_last = claim.purpose == ClaimPurpose::LastAttempt && row.hold.is_none();
+        record_results(row, self.results.iter(), is_last, now_ms);
+        row.attempt_ms = now_ms.saturating_add(retry_delay_ms(row.attempts));
         row.attempts = row.attempts.saturating_add(1);
     }
 }
 
 /// Updates the recipients' progress. One new DSN covers all recipients for whom the sender requested one.
-fn record<'r>(row: &mut OutboundRow, results: impl Iterator<Item = &'r RecipientResult>, is_last: bool, now_ms: u64) {
-    let (age_ms, notice) = (now_ms.saturating_sub(row.since_ms), row.notices);
+fn record_results<'r>(
+    row: &mut OutboundRow,
+    results: impl Iterator<Item = &'r RecipientResult>,
+    is_last: bool,
+    now_ms: u64,
+) {
+    let (age_ms, dsn_number) = (now_ms.saturating_sub(row.since_ms), row.dsn_count);
     for result in results {
         let to = row.recipients.get_mut(usize::from(result.recipient));
-        let Some(to) = to.filter(|to| to.progress.waits()) else {
+        let Some(to) = to.filter(|to| to.progress.is_pending()) else {
             continue;
         };
-        let wanted = to.dsn.wanted();
+        let wanted = to.dsn.effective_notify();
         // The row must stay until a node has saved the message as undeliverable, even if the sender wants no bounce.
         let owes_failure = wanted.failure || to.copy() == Some(LocalCopy::Missing);
-        let (progress, is_told) = match result.verdict {
-            Verdict::Sent { far_side_notifies } => (Progress::Sent, wanted.success && !far_side_notifies),
+        let (progress, needs_dsn) = match result.verdict {
+            Verdict::Sent { remote_sends_dsn } => (Progress::Sent, wanted.success && !remote_sends_dsn),
             Verdict::Failed => (Progress::Refused, owes_failure),
             Verdict::Deferred if is_last => (Progress::Expired, owes_failure),
             Verdict::Deferred if age_ms >= DELAY_TOLD_AFTER_MS => (Progress::Delayed, wanted.delay),
             Verdict::Deferred => (to.progress, false),
         };
-        to.last = Some(result.words.clone());
+        to.last_outcome = Some(result.outcome.clone());
         if progress != to.progress {
-            (to.progress, to.owed) = (progress, is_told.then_some(notice));
-            if is_told {
-                (row.notices, row.notice_ms) = (notice.saturating_add(1), now_ms);
+            (to.progress, to.pending_dsn) = (progress, needs_dsn.then_some(dsn_number));
+            if needs_dsn {
+                (row.dsn_count, row.dsn_due_ms) = (dsn_number.saturating_add(1), now_ms);
             }
         }
     }
 }
 
 /// The retry delay in milliseconds. `attempts` excludes the attempt that just failed.
-fn pause_ms(attempts: u32) -> u64 {
+fn retry_delay_ms(attempts: u32) -> u64 {
     let doubled = OUTBOUND_RETRY_MS_MIN.saturating_mul(2_u64.saturating_pow(attempts));
     doubled.min(OUTBOUND_RETRY_MS_MAX)
 }

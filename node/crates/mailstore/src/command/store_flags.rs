@@ -7,8 +7,8 @@ use crate::command::GroupCommand;
 use crate::limits::{KEYWORDS_PER_MESSAGE, MESSAGES_PER_COMMAND};
 use crate::record::{HotRow, KeywordBits};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, hot_rows, keyword_bits, known_bits};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, hot_rows, keyword_bits, registered_bits};
 use crate::uid_set::UidSet;
 
 /// What to do with the flags named.
@@ -60,7 +60,7 @@ pub struct Stored {
 impl GroupCommand for StoreFlags {
     type Reply = Stored;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Stored, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Stored, Failure> {
         let found = self.find(work)?;
         self.apply_to(work, &found)
     }
@@ -68,22 +68,22 @@ impl GroupCommand for StoreFlags {
 
 impl StoreFlags {
     /// Returns those of the requested messages that exist.
-    pub(super) fn find(&self, work: &Work<'_, '_>) -> Result<Vec<(Uid, HotRow)>, Failure> {
+    pub(super) fn find(&self, work: &WriteBuffer<'_, '_>) -> Result<Vec<(Uid, HotRow)>, Failure> {
         hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)
     }
 
-    pub(super) fn apply_to(&self, work: &mut Work<'_, '_>, found: &[(Uid, HotRow)]) -> Result<Stored, Failure> {
-        let mut account = AccountWork::begin(work, self.account)?;
+    pub(super) fn apply_to(&self, work: &mut WriteBuffer<'_, '_>, found: &[(Uid, HotRow)]) -> Result<Stored, Failure> {
+        let mut account = AccountTxn::begin(work, self.account)?;
         account.selectable(self.mailbox)?;
         let keywords = &self.flags.keywords;
         let named = match self.mode {
-            StoreMode::Remove => known_bits(account.work, self.account, self.mailbox, keywords)?,
+            StoreMode::Remove => registered_bits(account.work, self.account, self.mailbox, keywords)?,
             _ if found.is_empty() => KeywordBits::default(),
             _ => keyword_bits(account.work, self.account, self.mailbox, keywords)?,
         };
         let mut changed = Vec::new();
         for (uid, hot) in found {
-            let (flags, keywords) = self.after(hot, &named);
+            let (flags, keywords) = self.new_flags(hot, &named);
             if keywords.len() > KEYWORDS_PER_MESSAGE {
                 return Err(Rejection::Limit(LimitKind::KeywordsOfMessage).into());
             }
@@ -101,7 +101,7 @@ impl StoreFlags {
         })
     }
 
-    fn after(&self, hot: &HotRow, named: &KeywordBits) -> (SystemFlags, KeywordBits) {
+    fn new_flags(&self, hot: &HotRow, named: &KeywordBits) -> (SystemFlags, KeywordBits) {
         let mut keywords = hot.keywords.clone();
         let system = self.flags.system;
         match self.mode {

@@ -6,7 +6,7 @@ use mail_model::{Level, ModSeq};
 use minicbor::{Decode, Encode};
 
 use crate::command::{GroupCommand, StoreFlags};
-use crate::rows::{Failure, Work};
+use crate::rows::{Failure, WriteBuffer};
 use crate::uid_set::UidSet;
 
 /// A conditional STORE.
@@ -28,7 +28,7 @@ impl GroupCommand for StoreUnchanged {
         Level::SCREENING
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<UidSet, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<UidSet, Failure> {
         let found = self.store.find(work)?.into_iter();
         let (unchanged, modified): (Vec<_>, Vec<_>) = found.partition(|(_, hot)| hot.modseq <= self.since);
         self.store.apply_to(work, &unchanged)?;

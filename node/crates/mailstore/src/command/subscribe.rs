@@ -8,8 +8,8 @@ use crate::command::GroupCommand;
 use crate::command::create_mailbox::check_name;
 use crate::limits::SUBSCRIPTIONS_MAX;
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Work};
-use crate::state::AccountWork;
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::AccountTxn;
 
 /// Subscribes or unsubscribes a name. Subscribing twice, or to a name without a mailbox, is not an error.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -28,9 +28,9 @@ pub struct SetSubscription {
 impl GroupCommand for SetSubscription {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         check_name(&self.name)?;
-        let mut account = AccountWork::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
         if account.is_subscribed(self.name.as_str())? == self.subscribed {
             return Ok(());
         }

@@ -14,10 +14,10 @@ use crate::id::UploadId;
 use crate::key;
 use crate::limits::{SWEEP_ROWS, UPLOAD_IDLE_MS};
 use crate::record::{Due, UploadRow};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{
-    AccountWork, credit_kept, discard_upload, drop_kept_body, drop_tombstone, due_row, forget_allowance, sweep_mailbox,
-    trim_deleted,
+    AccountTxn, credit_retention, discard_upload, drop_tombstone, due_row, release_retained_body, reset_allowance,
+    sweep_mailbox, trim_deleted,
 };
 
 /// Runs one batch of cleanup.
@@ -38,14 +38,14 @@ pub struct Swept {
 impl GroupCommand for Sweep {
     type Reply = Swept;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Swept, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Swept, Failure> {
         let due = work.rows(&key::due_by(work.now_ms()), SWEEP_ROWS)?;
         let mut done = 0;
         let mut more = due.len() == SWEEP_ROWS;
-        let is_bounded = work.level() >= Level::BOUNDED_REMAINS;
-        let mut made_bare = BTreeMap::new();
+        let is_bounded = work.level() >= Level::BOUNDED_DELETION_RECORDS;
+        let mut bodies_released = BTreeMap::new();
         for (key, value) in due {
-            let what: Due = codec::open("due row", key::due_of(&key))?;
+            let what: Due = codec::decode("due row", key::due_of(&key))?;
             done += 1;
             if let Due::DeletedMailbox(account, mailbox) = what {
                 // One mailbox removes up to a thousand rows, which is enough for one entry.
@@ -57,16 +57,16 @@ impl GroupCommand for Sweep {
             }
             work.delete(key);
             match what {
-                Due::KeptBody(account, mailbox, uid) => {
-                    let bytes = drop_kept_body(work, account, mailbox, uid)?;
-                    credit_kept(work, account, bytes)?;
-                    *made_bare.entry(account).or_default() += 1;
+                Due::RetainedBody(account, mailbox, uid) => {
+                    let bytes = release_retained_body(work, account, mailbox, uid)?;
+                    credit_retention(work, account, bytes)?;
+                    *bodies_released.entry(account).or_default() += 1;
                 }
                 Due::Tombstone(account, mailbox, uid) => drop_tombstone(work, account, mailbox, uid)?,
                 Due::Upload(upload) => sweep_upload(work, upload)?,
                 Due::Delivery(account, delivery) => work.delete(key::delivery(account, delivery)),
-                Due::Taken(delivery) => work.delete(key::taken(delivery)),
-                Due::Allowance(originator) => forget_allowance(work, &originator)?,
+                Due::OutboundDedup(delivery) => work.delete(key::outbound_dedup(delivery)),
+                Due::Allowance(originator) => reset_allowance(work, &originator)?,
                 Due::StoredSender(token) => work.delete(key::stored_sender(token)),
                 Due::DeletedMailbox(..) => {}
                 Due::Restored(account, top) => {
@@ -85,18 +85,18 @@ impl GroupCommand for Sweep {
             }
         }
         if is_bounded {
-            trim_tombstones(work, made_bare)?;
+            trim_tombstones(work, bodies_released)?;
         }
         Ok(Swept { done, more })
     }
 }
 
 /// Removes up to two old tombstones for each one that lost its body, so that an account also converges to a lowered limit.
-fn trim_tombstones(work: &mut Work<'_, '_>, made_bare: BTreeMap<AccountId, usize>) -> Result<(), Failure> {
-    for (account, count) in made_bare {
+fn trim_tombstones(work: &mut WriteBuffer<'_, '_>, bodies_released: BTreeMap<AccountId, usize>) -> Result<(), Failure> {
+    for (account, count) in bodies_released {
         // An account that is being erased has no row.
         if let Some(row) = work.row("account row", &key::account(account))? {
-            let mut account = AccountWork::with_row(work, account, row);
+            let mut account = AccountTxn::with_row(work, account, row);
             account.trim_tombstones(2 * count)?;
             account.finish_quietly();
         }
@@ -105,7 +105,7 @@ fn trim_tombstones(work: &mut Work<'_, '_>, made_bare: BTreeMap<AccountId, usize
 }
 
 /// Aborts an idle upload, or schedules the next check.
-fn sweep_upload(work: &mut Work<'_, '_>, upload: UploadId) -> Result<(), Failure> {
+fn sweep_upload(work: &mut WriteBuffer<'_, '_>, upload: UploadId) -> Result<(), Failure> {
     let key = key::upload(upload);
     let Some(mut row) = work.row::<UploadRow>("upload row", &key)? else {
         return Ok(());

@@ -9,12 +9,12 @@ use mail_model::{AccountId, Level, MailboxName, ModSeq};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
-use crate::command::create_mailbox::{check_name, find_or_make};
+use crate::command::create_mailbox::{check_name, find_or_create};
 use crate::limits::MESSAGES_PER_COMMAND;
-use crate::record::{Amount, DeletedName};
+use crate::record::{Amount, DeletedItemId};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, Deletion, account_row, check_counts, release};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, Deletion, account_row, check_counts, release};
 
 /// Recovers deleted messages and replies with their amount. Ignores the quota: the front node asks the administrator first.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -24,7 +24,7 @@ pub struct Undelete {
     pub account: AccountId,
     /// At most [`MESSAGES_PER_COMMAND`]. They get new UIDs in this order.
     #[n(1)]
-    pub names: Vec<DeletedName>,
+    pub names: Vec<DeletedItemId>,
     /// The target mailbox. If it is missing, it is created and subscribed, with its parents.
     #[n(2)]
     pub to: MailboxName,
@@ -38,7 +38,7 @@ pub struct ForgetDeleted {
     pub account: AccountId,
     /// At most [`MESSAGES_PER_COMMAND`]. A deleted mailbox is purged only if it has no message left.
     #[n(1)]
-    pub names: Vec<DeletedName>,
+    pub names: Vec<DeletedItemId>,
 }
 
 impl GroupCommand for Undelete {
@@ -48,15 +48,15 @@ impl GroupCommand for Undelete {
         Level::UNDELETE
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Amount, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Amount, Failure> {
         check_name(&self.to)?;
         let mut deletions = open(work, self.account, &self.names)?;
-        let mut back = Amount::default();
+        let mut recovered = Amount::default();
         if deletions.is_empty() {
-            return Ok(back);
+            return Ok(recovered);
         }
-        let mut account = AccountWork::begin(work, self.account)?;
-        let to = find_or_make(&mut account, &self.to, true)?;
+        let mut account = AccountTxn::begin(work, self.account)?;
+        let to = find_or_create(&mut account, &self.to, true)?;
         for name in &self.names {
             if let Some((deletion, uid)) = deletions.get_mut(&name.deletion).zip(name.uid)
                 && let Some((hot, cold)) = deletion.message(account.work, uid)?
@@ -64,14 +64,14 @@ impl GroupCommand for Undelete {
                 account.recover_message(to, &hot, cold, &deletion.keywords(&hot))?;
                 deletion.remove(account.work, uid, &hot);
                 release(account.work, hot.body)?;
-                back = back.plus(Amount::of(&hot));
+                recovered = recovered.plus(Amount::of(&hot));
             }
         }
         let in_mailbox = account.mailbox(to)?.messages.into();
         check_counts(account.work.level(), account.row.messages, in_mailbox)?;
         account.finish();
         deletions.into_values().try_for_each(|deletion| deletion.close(work))?;
-        Ok(back)
+        Ok(recovered)
     }
 }
 
@@ -82,25 +82,29 @@ impl GroupCommand for ForgetDeleted {
         Level::UNDELETE
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Amount, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Amount, Failure> {
         let mut deletions = open(work, self.account, &self.names)?;
-        let mut gone = Amount::default();
+        let mut purged = Amount::default();
         for name in &self.names {
             if let Some((deletion, uid)) = deletions.get_mut(&name.deletion).zip(name.uid)
                 && let Some((hot, _)) = deletion.message(work, uid)?
             {
                 deletion.remove(work, uid, &hot);
                 release(work, hot.body)?;
-                gone = gone.plus(Amount::of(&hot));
+                purged = purged.plus(Amount::of(&hot));
             }
         }
         deletions.into_values().try_for_each(|deletion| deletion.close(work))?;
-        Ok(gone)
+        Ok(purged)
     }
 }
 
 /// Opens those of the named deletions that are still retained.
-fn open(work: &Work<'_, '_>, account: AccountId, names: &[DeletedName]) -> Result<BTreeMap<ModSeq, Deletion>, Failure> {
+fn open(
+    work: &WriteBuffer<'_, '_>,
+    account: AccountId,
+    names: &[DeletedItemId],
+) -> Result<BTreeMap<ModSeq, Deletion>, Failure> {
     if names.len() > MESSAGES_PER_COMMAND {
         return Err(Rejection::Limit(LimitKind::Messages).into());
     }

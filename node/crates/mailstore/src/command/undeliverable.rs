@@ -7,35 +7,35 @@ use minicbor::{Decode, Encode};
 use crate::command::GroupCommand;
 use crate::key;
 use crate::limits::{OUTBOUND_ROW_RECIPIENTS_MAX, OUTBOUND_ROWS_PER_COMMAND};
-use crate::record::{LocalCopy, Originator, OutboundName};
+use crate::record::{LocalCopy, Originator, OutboundRowId};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
+use crate::rows::{Failure, WriteBuffer};
 use crate::state::{
-    OutboundWork, keep_undeliverable, outbound_message, release, remove_undeliverable, undeliverable_of,
+    OutboundTxn, outbound_message, release, remove_undeliverable, retain_undeliverable, undeliverable_of,
 };
 
 /// Recipients of one outbound row, or of one undeliverable message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct SomeRecipients {
+pub struct RecipientSelection {
     /// The row or the message.
     #[n(0)]
-    pub name: OutboundName,
+    pub name: OutboundRowId,
     /// Their indexes in the outbound row; at most [`OUTBOUND_ROW_RECIPIENTS_MAX`].
     #[n(1)]
-    pub places: Vec<u16>,
+    pub indexes: Vec<u16>,
 }
 
-impl SomeRecipients {
-    pub(super) fn is_legal(&self) -> bool {
-        self.places.len() <= OUTBOUND_ROW_RECIPIENTS_MAX
+impl RecipientSelection {
+    pub(super) fn is_valid(&self) -> bool {
+        self.indexes.len() <= OUTBOUND_ROW_RECIPIENTS_MAX
     }
 }
 
 /// Retains the message for those of these recipients who would otherwise lose it. For a bounce, retains the bounced message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct KeepUndeliverable(#[n(0)] pub SomeRecipients);
+pub struct RetainUndeliverable(#[n(0)] pub RecipientSelection);
 
-impl GroupCommand for KeepUndeliverable {
+impl GroupCommand for RetainUndeliverable {
     /// Whether this entry retained anything.
     type Reply = bool;
 
@@ -43,17 +43,17 @@ impl GroupCommand for KeepUndeliverable {
         Level::FORWARDING
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<bool, Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
         let failed = &self.0;
-        if !failed.is_legal() {
+        if !failed.is_valid() {
             return Err(Rejection::Malformed.into());
         }
         let Some(lost) = undeliverable_of(work, failed)? else {
             return Ok(false);
         };
-        let mut queue = OutboundWork::begin(work)?;
+        let mut queue = OutboundTxn::begin(work)?;
         queue.change(failed.name, |row| {
-            let is_lost = |place: &u16| lost.recipients.iter().any(|to| to.place == *place);
+            let is_lost = |place: &u16| lost.recipients.iter().any(|to| to.index == *place);
             for (_, to) in (0..).zip(&mut row.recipients).filter(|(place, _)| is_lost(place)) {
                 to.forwarded
                     .iter_mut()
@@ -62,21 +62,21 @@ impl GroupCommand for KeepUndeliverable {
         })?;
         queue.finish()?;
         match lost.envelope.originator {
-            Originator::Cluster => keep_bounced(work, failed.name),
-            _ => keep_undeliverable(work, lost).map(|()| true),
+            Originator::Cluster => retain_bounced(work, failed.name),
+            _ => retain_undeliverable(work, lost).map(|()| true),
         }
     }
 }
 
 /// Retains the original message of a bounce, if the bounce holds its last copy. Only the first call for a bounce has an effect.
-pub(super) fn keep_bounced(work: &mut Work<'_, '_>, bounce: OutboundName) -> Result<bool, Failure> {
+pub(super) fn retain_bounced(work: &mut WriteBuffer<'_, '_>, bounce: OutboundRowId) -> Result<bool, Failure> {
     let mut message = outbound_message(work, bounce)?;
     let Some(bounced) = message.bounced.take() else {
         return Ok(false);
     };
     work.put(key::outbound_message(bounce), &message);
     let body = bounced.body;
-    keep_undeliverable(work, *bounced)?;
+    retain_undeliverable(work, *bounced)?;
     release(work, body).map(|_| true)
 }
 
@@ -85,10 +85,10 @@ pub(super) fn keep_bounced(work: &mut Work<'_, '_>, bounce: OutboundName) -> Res
 pub struct RemoveUndeliverable {
     /// At most [`OUTBOUND_ROWS_PER_COMMAND`].
     #[n(0)]
-    pub messages: Vec<SomeRecipients>,
+    pub messages: Vec<RecipientSelection>,
     /// Minimum age of the mail to remove, in milliseconds of log time. Independent of the proposer's clock.
     #[n(1)]
-    pub kept_ms: u64,
+    pub retention_ms: u64,
 }
 
 impl GroupCommand for RemoveUndeliverable {
@@ -99,12 +99,12 @@ impl GroupCommand for RemoveUndeliverable {
         Level::FORWARDING
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Vec<bool>, Failure> {
-        if self.messages.len() > OUTBOUND_ROWS_PER_COMMAND || !self.messages.iter().all(SomeRecipients::is_legal) {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<Vec<bool>, Failure> {
+        if self.messages.len() > OUTBOUND_ROWS_PER_COMMAND || !self.messages.iter().all(RecipientSelection::is_valid) {
             return Err(Rejection::Malformed.into());
         }
-        let remove = |message: &SomeRecipients| {
-            let is_due = work.now_ms().saturating_sub(message.name.queued_ms) >= self.kept_ms;
+        let remove = |message: &RecipientSelection| {
+            let is_due = work.now_ms().saturating_sub(message.name.queued_ms) >= self.retention_ms;
             Ok(is_due && remove_undeliverable(work, message)?)
         };
         self.messages.iter().map(remove).collect()

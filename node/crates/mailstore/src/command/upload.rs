@@ -9,7 +9,7 @@ use crate::key;
 use crate::limits::{PIECES_MAX, UPLOAD_IDLE_MS};
 use crate::record::{Due, Piece, UploadPieceRow, UploadRow};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{discard_upload, due_row};
 
 /// Adds the blob of this entry to an upload. Pieces may arrive out of order, so any piece can start the upload.
@@ -32,7 +32,7 @@ pub struct UploadPiece {
 impl GroupCommand for UploadPiece {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         if self.number as usize >= PIECES_MAX {
             return Err(Rejection::Limit(LimitKind::Size).into());
         }
@@ -42,12 +42,12 @@ impl GroupCommand for UploadPiece {
         }
         let blob = work.adopt_blob().ok_or(Rejection::Malformed)?;
         let upload_key = key::upload(self.upload);
-        let known: Option<UploadRow> = work.row("upload row", &upload_key)?;
-        let mut row = known.unwrap_or_default();
+        let existing: Option<UploadRow> = work.row("upload row", &upload_key)?;
+        let mut row = existing.unwrap_or_default();
         row.active_ms = work.now_ms();
         row.pieces += 1;
         row.bytes += u64::from(self.plain_len);
-        if known.is_none() {
+        if existing.is_none() {
             row.due_ms = row.active_ms.saturating_add(UPLOAD_IDLE_MS);
             work.put_bytes(due_row(row.due_ms, &Due::Upload(self.upload)), Vec::new());
         }
@@ -74,7 +74,7 @@ pub struct AbortUpload {
 impl GroupCommand for AbortUpload {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         discard_upload(work, self.upload)
     }
 }

@@ -8,11 +8,11 @@ use bytes::Bytes;
 use mail_model::{AccountId, FlagSet, GroupId, Level, MailboxId, MailboxName, SpecialUse, Uid};
 use replication::Token;
 
-use super::{Freshness, Mailstore, Shared, StoreError};
+use super::{AccountState, Freshness, Mailstore, StoreError};
 use crate::codec::CodecError;
 use crate::command::{
-    ChooseUse, Copied, CreateMailbox, CreateWithUses, EnsureAccount, Expunge, GroupCommand, MoveMessages, SetQuota,
-    SetSubscription, StoreFlags, StoreMode, Stored,
+    AssignSpecialUse, Copied, CreateMailbox, CreateWithUses, EnsureAccount, Expunge, GroupCommand, MoveMessages,
+    SetQuota, SetSubscription, StoreFlags, StoreMode, Stored,
 };
 use crate::limits::{COMMAND_WITHIN, DETAILS_PER_QUERY, MESSAGES_PER_COMMAND, READ_WITHIN};
 use crate::query::{
@@ -25,7 +25,7 @@ use crate::uid_set::UidSet;
 #[derive(Clone)]
 pub struct Account {
     store: Mailstore,
-    shared: Arc<Shared>,
+    shared: Arc<AccountState>,
 }
 
 impl fmt::Debug for Account {
@@ -35,7 +35,7 @@ impl fmt::Debug for Account {
 }
 
 impl Account {
-    pub(super) fn new(store: Mailstore, shared: Arc<Shared>) -> Self {
+    pub(super) fn new(store: Mailstore, shared: Arc<AccountState>) -> Self {
         Self { store, shared }
     }
 
@@ -66,23 +66,23 @@ impl Account {
     }
 
     /// Makes later reads reflect at least `token`.
-    pub(super) fn saw(&self, token: Token) {
-        self.shared.saw(token);
+    pub(super) fn observe_token(&self, token: Token) {
+        self.shared.observe_token(token);
     }
 
     pub(super) async fn run<C: GroupCommand>(&self, command: C, blob: Option<Bytes>) -> Result<C::Reply, StoreError> {
         let (reply, token) = self.store.run(self.group(), command, blob, COMMAND_WITHIN).await?;
-        self.saw(token);
+        self.observe_token(token);
         Ok(reply)
     }
 
-    pub(super) async fn ask<Q: GroupQuery>(&self, freshness: Freshness, query: Q) -> Result<Q::Reply, StoreError> {
+    pub(super) async fn query<Q: GroupQuery>(&self, freshness: Freshness, query: Q) -> Result<Q::Reply, StoreError> {
         if freshness == Freshness::Latest {
             let latest = self.store.client().read_index(self.group(), READ_WITHIN).await?;
-            self.saw(latest);
+            self.observe_token(latest);
         }
-        let (reply, token) = self.store.ask(self.group(), self.shared.token(), query).await?;
-        self.saw(token);
+        let (reply, token) = self.store.query(self.group(), self.shared.token(), query).await?;
+        self.observe_token(token);
         Ok(reply)
     }
 
@@ -102,7 +102,7 @@ impl Account {
     /// See [`StoreError`]; `NoSuchAccount` when its group does not know it.
     pub async fn quota(&self, freshness: Freshness) -> Result<Quota, StoreError> {
         let account = self.id();
-        self.ask(freshness, GetAccount { account }).await
+        self.query(freshness, GetAccount { account }).await
     }
 
     /// Sets its quota; `None` for no limit.
@@ -120,7 +120,7 @@ impl Account {
     /// See [`StoreError`].
     pub async fn list(&self, freshness: Freshness) -> Result<MailboxList, StoreError> {
         let account = self.id();
-        self.ask(freshness, ListMailboxes { account }).await
+        self.query(freshness, ListMailboxes { account }).await
     }
 
     /// Returns the LIST data for one name, at least as fresh as this node's last access to the account.
@@ -132,7 +132,7 @@ impl Account {
             return Ok(self.list(Freshness::Seen).await?.listing(name.as_str()));
         }
         let (account, name) = (self.id(), name.clone());
-        self.ask(Freshness::Seen, GetListing { account, name }).await
+        self.query(Freshness::Seen, GetListing { account, name }).await
     }
 
     /// One mailbox (STATUS, and the first half of SELECT).
@@ -141,7 +141,7 @@ impl Account {
     /// See [`StoreError`].
     pub async fn mailbox(&self, mailbox: impl Into<MailboxRef>, freshness: Freshness) -> Result<Selected, StoreError> {
         let (account, mailbox) = (self.id(), mailbox.into());
-        self.ask(freshness, GetMailbox { account, mailbox }).await
+        self.query(freshness, GetMailbox { account, mailbox }).await
     }
 
     /// CREATE. Returns MAILBOXID.
@@ -171,10 +171,14 @@ impl Account {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn choose_use(&self, special: SpecialUse, mailbox: Option<MailboxName>) -> Result<(), StoreError> {
+    pub async fn assign_special_use(
+        &self,
+        special: SpecialUse,
+        mailbox: Option<MailboxName>,
+    ) -> Result<(), StoreError> {
         let account = self.id();
         self.run(
-            ChooseUse {
+            AssignSpecialUse {
                 account,
                 special,
                 mailbox,
@@ -318,7 +322,7 @@ impl Account {
             structure,
             brief,
         };
-        let page = self.ask(Freshness::Seen, query).await?;
+        let page = self.query(Freshness::Seen, query).await?;
         let more = uids.len() > DETAILS_PER_QUERY || page.contains(&None);
         let found = page.iter().flatten().map(read);
         Ok((found.collect::<Result<_, _>>()?, more))
@@ -337,7 +341,7 @@ impl Account {
             from,
             to,
         };
-        self.ask(Freshness::Seen, query).await
+        self.query(Freshness::Seen, query).await
     }
 
     /// Runs the consistency check.

@@ -7,19 +7,19 @@ use crate::limits::{STRUCTURE_BYTES_MAX, THREAD_KEYS_MAX};
 use crate::record::StructureRow;
 
 /// A streaming message parser.
-pub(super) struct Analysis {
+pub(super) struct MessageAnalyzer {
     reader: StructureReader,
 }
 
-impl Default for Analysis {
+impl Default for MessageAnalyzer {
     fn default() -> Self {
         let reader = StructureReader::new();
         Self { reader }
     }
 }
 
-impl Analysis {
-    pub(super) fn by(reader: StructureReader) -> Self {
+impl MessageAnalyzer {
+    pub(super) fn with_reader(reader: StructureReader) -> Self {
         Self { reader }
     }
 

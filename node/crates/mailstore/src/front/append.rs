@@ -17,7 +17,7 @@ use crate::id::IdSeed;
 use crate::limits::{
     APPEND_BYTES_IN_FLIGHT, APPEND_BYTES_MAX, APPEND_ITEM_BYTES, APPENDS_IN_FLIGHT, MESSAGES_PER_APPEND,
 };
-use crate::query::{HasSentRoom, Quota};
+use crate::query::{FitsSentAllowance, Quota};
 use crate::record::{Amount, Pop3Identity};
 use crate::rejection::{LimitKind, Rejection};
 
@@ -43,7 +43,7 @@ impl NewMessage {
 
 /// An APPEND in progress. No message is added before [`PendingAppend::finish`]. [`PendingAppend::abort`] frees the uploads; otherwise a
 /// sweep does after an hour.
-pub struct Appending {
+pub struct PendingAppend {
     account: Account,
     mailbox: MailboxId,
     messages: Vec<NewMessage>,
@@ -57,8 +57,8 @@ pub struct Appending {
 impl Account {
     /// Begins to append messages.
     #[must_use]
-    pub fn appending(&self, mailbox: MailboxId) -> Appending {
-        Appending {
+    pub fn begin_append(&self, mailbox: MailboxId) -> PendingAppend {
+        PendingAppend {
             account: self.clone(),
             mailbox,
             messages: Vec::new(),
@@ -73,22 +73,22 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn append(&self, mailbox: MailboxId, message: NewMessage) -> Result<Appended, StoreError> {
-        self.appending(mailbox).finish(message).await
+        self.begin_append(mailbox).finish(message).await
     }
 }
 
-impl Appending {
+impl PendingAppend {
     /// Checks that `more` fits, before the client sends it. `quota` and `in_mailbox` are the values from before the first
     /// message.
     ///
     /// # Errors
     /// The limit that would be exceeded; otherwise see [`StoreError`].
-    pub async fn check_room(&self, mut quota: Quota, in_mailbox: u32, more: Amount) -> Result<(), StoreError> {
+    pub async fn check_capacity(&self, mut quota: Quota, in_mailbox: u32, more: Amount) -> Result<(), StoreError> {
         let (account, mailbox) = (self.account.id(), self.mailbox);
-        let query = HasSentRoom { account, mailbox, more };
+        let query = FitsSentAllowance { account, mailbox, more };
         if quota.check_append(in_mailbox, more) == Err(Rejection::OverQuota)
-            && self.account.store().client().level(self.account.group()) >= Level::BOUNDED_REMAINS
-            && self.account.ask(Freshness::Seen, query).await?
+            && self.account.store().client().level(self.account.group()) >= Level::BOUNDED_DELETION_RECORDS
+            && self.account.query(Freshness::Seen, query).await?
         {
             quota.quota_bytes = None;
         }
@@ -108,14 +108,14 @@ impl Appending {
     /// `Limit(Messages)` when one command cannot carry so much; else why an upload failed.
     pub async fn push(&mut self, mut message: NewMessage) -> Result<(), StoreError> {
         let upload = message.body.make_upload(self.account.group());
-        self.take(message)?;
+        self.add_message(message)?;
         match upload {
             Some((bytes, upload)) => self.upload(bytes, upload).await,
             None => Ok(()),
         }
     }
 
-    fn take(&mut self, message: NewMessage) -> Result<(), StoreError> {
+    fn add_message(&mut self, message: NewMessage) -> Result<(), StoreError> {
         self.entry_bytes += message.entry_bytes();
         self.messages.push(message);
         if self.messages.len() > MESSAGES_PER_APPEND || self.entry_bytes > APPEND_BYTES_MAX {
@@ -130,7 +130,7 @@ impl Appending {
         upload: BoxFuture<'static, Result<(), StoreError>>,
     ) -> Result<(), StoreError> {
         while self.in_flight + bytes > APPEND_BYTES_IN_FLIGHT || self.uploads.len() >= APPENDS_IN_FLIGHT {
-            if !self.settle_one().await? {
+            if !self.wait_for_upload().await? {
                 break;
             }
         }
@@ -140,17 +140,18 @@ impl Appending {
     }
 
     /// Waits for one upload; `false` when there is none.
-    async fn settle_one(&mut self) -> Result<bool, StoreError> {
+    async fn wait_for_upload(&mut self) -> Result<bool, StoreError> {
         let Some(joined) = self.uploads.join_next().await else {
             return Ok(false);
         };
-        let (bytes, outcome) = joined.map_err(|error| StoreError::Broken(format!("upload task ended: {error}")))?;
+        let (bytes, outcome) =
+            joined.map_err(|error| StoreError::Inconsistent(format!("upload task ended: {error}")))?;
         self.in_flight -= bytes;
-        outcome.map(|()| true).map_err(StoreError::of_upload)
+        outcome.map(|()| true).map_err(StoreError::into_upload_error)
     }
 
-    async fn settle_all(&mut self) -> Result<(), StoreError> {
-        while self.settle_one().await? {}
+    async fn wait_for_all_uploads(&mut self) -> Result<(), StoreError> {
+        while self.wait_for_upload().await? {}
         Ok(())
     }
 
@@ -169,7 +170,7 @@ impl Appending {
     /// See [`PendingAppend::finish`].
     pub async fn finish_in(self, view: &mut MailboxView, last: NewMessage) -> Result<Appended, StoreError> {
         let level = self.account.store().client().level(self.account.group());
-        if (view.mailbox(), view.claiming()) != (self.mailbox, Some(SelectMode::ReadWrite))
+        if (view.mailbox(), view.recent_mode()) != (self.mailbox, Some(SelectMode::ReadWrite))
             || level < Level::SHARED_FRAMES
         {
             return self.finish(last).await;
@@ -187,8 +188,8 @@ impl Appending {
     where
         C::Reply: Send,
     {
-        let ready = match self.take(last) {
-            Ok(()) => self.settle_all().await,
+        let ready = match self.add_message(last) {
+            Ok(()) => self.wait_for_all_uploads().await,
             Err(error) => Err(error),
         };
         if let Err(error) = ready {
@@ -255,7 +256,7 @@ mod tests {
     use crate::testing::{ANN, Cluster, DATE, ONE, flags, keyword, name, noise};
 
     /// A message with the largest possible metadata, apart from its structure.
-    fn wordy(body: Body) -> NewMessage {
+    fn message_with_max_metadata(body: Body) -> NewMessage {
         let long = |at: usize| keyword(&format!("{at:0width$}", width = KEYWORD_BYTES_MAX));
         let mut all = flags(SystemFlags::SEEN | SystemFlags::DRAFT, &[]);
         all.keywords = (0..KEYWORDS_PER_MESSAGE).map(long).collect();
@@ -271,7 +272,7 @@ mod tests {
     }
 
     /// A message with many references and MIME parts.
-    fn referring(parts: usize) -> Vec<u8> {
+    fn message_with_references(parts: usize) -> Vec<u8> {
         let references: String = (0..2 * THREAD_KEYS_MAX)
             .map(|at| format!(" <{at}@test.example>\r\n"))
             .collect();
@@ -281,13 +282,13 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_entry_of_many_messages_is_bounded() {
+    async fn multiappend_entry_size_is_bounded() {
         let (cluster, ann) = Cluster::with_account(ANN).await;
         let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
-        let mut appending = ann.appending(inbox.unwrap().info.id);
+        let mut appending = ann.begin_append(inbox.unwrap().info.id);
         let mut taken = 0;
         let error = loop {
-            let message = wordy(cluster.body(&[ONE], &referring(500)).await);
+            let message = message_with_max_metadata(cluster.body(&[ONE], &message_with_references(500)).await);
             match appending.push(message).await {
                 Ok(()) => taken += 1,
                 Err(error) => break error,
@@ -297,36 +298,38 @@ mod tests {
         assert!(taken > 5, "{taken}");
         appending.messages.pop();
         let (command, _) = appending.command().unwrap();
-        let sealed = codec::seal(&AnyCommand::from(command)).len();
+        let sealed = codec::encode(&AnyCommand::from(command)).len();
         assert!(sealed <= PAYLOAD_BYTES_MAX, "{sealed}");
         // The estimate is close to the real size.
         assert!(sealed > PAYLOAD_BYTES_MAX / 2, "{sealed}");
     }
 
     #[tokio::test]
-    async fn what_is_said_of_a_message_is_no_more_than_is_counted() {
+    async fn metadata_size_estimate_is_an_upper_bound() {
         let (cluster, ann) = Cluster::with_account(ANN).await;
         let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
         for parts in [0, 1, 100] {
-            let mut appending = ann.appending(inbox.as_ref().unwrap().info.id);
+            let mut appending = ann.begin_append(inbox.as_ref().unwrap().info.id);
             appending
-                .push(wordy(cluster.body(&[ONE], &referring(parts)).await))
+                .push(message_with_max_metadata(
+                    cluster.body(&[ONE], &message_with_references(parts)).await,
+                ))
                 .await
                 .unwrap();
             let (command, _) = appending.command().unwrap();
             assert_eq!(command.messages[0].thread_keys.len(), THREAD_KEYS_MAX);
-            let item = codec::seal(&command.messages[0]).len();
+            let item = codec::encode(&command.messages[0]).len();
             assert!(item <= appending.entry_bytes, "{item} of {}", appending.entry_bytes);
         }
     }
 
     #[tokio::test]
-    async fn bodies_on_their_way_are_bounded() {
+    async fn uploads_in_flight_are_bounded() {
         let (cluster, ann) = Cluster::with_account(ANN).await;
         let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
         let inbox = inbox.unwrap().info.id;
         for (len, most) in [(200_000, 3), (10, APPENDS_IN_FLIGHT)] {
-            let mut appending = ann.appending(inbox);
+            let mut appending = ann.begin_append(inbox);
             let mut seen = 0;
             for _ in 0..2 * APPENDS_IN_FLIGHT {
                 let message = NewMessage {
@@ -341,7 +344,7 @@ mod tests {
                 seen = seen.max(appending.uploads.len());
             }
             assert_eq!(seen, most);
-            appending.settle_all().await.unwrap();
+            appending.wait_for_all_uploads().await.unwrap();
             assert_eq!(appending.in_flight, 0);
             appending.abort().await;
         }

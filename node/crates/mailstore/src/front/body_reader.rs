@@ -15,9 +15,9 @@ use futures::{StreamExt, TryStreamExt};
 use mail_message::{Edits, StructureReader};
 use mail_model::{BlobId, GroupId, LogIndex};
 use replication::CheckedPiece;
-use replication::piece::{PiecePlace, PieceSummary};
+use replication::piece::{PiecePosition, PieceSummary};
 
-use super::analysis::Analysis;
+use super::analysis::MessageAnalyzer;
 use super::{Account, Freshness, Mailstore, StoreError};
 use crate::limits::{PIECES_READ_AHEAD, READ_WITHIN};
 use crate::query::{Details, GetBody, Summary};
@@ -28,7 +28,7 @@ use crate::rejection::Rejection;
 pub struct BodyReader {
     prefix: Option<Bytes>,
     pieces: BoxStream<'static, Result<Bytes, StoreError>>,
-    left: u64,
+    remaining: u64,
 }
 
 impl Account {
@@ -48,17 +48,24 @@ impl Account {
     /// See [`StoreError`].
     pub async fn read_checked(&self, details: &Details, range: Range<u64>) -> Result<BodyReader, StoreError> {
         let mut reader = self.read(details, range.clone());
-        let (left, prefix) = (reader.left, reader.prefix.take());
-        let mut kept = Vec::new();
+        let (left, prefix) = (reader.remaining, reader.prefix.take());
+        let mut buffered = Vec::new();
         while let Some(piece) = reader.next().await? {
-            if kept.len() <= PIECES_READ_AHEAD {
-                kept.push(piece);
+            if buffered.len() <= PIECES_READ_AHEAD {
+                buffered.push(piece);
             }
         }
-        let kept_bytes: u64 = prefix.iter().chain(&kept).map(|bytes| bytes.len() as u64).sum();
-        let rest = (kept_bytes < left).then(|| self.read(details, range.start + kept_bytes..range.end).pieces);
-        let pieces = stream::iter(kept).map(Ok).chain(stream::iter(rest).flatten()).boxed();
-        Ok(BodyReader { prefix, pieces, left })
+        let buffered_bytes: u64 = prefix.iter().chain(&buffered).map(|bytes| bytes.len() as u64).sum();
+        let rest = (buffered_bytes < left).then(|| self.read(details, range.start + buffered_bytes..range.end).pieces);
+        let pieces = stream::iter(buffered)
+            .map(Ok)
+            .chain(stream::iter(rest).flatten())
+            .boxed();
+        Ok(BodyReader {
+            prefix,
+            pieces,
+            remaining: left,
+        })
     }
 
     /// Reads the single-piece bodies that a local replica has, in one batch. For a `None`, the caller must read that message
@@ -69,11 +76,16 @@ impl Account {
             _ => None,
         });
         let pieces: Vec<Option<Piece>> = pieces.collect();
-        let asked = pieces.iter().flatten().map(|piece| piece.blob).collect();
-        let mut read = self.store().client().read_blobs(self.group(), asked).await.into_iter();
+        let blob_ids = pieces.iter().flatten().map(|piece| piece.blob).collect();
+        let mut read = self
+            .store()
+            .client()
+            .read_blobs(self.group(), blob_ids)
+            .await
+            .into_iter();
         let whole = pieces
             .into_iter()
-            .map(|piece| as_expected(&piece?, PiecePlace::Whole, read.next()??));
+            .map(|piece| verify_piece(&piece?, PiecePosition::Whole, read.next()??));
         whole.collect()
     }
 
@@ -97,7 +109,7 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn read_structure(&self, body: LogIndex, parser: StructureReader) -> Result<Vec<u8>, StoreError> {
-        let body = match self.ask(Freshness::Seen, GetBody { body }).await {
+        let body = match self.query(Freshness::Seen, GetBody { body }).await {
             // The body existed a moment ago: its message was expunged and its retention period has ended.
             Err(StoreError::Rejected(Rejection::BodyGone)) => return Err(StoreError::Expunged),
             body => body?,
@@ -105,7 +117,7 @@ impl Account {
         let mut reader = self
             .store()
             .read_body(self.group(), Bytes::new(), &body, None, 0..u64::MAX);
-        let mut analysis = Analysis::by(parser);
+        let mut analysis = MessageAnalyzer::with_reader(parser);
         while let Some(bytes) = reader.next().await? {
             analysis.push(&bytes);
         }
@@ -135,9 +147,9 @@ impl Mailstore {
             let end = prefix_len + edits.as_ref().map_or(stored_end, |edits| edits.position(stored_end));
             if start < to && from < end {
                 let place = if count == 1 {
-                    PiecePlace::Whole
+                    PiecePosition::Whole
                 } else {
-                    PiecePlace::Part(number)
+                    PiecePosition::Part(number)
                 };
                 wanted.push((*piece, place, start, stored));
             }
@@ -156,23 +168,24 @@ impl Mailstore {
         BodyReader {
             prefix,
             pieces: pieces.buffered(PIECES_READ_AHEAD + 1).boxed(),
-            left: to.saturating_sub(from),
+            remaining: to.saturating_sub(from),
         }
     }
 
-    pub(super) async fn piece(&self, group: GroupId, piece: &Piece, place: PiecePlace) -> Result<Bytes, StoreError> {
+    pub(super) async fn piece(&self, group: GroupId, piece: &Piece, place: PiecePosition) -> Result<Bytes, StoreError> {
         let id = BlobId {
             group,
             index: piece.blob,
         };
         let read = self.client().read_blob(id, READ_WITHIN).await?;
-        let wrong = || StoreError::Broken(format!("blob {id} does not match the piece in the message's metadata"));
-        as_expected(piece, place, read).ok_or_else(wrong)
+        let wrong =
+            || StoreError::Inconsistent(format!("blob {id} does not match the piece in the message's metadata"));
+        verify_piece(piece, place, read).ok_or_else(wrong)
     }
 }
 
 /// Returns the bytes of a verified piece if its record also matches the metadata.
-pub(super) fn as_expected(piece: &Piece, place: PiecePlace, (found, plain): CheckedPiece) -> Option<Bytes> {
+pub(super) fn verify_piece(piece: &Piece, place: PiecePosition, (found, plain): CheckedPiece) -> Option<Bytes> {
     let expected = PieceSummary {
         place,
         plain_len: piece.plain_len,
@@ -192,15 +205,15 @@ fn slice(bytes: &Bytes, start: u64, range: &Range<u64>) -> Option<Bytes> {
 impl BodyReader {
     /// The number of bytes remaining.
     #[must_use]
-    pub fn left(&self) -> u64 {
-        self.left
+    pub fn remaining(&self) -> u64 {
+        self.remaining
     }
 
     /// Reads up to `bytes_max` bytes from the start.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn beginning(mut self, bytes_max: usize) -> Result<Vec<u8>, StoreError> {
+    pub async fn read_head(mut self, bytes_max: usize) -> Result<Vec<u8>, StoreError> {
         let mut beginning = Vec::new();
         while beginning.len() < bytes_max
             && let Some(bytes) = self.next().await?
@@ -221,7 +234,7 @@ impl BodyReader {
             None => self.pieces.try_next().await?,
         };
         if let Some(bytes) = &next {
-            self.left -= (bytes.len() as u64).min(self.left);
+            self.remaining -= (bytes.len() as u64).min(self.remaining);
         }
         Ok(next)
     }

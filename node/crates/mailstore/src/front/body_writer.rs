@@ -13,11 +13,11 @@ use futures::future::BoxFuture;
 use mail_model::limits::MESSAGE_BYTES_MAX;
 use mail_model::{GroupId, Level, LogIndex};
 use replication::PIECE_BYTES;
-use replication::piece::{self, EncodedPiece, PieceCutter, PieceError, PieceSummary};
+use replication::piece::{self, EncodedPiece, PieceError, PieceSplitter, PieceSummary};
 use tokio::task::JoinSet;
 
-use super::analysis::Analysis;
-use super::downgrade::{DowngradeFacts, Downgrading};
+use super::analysis::MessageAnalyzer;
+use super::downgrade::{DowngradeBuilder, DowngradeFacts};
 use super::{Mailstore, Pop3Counter, StoreError};
 use crate::command::{AbortUpload, UploadPiece};
 use crate::id::{ThreadKey, UploadId};
@@ -45,9 +45,9 @@ pub struct BodyWriter {
     store: Mailstore,
     upload: UploadId,
     targets: Vec<Target>,
-    cutter: PieceCutter,
-    analysis: Analysis,
-    downgrading: Option<Box<Downgrading>>,
+    cutter: PieceSplitter,
+    analysis: MessageAnalyzer,
+    downgrading: Option<Box<DowngradeBuilder>>,
     pop3: Pop3Counter,
     size: u64,
     pieces: Vec<PieceSummary>,
@@ -66,8 +66,8 @@ impl Mailstore {
             store: self.clone(),
             upload: UploadId::random(),
             targets: groups.into_iter().map(|group| Target { group, failed: None }).collect(),
-            cutter: PieceCutter::default(),
-            analysis: Analysis::default(),
+            cutter: PieceSplitter::default(),
+            analysis: MessageAnalyzer::default(),
             downgrading: None,
             pop3: Pop3Counter::default(),
             size: 0,
@@ -82,8 +82,8 @@ impl BodyWriter {
     /// Sets whether the sender announced UTF-8 headers. If so, the message gets a downgraded form. Call before the first byte.
     #[must_use]
     pub fn with_utf8(mut self, is_utf8: bool) -> Self {
-        let keeps_mark = |target: &Target| self.store.client().level(target.group) >= Level::ACCOUNT_RULES;
-        self.downgrading = (is_utf8 && self.targets.iter().all(keeps_mark)).then(Box::default);
+        let supports_downgrade = |target: &Target| self.store.client().level(target.group) >= Level::ACCOUNT_RULES;
+        self.downgrading = (is_utf8 && self.targets.iter().all(supports_downgrade)).then(Box::default);
         self
     }
 
@@ -97,7 +97,8 @@ impl BodyWriter {
     #[must_use]
     pub fn footprint(&self) -> Footprint {
         let pieces_bytes = self.size.min(((PIECES_IN_FLIGHT + 1) * PIECE_BYTES) as u64);
-        let state_bytes = self.analysis.state_bytes() + self.downgrading.as_deref().map_or(0, Downgrading::state_bytes);
+        let state_bytes =
+            self.analysis.state_bytes() + self.downgrading.as_deref().map_or(0, DowngradeBuilder::state_bytes);
         Footprint {
             memory_bytes: pieces_bytes + state_bytes as u64,
             disk_bytes: (self.pieces.len() * self.targets.len()) as u64 * PIECE_BYTES as u64,
@@ -152,7 +153,7 @@ impl BodyWriter {
             }
         } else {
             self.upload(last).await?;
-            self.settle(0).await?;
+            self.wait_for_uploads(0).await?;
             let groups = self.targets.iter().map(|target| (target.group, target.failed.clone()));
             Parts::Uploaded {
                 groups: groups.collect(),
@@ -188,7 +189,7 @@ impl BodyWriter {
     async fn upload(&mut self, piece: EncodedPiece) -> Result<(), StoreError> {
         let number = u32::try_from(self.pieces.len()).unwrap_or(u32::MAX);
         // One unreachable group must not delay the others: it can get the message from their queues later.
-        let within = if self.targets.len() > 1 {
+        let timeout = if self.targets.len() > 1 {
             DIRECT_WITHIN
         } else {
             COMMAND_WITHIN
@@ -206,20 +207,21 @@ impl BodyWriter {
                 piece.record.clone(),
             );
             self.in_flight.spawn(async move {
-                let outcome = store.run(group, command, Some(record), within).await;
+                let outcome = store.run(group, command, Some(record), timeout).await;
                 (at, outcome.map(drop))
             });
         }
-        self.settle((PIECES_IN_FLIGHT - 1) * self.targets.len()).await
+        self.wait_for_uploads((PIECES_IN_FLIGHT - 1) * self.targets.len()).await
     }
 
     /// Waits until at most `left` proposals are in flight.
-    async fn settle(&mut self, left: usize) -> Result<(), StoreError> {
+    async fn wait_for_uploads(&mut self, left: usize) -> Result<(), StoreError> {
         while self.in_flight.len() > left {
             let Some(joined) = self.in_flight.join_next().await else {
                 break;
             };
-            let (at, outcome) = joined.map_err(|error| StoreError::Broken(format!("upload task ended: {error}")))?;
+            let (at, outcome) =
+                joined.map_err(|error| StoreError::Inconsistent(format!("upload task ended: {error}")))?;
             if let Err(error) = outcome {
                 self.targets[at].failed.get_or_insert(error);
             }
@@ -243,7 +245,7 @@ fn upload_command(upload: UploadId, number: u32, summary: &PieceSummary) -> Uplo
 }
 
 fn broken(error: &PieceError) -> StoreError {
-    StoreError::Broken(error.to_string())
+    StoreError::Inconsistent(error.to_string())
 }
 
 /// Returns whether every group confirmed the abort.
@@ -309,7 +311,7 @@ impl Body {
                     ))
                 }
                 Some((_, Some(error))) => Err(error.clone()),
-                None => Err(StoreError::Broken(format!(
+                None => Err(StoreError::Inconsistent(format!(
                     "the message was not uploaded to group {group}"
                 ))),
             },
@@ -349,7 +351,7 @@ impl Body {
     }
 
     /// Frees the upload in `groups`, unless a message there uses it.
-    pub(super) async fn give_up(&self, groups: Vec<GroupId>) {
+    pub(super) async fn abort_uploads(&self, groups: Vec<GroupId>) {
         if matches!(self.parts, Parts::Uploaded { .. }) {
             abort_upload(&self.store, self.upload, groups).await;
         }

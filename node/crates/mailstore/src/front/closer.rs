@@ -12,39 +12,39 @@ use futures::stream::{self, StreamExt};
 use mail_model::{AccountId, GroupId};
 
 use super::{Mailstore, StoreError};
-use crate::command::{CloseDeliveries, ClosedDelivery, Reach};
+use crate::command::{CloseDeliveries, CloseScope, ClosedDelivery};
 use crate::id::DeliveryKey;
 use crate::limits::{CLOSE_EVERY, CLOSES_PER_COMMAND, CLOSES_WAITING_MAX, COMMAND_WITHIN};
 
 /// A recipient and its delivery key.
-type Name = (AccountId, DeliveryKey);
+type RecipientKey = (AccountId, DeliveryKey);
 
 #[derive(Default)]
-struct Waiting {
+struct GroupCloses {
     /// Includes those that are being closed now.
     deliveries: VecDeque<ClosedDelivery>,
     /// The number of deliveries removed from the front of `deliveries`, and so the sequence number of the first one in it.
-    gone: u64,
+    removed_count: u64,
     /// Held while closing them, so that another task can wait for completion.
-    turn: Arc<tokio::sync::Mutex<()>>,
+    flush_lock: Arc<tokio::sync::Mutex<()>>,
 }
 
 /// The deliveries that are waiting to be closed.
 #[derive(Default)]
-pub(super) struct Closing {
-    all: Mutex<All>,
+pub(super) struct PendingCloses {
+    state: Mutex<PendingClosesState>,
 }
 
 #[derive(Default)]
-struct All {
-    groups: BTreeMap<GroupId, Waiting>,
+struct PendingClosesState {
+    groups: BTreeMap<GroupId, GroupCloses>,
     /// How often each recipient key occurs in `groups`. A fast path: almost no delivery matches a pending one.
-    names: HashMap<Name, u32>,
+    key_counts: HashMap<RecipientKey, u32>,
 }
 
-impl All {
+impl PendingClosesState {
     fn add(&mut self, group: GroupId, closed: ClosedDelivery) {
-        *self.names.entry(name(&closed)).or_default() += 1;
+        *self.key_counts.entry(recipient_key(&closed)).or_default() += 1;
         let waiting = self.groups.entry(group).or_default();
         waiting.deliveries.push_back(closed);
         if waiting.deliveries.len() > CLOSES_WAITING_MAX {
@@ -59,8 +59,8 @@ impl All {
         let Some(first) = waiting.deliveries.pop_front() else {
             return;
         };
-        waiting.gone += 1;
-        if let Entry::Occupied(mut count) = self.names.entry(name(&first)) {
+        waiting.removed_count += 1;
+        if let Entry::Occupied(mut count) = self.key_counts.entry(recipient_key(&first)) {
             *count.get_mut() -= 1;
             if *count.get() == 0 {
                 count.remove();
@@ -69,9 +69,9 @@ impl All {
     }
 
     /// Whether `group` has a pending close that matches one of `to`.
-    fn holds(&self, group: GroupId, to: &[Name]) -> bool {
-        let is_of = |closed: &ClosedDelivery| to.contains(&name(closed));
-        to.iter().any(|name| self.names.contains_key(name))
+    fn has_pending(&self, group: GroupId, to: &[RecipientKey]) -> bool {
+        let is_of = |closed: &ClosedDelivery| to.contains(&recipient_key(closed));
+        to.iter().any(|name| self.key_counts.contains_key(name))
             && self
                 .groups
                 .get(&group)
@@ -79,13 +79,13 @@ impl All {
     }
 }
 
-fn name(closed: &ClosedDelivery) -> Name {
+fn recipient_key(closed: &ClosedDelivery) -> RecipientKey {
     (closed.account, closed.key)
 }
 
-impl Closing {
-    fn lock(&self) -> MutexGuard<'_, All> {
-        self.all.lock().unwrap_or_else(PoisonError::into_inner)
+impl PendingCloses {
+    fn lock(&self) -> MutexGuard<'_, PendingClosesState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn add(&self, group: GroupId, closed: ClosedDelivery) {
@@ -93,27 +93,31 @@ impl Closing {
     }
 
     /// Whether `group` has a pending close that matches one of `to`.
-    fn holds(&self, group: GroupId, to: &[Name]) -> bool {
-        self.lock().holds(group, to)
+    fn has_pending(&self, group: GroupId, to: &[RecipientKey]) -> bool {
+        self.lock().has_pending(group, to)
     }
 
-    fn turn(&self, group: GroupId) -> Arc<tokio::sync::Mutex<()>> {
-        self.lock().groups.entry(group).or_default().turn.clone()
+    fn flush_lock(&self, group: GroupId) -> Arc<tokio::sync::Mutex<()>> {
+        self.lock().groups.entry(group).or_default().flush_lock.clone()
     }
 
     /// Returns the next batch of a group, and the sequence number after its last delivery.
-    fn some(&self, group: GroupId) -> (Vec<ClosedDelivery>, u64) {
+    fn next_batch(&self, group: GroupId) -> (Vec<ClosedDelivery>, u64) {
         let mut all = self.lock();
         let waiting = all.groups.entry(group).or_default();
         let some: Vec<_> = waiting.deliveries.iter().take(CLOSES_PER_COMMAND).collect();
-        let behind = waiting.gone + some.len() as u64;
+        let behind = waiting.removed_count + some.len() as u64;
         (some.into_iter().copied().collect(), behind)
     }
 
     /// Removes the deliveries before sequence number `behind`, which are now closed.
-    fn done(&self, group: GroupId, behind: u64) {
+    fn remove_closed(&self, group: GroupId, behind: u64) {
         let mut all = self.lock();
-        while all.groups.get(&group).is_some_and(|waiting| waiting.gone < behind) {
+        while all
+            .groups
+            .get(&group)
+            .is_some_and(|waiting| waiting.removed_count < behind)
+        {
             all.remove_first(group);
         }
     }
@@ -126,24 +130,29 @@ impl Closing {
 impl Mailstore {
     /// Before a delivery, applies pending closes that match it. A client that received our reply and sends the same message again
     /// intends a second copy, even if the closer has not run yet.
-    pub(super) async fn close_before(&self, group: GroupId, to: &[Name], within: Duration) -> Result<(), StoreError> {
-        if self.inner.closing.holds(group, to) {
-            self.close_waiting(group, within).await?;
+    pub(super) async fn flush_matching_closes(
+        &self,
+        group: GroupId,
+        to: &[RecipientKey],
+        timeout: Duration,
+    ) -> Result<(), StoreError> {
+        if self.inner.pending_closes.has_pending(group, to) {
+            self.flush_closes(group, timeout).await?;
         }
         Ok(())
     }
 
-    async fn close_waiting(&self, group: GroupId, within: Duration) -> Result<(), StoreError> {
-        let closing = &self.inner.closing;
-        let turn = closing.turn(group);
+    async fn flush_closes(&self, group: GroupId, timeout: Duration) -> Result<(), StoreError> {
+        let closing = &self.inner.pending_closes;
+        let turn = closing.flush_lock(group);
         let _turn = turn.lock().await;
         loop {
-            let (deliveries, behind) = closing.some(group);
+            let (deliveries, behind) = closing.next_batch(group);
             if deliveries.is_empty() {
                 return Ok(());
             }
-            self.run(group, CloseDeliveries { deliveries }, None, within).await?;
-            closing.done(group, behind);
+            self.run(group, CloseDeliveries { deliveries }, None, timeout).await?;
+            closing.remove_closed(group, behind);
         }
     }
 }
@@ -168,15 +177,15 @@ impl OpenDeliveries {
 
     /// Retains only the deliveries to accounts for which `was_accepted` holds, and those to remote recipients. The others stay
     /// open permanently: the client got a failure reply for them, and will send the message again.
-    pub fn retain(&mut self, is_told: impl Fn(AccountId) -> bool) {
+    pub fn retain(&mut self, was_accepted: impl Fn(AccountId) -> bool) {
         self.deliveries
-            .retain(|(_, closed)| closed.reach == Reach::Elsewhere || is_told(closed.account));
+            .retain(|(_, closed)| closed.scope == CloseScope::Outbound || was_accepted(closed.account));
     }
 
     /// Call when the client sends its next command after the reply that accepted the message. Never blocks.
     pub fn close(self) {
         for (group, closed) in self.deliveries {
-            self.store.inner.closing.add(group, closed);
+            self.store.inner.pending_closes.add(group, closed);
         }
     }
 }
@@ -195,19 +204,19 @@ impl DeliveryCloser {
 
     /// Runs for ever. Cancel safe: what is not closed stays open.
     pub async fn run(&self) {
-        let mut turns = tokio::time::interval(CLOSE_EVERY);
-        turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut ticker = tokio::time::interval(CLOSE_EVERY);
+        ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
-            turns.tick().await;
-            self.turn().await;
+            ticker.tick().await;
+            self.run_once().await;
         }
     }
 
     /// Closes the pending deliveries of all groups concurrently. Failures are retried in the next round.
-    pub async fn turn(&self) {
-        let groups = stream::iter(self.store.inner.closing.groups());
+    pub async fn run_once(&self) {
+        let groups = stream::iter(self.store.inner.pending_closes.groups());
         let close = |group| async move {
-            if let Err(error) = self.store.close_waiting(group, COMMAND_WITHIN).await {
+            if let Err(error) = self.store.flush_closes(group, COMMAND_WITHIN).await {
                 tracing::debug!(%group, %error, "failed to close deliveries, will retry");
             }
         };

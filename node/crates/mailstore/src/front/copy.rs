@@ -29,14 +29,14 @@ impl Account {
         } else {
             uids.len()
         });
-        let later = self.weigh(from, rest).await?;
+        let later = self.total_amount(from, rest).await?;
         let mut done = vec![self.copy_step(step(first), later).await?];
         for uids in rest.chunks(MESSAGES_PER_COMMAND) {
             match self.copy_step(step(uids), Amount::default()).await {
                 Ok(copied) => done.push(copied),
                 Err(error @ StoreError::Uncertain(_)) => return Err(error),
                 Err(error) => {
-                    return Err(match self.take_back(to, &done).await {
+                    return Err(match self.roll_back_copies(to, &done).await {
                         // The copies were deleted with the mailbox.
                         Ok(()) | Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => error,
                         Err(cause) => StoreError::Uncertain(format!("roll back a partial COPY: {cause}")),
@@ -53,7 +53,7 @@ impl Account {
         }
         let step = |only_to_delete| CopyStep {
             copy: copy.clone(),
-            later,
+            later_steps: later,
             only_to_delete,
         };
         match self.run(step(false), None).await {
@@ -66,7 +66,7 @@ impl Account {
     }
 
     /// Returns the total count and size of the messages with these UIDs.
-    async fn weigh(&self, mailbox: MailboxId, mut uids: &[Uid]) -> Result<Amount, StoreError> {
+    async fn total_amount(&self, mailbox: MailboxId, mut uids: &[Uid]) -> Result<Amount, StoreError> {
         let mut sum = Amount::default();
         while let (Some(first), Some(last)) = (uids.first(), uids.last()) {
             let page = self.hot_page(mailbox, first.get(), last.get()).await?;
@@ -84,7 +84,7 @@ impl Account {
 
     /// Rolls back by expunging the copies, which works even over quota or on full shelves. The user did not delete them, so
     /// undelete does not retain them.
-    async fn take_back(&self, to: MailboxId, done: &[Copied]) -> Result<(), StoreError> {
+    async fn roll_back_copies(&self, to: MailboxId, done: &[Copied]) -> Result<(), StoreError> {
         let deleted = FlagSet::from(SystemFlags::DELETED);
         for range in done.iter().filter_map(|copied| copied.target) {
             let uids: Vec<_> = (range.first.get()..=range.last.get()).filter_map(Uid::new).collect();

@@ -8,7 +8,9 @@ use futures::future::join_all;
 use mail_model::{AccountId, EmailId, GroupId, InternalDate, LogIndex, MailboxId, Uid, UidValidity};
 
 use super::{Body, Mailstore, OpenDeliveries, Outgoing, StoreError};
-use crate::command::{ClosedDelivery, Deliver, DeliverTo, Delivered, Enqueued, Reach, RecipientOutcome, Spanning};
+use crate::command::{
+    CloseScope, ClosedDelivery, CrossGroupDelivery, Deliver, DeliverTo, Delivered, Enqueued, RecipientOutcome,
+};
 use crate::id::{DeliveryId, DeliveryKey, IdSeed};
 use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, RECIPIENTS_PER_COMMAND};
 use crate::record::RequestedDsn;
@@ -27,16 +29,16 @@ pub struct DeliverRecipient {
     pub path: String,
     /// Whether the account has free quota, as far as is known. If not, the message is queued for it, provided that another
     /// recipient gets it.
-    pub has_room: bool,
+    pub has_free_quota: bool,
     /// The DSNs that the sender requested. They are stored with a queued delivery.
-    pub asked: Option<RequestedDsn>,
+    pub requested_dsn: Option<RequestedDsn>,
     /// It goes to Junk, and to INBOX only if that fails. Needs [`mail_model::Level::SCREENING`].
     pub is_junk: bool,
 }
 
 /// The location of a delivered message, which is durable on a majority of its group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Placed {
+pub struct StoredDelivery {
     /// The mailbox.
     pub mailbox: MailboxId,
     /// Its UIDVALIDITY.
@@ -62,7 +64,7 @@ pub struct Queued {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Accepted {
     /// The message is stored in the mailbox.
-    Placed(Placed),
+    Placed(StoredDelivery),
     /// The message is queued.
     Queued(Queued),
 }
@@ -110,9 +112,9 @@ pub(super) fn message_hasher(body: &Body, sender: &str) -> blake3::Hasher {
 }
 
 /// Derives the delivery key for one recipient.
-fn key_of(look: &blake3::Hasher, account: AccountId) -> DeliveryKey {
+fn key_of(base_hasher: &blake3::Hasher, account: AccountId) -> DeliveryKey {
     let mut key = [0; 16];
-    let mut hasher = look.clone();
+    let mut hasher = base_hasher.clone();
     hasher.update(&account.0.to_be_bytes()).finalize_xof().fill(&mut key);
     DeliveryKey(key)
 }
@@ -120,7 +122,7 @@ fn key_of(look: &blake3::Hasher, account: AccountId) -> DeliveryKey {
 /// The results of a transaction.
 pub struct Deliveries {
     /// One result per recipient, in their order.
-    pub answers: Vec<Result<Accepted, StoreError>>,
+    pub results: Vec<Result<Accepted, StoreError>>,
     /// One answer for all recipients at other sites, if any. `OverQuota` means that the originator has too much mail on hold.
     pub outgoing: Option<Result<Enqueued, StoreError>>,
     /// Close this when the client continues after our reply; otherwise drop it.
@@ -128,13 +130,13 @@ pub struct Deliveries {
 }
 
 /// A recipient with its delivery key, which is set if the client can retry.
-pub(super) struct Keyed<'r> {
+pub(super) struct KeyedRecipient<'r> {
     pub(super) to: &'r DeliverRecipient,
     pub(super) key: Option<DeliveryKey>,
 }
 
-impl Keyed<'_> {
-    pub(super) fn name(&self) -> Option<(AccountId, DeliveryKey)> {
+impl KeyedRecipient<'_> {
+    pub(super) fn recipient_key(&self) -> Option<(AccountId, DeliveryKey)> {
         Some((self.to.account, self.key?))
     }
 }
@@ -142,9 +144,9 @@ impl Keyed<'_> {
 /// The result of the direct delivery attempt at one group.
 pub(super) struct GroupAttempt<'r> {
     pub(super) group: GroupId,
-    pub(super) recipients: Vec<Keyed<'r>>,
+    pub(super) recipients: Vec<KeyedRecipient<'r>>,
     /// One per recipient.
-    pub(super) answers: Vec<Result<Accepted, StoreError>>,
+    pub(super) results: Vec<Result<Accepted, StoreError>>,
     /// The stored body, if anybody got the message.
     pub(super) stored: Option<LogIndex>,
     /// The upload still exists in the group, unless it was stored. A group that got no command sweeps it after an hour.
@@ -161,13 +163,14 @@ impl Mailstore {
     /// are queued only if every local recipient was accepted.
     pub async fn deliver(&self, body: Body, delivery: &Delivery, recipients: &[DeliverRecipient]) -> Deliveries {
         let groups = by_group(&body, delivery, recipients);
-        let may_wait = delivery.may_queue && groups.len() > 1 || recipients.iter().any(|to| !to.has_room);
+        let may_be_queued = delivery.may_queue && groups.len() > 1 || recipients.iter().any(|to| !to.has_free_quota);
         let attempts = groups
             .into_iter()
-            .map(|(group, of_group)| self.attempt(&body, delivery, group, of_group, may_wait));
+            .map(|(group, of_group)| self.attempt(&body, delivery, group, of_group, may_be_queued));
         let mut attempts = join_all(attempts).await;
         if let Some(sender) = &delivery.sender {
-            self.queue_rest(&body, delivery, sender, &mut attempts).await;
+            self.queue_failed_recipients(&body, delivery, sender, &mut attempts)
+                .await;
         }
         let is_left = |attempt: &&GroupAttempt<'_>| attempt.keeps_upload && attempt.stored.is_none();
         let mut left: Vec<_> = attempts.iter().filter(is_left).map(|attempt| attempt.group).collect();
@@ -179,19 +182,23 @@ impl Mailstore {
             left.retain(|group| !queued.as_ref().is_ok_and(|(used, _)| used == group));
             outgoing = Some(queued.map(|(_, enqueued)| enqueued));
         }
-        body.give_up(left).await;
+        body.abort_uploads(left).await;
         let of_attempt = |attempt: GroupAttempt<'_>| {
             let to: Vec<_> = attempt.recipients.iter().map(|keyed| keyed.to.account).collect();
-            to.into_iter().zip(attempt.answers)
+            to.into_iter().zip(attempt.results)
         };
         let answers: BTreeMap<_, _> = attempts.into_iter().flat_map(of_attempt).collect();
         let answer = |to: &DeliverRecipient| {
-            let unknown = || Err(StoreError::Broken("missing delivery result for a recipient".to_owned()));
+            let unknown = || {
+                Err(StoreError::Inconsistent(
+                    "missing delivery result for a recipient".to_owned(),
+                ))
+            };
             answers.get(&to.account).cloned().unwrap_or_else(unknown)
         };
         let answers = recipients.iter().map(answer).collect();
         Deliveries {
-            answers,
+            results: answers,
             outgoing,
             open,
         }
@@ -202,48 +209,52 @@ impl Mailstore {
         body: &Body,
         delivery: &Delivery,
         group: GroupId,
-        mut recipients: Vec<Keyed<'r>>,
-        may_wait: bool,
+        mut recipients: Vec<KeyedRecipient<'r>>,
+        may_be_queued: bool,
     ) -> GroupAttempt<'r> {
-        recipients.sort_by_key(|keyed| !keyed.to.has_room);
-        let asked = recipients.partition_point(|keyed| keyed.to.has_room);
+        recipients.sort_by_key(|keyed| !keyed.to.has_free_quota);
+        let with_free_quota = recipients.partition_point(|keyed| keyed.to.has_free_quota);
         let mut attempt = GroupAttempt {
             group,
-            answers: Vec::with_capacity(recipients.len()),
+            results: Vec::with_capacity(recipients.len()),
             recipients,
             stored: None,
             keeps_upload: false,
             has_answered: false,
             is_up_to_date: true,
         };
-        let within = if may_wait { DIRECT_WITHIN } else { COMMAND_WITHIN };
-        let names: Vec<_> = attempt.recipients.iter().filter_map(Keyed::name).collect();
-        if let Err(error) = self.close_before(group, &names, within).await {
+        let timeout = if may_be_queued { DIRECT_WITHIN } else { COMMAND_WITHIN };
+        let names: Vec<_> = attempt
+            .recipients
+            .iter()
+            .filter_map(KeyedRecipient::recipient_key)
+            .collect();
+        if let Err(error) = self.flush_matching_closes(group, &names, timeout).await {
             attempt.is_up_to_date = false;
-            attempt.answers = vec![Err(error); attempt.recipients.len()];
+            attempt.results = vec![Err(error); attempt.recipients.len()];
             return attempt;
         }
         // A command that stores nothing for its recipients would free the upload, which the next command needs.
-        let keeps_upload = may_wait || asked > RECIPIENTS_PER_COMMAND || delivery.outgoing.is_some();
-        let spanning = keeps_upload.then_some(Spanning::Direct);
-        for chunk in attempt.recipients[..asked].chunks(RECIPIENTS_PER_COMMAND) {
+        let keeps_upload = may_be_queued || with_free_quota > RECIPIENTS_PER_COMMAND || delivery.outgoing.is_some();
+        let cross_group = keeps_upload.then_some(CrossGroupDelivery::Direct);
+        for chunk in attempt.recipients[..with_free_quota].chunks(RECIPIENTS_PER_COMMAND) {
             let stored = attempt.stored;
-            let command = self.deliver_chunk(body, delivery, &attempt, chunk, spanning, within);
+            let command = self.deliver_chunk(body, delivery, &attempt, chunk, cross_group, timeout);
             match command.await {
                 Ok(delivered) => {
                     attempt.has_answered = true;
                     attempt.keeps_upload = keeps_upload;
                     attempt.stored = stored.or(delivered.body);
                     let outcomes = delivered.outcomes.into_iter();
-                    let answers = outcomes.map(|outcome| Ok(Accepted::Placed(placed(delivery.id, outcome)?)));
-                    attempt.answers.extend(answers);
+                    let answers = outcomes.map(|outcome| Ok(Accepted::Placed(delivery_result(delivery.id, outcome)?)));
+                    attempt.results.extend(answers);
                 }
-                Err(error) => attempt.answers.extend(chunk.iter().map(|_| Err(error.clone()))),
+                Err(error) => attempt.results.extend(chunk.iter().map(|_| Err(error.clone()))),
             }
         }
-        let full = attempt.recipients.len() - asked;
+        let full = attempt.recipients.len() - with_free_quota;
         attempt
-            .answers
+            .results
             .extend(std::iter::repeat_n(Err(Rejection::OverQuota.into()), full));
         attempt
     }
@@ -256,26 +267,30 @@ impl Mailstore {
             Ok(Accepted::Queued(_)) | Err(_) => false,
         };
         // If the transaction is a retry, or a group did not answer, an attempt may be in a queue.
-        let mut answers = attempts.iter().flat_map(|attempt| &attempt.answers);
-        let may_wait = !answers.all(is_new);
-        let reach = if may_wait { Reach::Target } else { Reach::Alone };
+        let mut answers = attempts.iter().flat_map(|attempt| &attempt.results);
+        let may_be_queued = !answers.all(is_new);
+        let scope = if may_be_queued {
+            CloseScope::Target
+        } else {
+            CloseScope::TargetOnly
+        };
         for attempt in attempts {
-            for (keyed, answer) in attempt.recipients.iter().zip(&attempt.answers) {
-                let (Some((account, key)), Ok(accepted)) = (keyed.name(), answer) else {
+            for (keyed, answer) in attempt.recipients.iter().zip(&attempt.results) {
+                let (Some((account, key)), Ok(accepted)) = (keyed.recipient_key(), answer) else {
                     continue;
                 };
                 let closed = ClosedDelivery {
                     account,
                     key,
                     delivery: accepted.delivery(),
-                    reach,
-                    heard_ms: delivery.received_ms,
+                    scope,
+                    acknowledged_ms: delivery.received_ms,
                 };
                 open.add(attempt.group, closed);
                 // A delivery to a full account may be queued in that account's own group.
-                for source in attempts.iter().filter(|_| may_wait) {
-                    let reach = Reach::Source;
-                    open.add(source.group, ClosedDelivery { reach, ..closed });
+                for source in attempts.iter().filter(|_| may_be_queued) {
+                    let scope = CloseScope::Source;
+                    open.add(source.group, ClosedDelivery { scope, ..closed });
                 }
             }
         }
@@ -287,13 +302,13 @@ impl Mailstore {
         body: &Body,
         delivery: &Delivery,
         attempt: &GroupAttempt<'_>,
-        recipients: &[Keyed<'_>],
-        spanning: Option<Spanning>,
-        within: Duration,
+        recipients: &[KeyedRecipient<'_>],
+        cross_group: Option<CrossGroupDelivery>,
+        timeout: Duration,
     ) -> Result<Delivered, StoreError> {
         let group = attempt.group;
         let (source, blob) = body.source_or(attempt.stored, group)?;
-        let to = |keyed: &Keyed<'_>| DeliverTo {
+        let to = |keyed: &KeyedRecipient<'_>| DeliverTo {
             account: keyed.to.account,
             prefix: keyed.to.prefix.clone(),
             key: keyed.key,
@@ -307,10 +322,10 @@ impl Mailstore {
             date: delivery.date,
             recipients: recipients.iter().map(to).collect(),
             delivery: delivery.id,
-            spanning,
+            cross_group,
             received_ms: delivery.received_ms,
         };
-        let (delivered, _) = self.run(group, command, blob, within).await?;
+        let (delivered, _) = self.run(group, command, blob, timeout).await?;
         Ok(delivered)
     }
 }
@@ -320,32 +335,32 @@ fn by_group<'r>(
     body: &Body,
     delivery: &Delivery,
     recipients: &'r [DeliverRecipient],
-) -> BTreeMap<GroupId, Vec<Keyed<'r>>> {
-    let look = delivery.sender.as_ref().map(|sender| message_hasher(body, sender));
-    let mut groups: BTreeMap<GroupId, Vec<Keyed<'r>>> = BTreeMap::new();
+) -> BTreeMap<GroupId, Vec<KeyedRecipient<'r>>> {
+    let base_hasher = delivery.sender.as_ref().map(|sender| message_hasher(body, sender));
+    let mut groups: BTreeMap<GroupId, Vec<KeyedRecipient<'r>>> = BTreeMap::new();
     let mut accounts = BTreeSet::new();
     for to in recipients.iter().filter(|to| accounts.insert(to.account)) {
-        let key = look.as_ref().map(|look| key_of(look, to.account));
-        groups.entry(to.group).or_default().push(Keyed { to, key });
+        let key = base_hasher.as_ref().map(|base_hasher| key_of(base_hasher, to.account));
+        groups.entry(to.group).or_default().push(KeyedRecipient { to, key });
     }
     groups
 }
 
-pub(super) fn placed(delivery: DeliveryId, outcome: RecipientOutcome) -> Result<Placed, StoreError> {
+pub(super) fn delivery_result(delivery: DeliveryId, outcome: RecipientOutcome) -> Result<StoredDelivery, StoreError> {
     match outcome {
         RecipientOutcome::Stored {
             mailbox,
             uid_validity,
             uid,
             email,
-        } => Ok(Placed {
+        } => Ok(StoredDelivery {
             mailbox,
             uid_validity,
             uid,
             email,
             delivery,
         }),
-        RecipientOutcome::Repeated(row) => Ok(Placed {
+        RecipientOutcome::Duplicate(row) => Ok(StoredDelivery {
             mailbox: row.mailbox,
             uid_validity: row.uid_validity,
             uid: row.uid,

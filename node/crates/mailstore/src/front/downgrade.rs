@@ -21,7 +21,7 @@ use crate::query::Details;
 
 /// Computes the downgraded form of a streamed body.
 #[derive(Default)]
-pub(super) struct Downgrading {
+pub(super) struct DowngradeBuilder {
     downgrader: Downgrader,
     pop3: Pop3Counter,
 }
@@ -33,7 +33,7 @@ pub(super) struct DowngradeFacts {
     has_edits: bool,
 }
 
-impl Downgrading {
+impl DowngradeBuilder {
     pub(super) fn state_bytes(&self) -> usize {
         self.downgrader.state_bytes()
     }

@@ -44,7 +44,7 @@ pub enum StoreError {
     Damaged(String),
     /// Data is malformed or inconsistent.
     #[error("{0}")]
-    Broken(String),
+    Inconsistent(String),
 }
 
 impl StoreError {
@@ -80,14 +80,14 @@ impl StoreError {
             Self::Expunged | Self::WildcardsTooEarly => ErrorClass::User,
             Self::Unavailable(_) | Self::NoSpace(_) => ErrorClass::Temporary,
             Self::Uncertain(_) => ErrorClass::Uncertain,
-            Self::Damaged(_) | Self::Broken(_) => ErrorClass::Server,
+            Self::Damaged(_) | Self::Inconsistent(_) => ErrorClass::Server,
         }
     }
 
     /// Converts the error of an upload that no command refers to yet. Even if the outcome for a piece is uncertain, no message
     /// was stored.
     #[must_use]
-    pub fn of_upload(self) -> Self {
+    pub fn into_upload_error(self) -> Self {
         match self {
             Self::Uncertain(text) => Self::Unavailable(text),
             other => other,
@@ -98,7 +98,7 @@ impl StoreError {
     /// messages can still be read.
     #[must_use]
     pub fn is_unreadable(&self) -> bool {
-        matches!(self, Self::Damaged(_) | Self::Broken(_))
+        matches!(self, Self::Damaged(_) | Self::Inconsistent(_))
     }
 
     /// Returns the group's rejection, if this error is one.
@@ -136,12 +136,12 @@ impl From<ReadError> for StoreError {
 
 impl From<CodecError> for StoreError {
     fn from(error: CodecError) -> Self {
-        Self::Broken(error.to_string())
+        Self::Inconsistent(error.to_string())
     }
 }
 
 impl From<mail_message::RecordError> for StoreError {
     fn from(error: mail_message::RecordError) -> Self {
-        Self::Broken(error.to_string())
+        Self::Inconsistent(error.to_string())
     }
 }

@@ -11,7 +11,7 @@ pub enum FeedNotification {
     /// A command changed these mailboxes.
     Changed(AccountEvent),
     /// Events may have been missed: read everything again.
-    Anything,
+    Lagged,
 }
 
 /// A subscription. After an event, a read with [`super::Freshness::Seen`] reflects its change.
@@ -47,11 +47,11 @@ impl AccountFeed {
 
     fn read(&self, event: FeedEvent) -> FeedNotification {
         match event {
-            FeedEvent::Lagged => FeedNotification::Anything,
+            FeedEvent::Lagged => FeedNotification::Lagged,
             FeedEvent::Event { token, event } => {
-                self.account.saw(token);
+                self.account.observe_token(token);
                 // An undecodable event from a newer release still signals a change.
-                AccountEvent::from_bytes(&event).map_or(FeedNotification::Anything, FeedNotification::Changed)
+                AccountEvent::from_bytes(&event).map_or(FeedNotification::Lagged, FeedNotification::Changed)
             }
         }
     }

@@ -37,7 +37,7 @@ impl LedQueues {
     pub async fn count(&self) -> u64 {
         let (mut waiting, mut empty) = (0, BTreeMap::new());
         for group in self.store.led_groups() {
-            if let Ok((count, reflected)) = self.store.ask(group, Token::default(), CountQueue).await {
+            if let Ok((count, reflected)) = self.store.query(group, Token::default(), CountQueue).await {
                 waiting += count;
                 if count == 0 {
                     empty.insert(group, reflected);
@@ -50,7 +50,7 @@ impl LedQueues {
 
     fn is_known_empty(&self, group: GroupId) -> bool {
         let empty = self.empty.lock().unwrap_or_else(PoisonError::into_inner);
-        let applied = self.store.client().applied_here(group);
+        let applied = self.store.client().local_applied_index(group);
         applied.is_some() && empty.get(&group).copied() == applied
     }
 }

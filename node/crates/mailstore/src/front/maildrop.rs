@@ -44,11 +44,11 @@ impl Account {
 
     async fn list_maildrop(&self, holder: LockId) -> Result<Maildrop, StoreError> {
         let account = self.id();
-        let mut page = self.ask(Freshness::Latest, GetMaildrop { account, from: 0 }).await?;
+        let mut page = self.query(Freshness::Latest, GetMaildrop { account, from: 0 }).await?;
         let (mailbox, uid_validity) = (page.mailbox, page.uid_validity);
         let mut items = page.items;
         while let Some(from) = page.next {
-            page = self.ask(Freshness::Seen, GetMaildrop { account, from }).await?;
+            page = self.query(Freshness::Seen, GetMaildrop { account, from }).await?;
             items.append(&mut page.items);
         }
         // Imported messages in the order that their old server gave them, then all others by UID.

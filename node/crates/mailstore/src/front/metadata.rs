@@ -48,7 +48,7 @@ impl Account {
         freshness: Freshness,
     ) -> Result<Vec<EntryName>, StoreError> {
         let (account, mailbox) = (self.id(), Some(mailbox.unwrap_or(TOP)));
-        let found = self.ask(freshness, ListEntries { account, mailbox }).await?;
+        let found = self.query(freshness, ListEntries { account, mailbox }).await?;
         Ok(found.into_iter().map(|(_, name, _)| name).collect())
     }
 
@@ -66,14 +66,14 @@ impl Account {
             mailbox: mailbox.unwrap_or(TOP),
             names: names.iter().take(ENTRIES_PER_MAILBOX).cloned().collect(),
         };
-        self.ask(Freshness::Seen, query).await
+        self.query(Freshness::Seen, query).await
     }
 
     /// Copies each entry that fits within the account's limits, with one command each.
     pub(super) async fn copy_entries(&self, from: MailboxId, to: &MailboxName) -> Result<(), StoreError> {
         for name in self.entry_names(Some(from), Freshness::Seen).await? {
             if let Some(value) = self.entry_value(from, &name).await? {
-                self.set_entry_if_room(Some(to.clone()), name, value).await?;
+                self.try_set_entry(Some(to.clone()), name, value).await?;
             }
         }
         Ok(())
@@ -85,7 +85,7 @@ impl Account {
     }
 
     /// Returns whether the entry fit within the account's limits.
-    pub(super) async fn set_entry_if_room(
+    pub(super) async fn try_set_entry(
         &self,
         mailbox: Option<MailboxName>,
         name: EntryName,

@@ -20,9 +20,9 @@ mod deliver;
 mod downgrade;
 mod error;
 mod feed;
-mod kept_fields;
-mod kept_views;
+mod field_cache;
 mod led_queues;
+mod list_cache;
 mod maildrop;
 mod message_bytes;
 mod message_list;
@@ -54,22 +54,22 @@ use mail_model::{AccountId, GroupId, MailboxId};
 use replication::{Command, GroupClient, Token};
 
 pub use account::Account;
-pub use append::{Appending, NewMessage};
+pub use append::{NewMessage, PendingAppend};
 pub use body_reader::BodyReader;
 pub use body_writer::{Body, BodyWriter, Footprint};
 pub use closer::{DeliveryCloser, OpenDeliveries};
 pub use deleted::{DeletedFilter, DeletedFolder, DeletedMail, DeletedSelection, Headline, StepProgress};
-pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Placed, Queued};
+pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Queued, StoredDelivery};
 pub use error::{ErrorClass, StoreError};
 pub use feed::{AccountFeed, FeedNotification};
-pub use kept_fields::{FieldList, Fields};
+pub use field_cache::{FieldList, Fields};
 pub use led_queues::LedQueues;
 pub use maildrop::Maildrop;
 pub use message_bytes::Pop3Counter;
 pub use message_list::{MessageList, ViewEntry};
 pub use outbound::{OutboundFeed, OutboundQueue};
-pub use outgoing::{Outgoing, OwnOutgoing};
-pub use queued::{BatchError, GroupQueue, OwnMessage, OwnRecipient, QueueBatch, QueuedDelivery};
+pub use outgoing::{GeneratedOutgoing, Outgoing};
+pub use queued::{BatchError, GeneratedMessage, GeneratedRecipient, GroupQueue, QueueBatch, QueuedDelivery};
 pub use restore::{
     RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreProgress, RestoreSelection, RestoreSpace,
     RestoredEntries, Unreadable,
@@ -96,17 +96,17 @@ pub struct Mailstore {
 struct Inner {
     client: Arc<dyn GroupClient>,
     /// Accounts in use on this node. Sessions of one account share the newest token seen (DESIGN D6).
-    accounts: Mutex<HashMap<AccountId, Weak<Shared>>>,
-    kept_fields: kept_fields::FieldCache,
-    closing: closer::Closing,
+    accounts: Mutex<HashMap<AccountId, Weak<AccountState>>>,
+    field_cache: field_cache::FieldCache,
+    pending_closes: closer::PendingCloses,
     /// Whether the policy retains deleted mail.
-    keeps_deleted: AtomicBool,
-    kept_views: kept_views::ListCache,
+    retains_deleted: AtomicBool,
+    list_cache: list_cache::ListCache,
     saved_views: Option<Arc<saved_views::SavedViews>>,
 }
 
 /// What all sessions of one account on this node share.
-struct Shared {
+struct AccountState {
     id: AccountId,
     group: GroupId,
     /// Highest token seen.
@@ -114,12 +114,12 @@ struct Shared {
     trackers: watch::Trackers,
 }
 
-impl Shared {
+impl AccountState {
     fn token(&self) -> Token {
         Token(self.token.load(Ordering::Acquire))
     }
 
-    fn saw(&self, token: Token) {
+    fn observe_token(&self, token: Token) {
         self.token.fetch_max(token.0, Ordering::AcqRel);
     }
 }
@@ -157,10 +157,10 @@ impl Mailstore {
         let inner = Inner {
             client,
             accounts: Mutex::default(),
-            kept_fields: kept_fields::FieldCache::default(),
-            closing: closer::Closing::default(),
-            keeps_deleted: AtomicBool::new(true),
-            kept_views: kept_views::ListCache::default(),
+            field_cache: field_cache::FieldCache::default(),
+            pending_closes: closer::PendingCloses::default(),
+            retains_deleted: AtomicBool::new(true),
+            list_cache: list_cache::ListCache::default(),
             saved_views,
         };
         Self { inner: Arc::new(inner) }
@@ -176,7 +176,7 @@ impl Mailstore {
                 accounts.retain(|_, shared| shared.strong_count() > 0);
             }
             let token = AtomicU64::new(0);
-            let shared = Arc::new(Shared {
+            let shared = Arc::new(AccountState {
                 id,
                 group,
                 token,
@@ -189,7 +189,7 @@ impl Mailstore {
     }
 
     fn shared_list(&self, account: AccountId, mailbox: MailboxId) -> Arc<SharedList> {
-        self.inner.kept_views.get(account, mailbox)
+        self.inner.list_cache.get(account, mailbox)
     }
 
     /// Loads a mailbox's message list from the disk cache.
@@ -200,12 +200,12 @@ impl Mailstore {
     }
 
     /// Caches a list for the next view of its mailbox.
-    fn keep_list(&self, account: AccountId, list: &Arc<SharedList>) {
+    fn cache_list(&self, account: AccountId, list: &Arc<SharedList>) {
         let Some(latest) = list.latest() else { return };
         if let Some(saved) = &self.inner.saved_views {
             saved.save(account, list.mailbox(), &latest);
         }
-        self.inner.kept_views.keep(account, list, latest.entries.len());
+        self.inner.list_cache.insert(account, list, latest.entries.len());
     }
 
     fn client(&self) -> &Arc<dyn GroupClient> {
@@ -218,20 +218,20 @@ impl Mailstore {
         group: GroupId,
         command: C,
         blob: Option<Bytes>,
-        within: Duration,
+        timeout: Duration,
     ) -> Result<(C::Reply, Token), StoreError> {
         let any: AnyCommand = command.into();
         if any.stores_wildcards() && self.client().level(group) < any.level() {
             return Err(StoreError::WildcardsTooEarly);
         }
         let command = Command {
-            payload: Bytes::from(codec::seal(&any)),
+            payload: Bytes::from(codec::encode(&any)),
             blob,
             level: any.level(),
         };
-        let applied = self.client().propose(group, command, within).await?;
+        let applied = self.client().propose(group, command, timeout).await?;
         let token = Token(applied.index.0);
-        match codec::open::<Answer<C::Reply>>("reply to a command", &applied.reply)? {
+        match codec::decode::<Answer<C::Reply>>("reply to a command", &applied.reply)? {
             Answer::Done(reply) => Ok((reply, token)),
             Answer::Rejected(rejection) => Err(rejection.into()),
         }
@@ -249,7 +249,7 @@ impl Mailstore {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn erase_some(&self, account: AccountId, group: GroupId) -> Result<bool, StoreError> {
+    pub async fn erase_batch(&self, account: AccountId, group: GroupId) -> Result<bool, StoreError> {
         let rows = ERASED_ROWS;
         let step = self.run(group, EraseAccount { account, rows }, None, COMMAND_WITHIN);
         Ok(step.await?.0)
@@ -266,31 +266,31 @@ impl Mailstore {
     /// A check reads many rows, so it has a longer timeout than other queries.
     async fn check<Q: GroupQuery>(&self, group: GroupId, query: Q) -> Result<Q::Reply, StoreError> {
         let latest = self.client().read_index(group, READ_WITHIN).await?;
-        let (report, _) = self.ask_within(group, latest, query, CHECK_WITHIN).await?;
+        let (report, _) = self.query_with_timeout(group, latest, query, CHECK_WITHIN).await?;
         Ok(report)
     }
 
     /// Queries a replica that has applied `at_least`.
-    async fn ask<Q: GroupQuery>(
+    async fn query<Q: GroupQuery>(
         &self,
         group: GroupId,
         at_least: Token,
         query: Q,
     ) -> Result<(Q::Reply, Token), StoreError> {
-        self.ask_within(group, at_least, query, READ_WITHIN).await
+        self.query_with_timeout(group, at_least, query, READ_WITHIN).await
     }
 
-    async fn ask_within<Q: GroupQuery>(
+    async fn query_with_timeout<Q: GroupQuery>(
         &self,
         group: GroupId,
         at_least: Token,
         query: Q,
-        within: Duration,
+        timeout: Duration,
     ) -> Result<(Q::Reply, Token), StoreError> {
         let any: AnyQuery = query.into();
-        let request = Bytes::from(codec::seal(&any));
-        let answer = self.client().query(group, at_least, request, within).await?;
-        match codec::open::<Answer<Q::Reply>>("reply to a query", &answer.reply)? {
+        let request = Bytes::from(codec::encode(&any));
+        let answer = self.client().query(group, at_least, request, timeout).await?;
+        match codec::decode::<Answer<Q::Reply>>("reply to a query", &answer.reply)? {
             Answer::Done(reply) => Ok((reply, answer.token)),
             Answer::Rejected(rejection) => Err(rejection.into()),
         }

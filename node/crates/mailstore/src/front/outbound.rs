@@ -15,8 +15,7 @@ use super::queued::key_of;
 use super::{BodyReader, Mailstore, StoreError};
 use crate::codec;
 use crate::command::{
-    ChangeOutbound, ClaimOutbound, GiveClaimsBack, GroupCommand, OutboundChange, RenewClaims, SettleOutbound,
-    Settlement,
+    ChangeOutbound, ClaimOutbound, GroupCommand, OutboundChange, ReleaseClaims, RenewClaims, SettleOutbound, Settlement,
 };
 use crate::event::OUTBOUND_TOPIC;
 use crate::id::{DeliveryKey, SenderToken};
@@ -24,14 +23,14 @@ use crate::limits::{ALLOWANCE_DAY_MS, DIRECT_WITHIN, OUTBOUND_ROWS_PER_COMMAND, 
 use crate::query::{
     GetBody, GetOutbound, GetOutboundSummary, GetStoredSender, GroupQuery, ListOutbound, OutboundEntry,
 };
-use crate::record::{OutboundName, OutboundSummary};
+use crate::record::{OutboundRowId, OutboundSummary};
 
 /// Handle to a group's outbound queue. Reads reflect the earlier writes of this handle and its clones.
 #[derive(Clone)]
 pub struct OutboundQueue {
     pub(super) store: Mailstore,
     group: GroupId,
-    seen: Arc<AtomicU64>,
+    latest_token: Arc<AtomicU64>,
 }
 
 /// The summary of a queue, kept up to date without polling.
@@ -47,7 +46,11 @@ impl Mailstore {
     #[must_use]
     pub fn outbound(&self, group: GroupId) -> OutboundQueue {
         let (store, seen) = (self.clone(), Arc::default());
-        OutboundQueue { store, group, seen }
+        OutboundQueue {
+            store,
+            group,
+            latest_token: seen,
+        }
     }
 
     /// The groups that are known here to have an outbound queue, ascending.
@@ -65,10 +68,10 @@ impl Mailstore {
     pub async fn stored_sender(&self, token: SenderToken) -> Result<Option<Mailbox>, StoreError> {
         let ask = |queue: OutboundQueue| async move {
             queue.catch_up().await?;
-            queue.ask(GetStoredSender { token }).await
+            queue.query(GetStoredSender { token }).await
         };
         let queues = self.outbound_groups().into_iter().map(|group| self.outbound(group));
-        let mut answers = FuturesUnordered::from_iter(queues.filter(OutboundQueue::knows_forwarding).map(ask));
+        let mut answers = FuturesUnordered::from_iter(queues.filter(OutboundQueue::supports_forwarding).map(ask));
         let mut outcome = Ok(None);
         while let Some(answer) = answers.next().await {
             match answer {
@@ -96,7 +99,7 @@ impl OutboundQueue {
 
     /// Whether that group is known here to be at [`Level::FORWARDING`].
     #[must_use]
-    pub fn knows_forwarding(&self) -> bool {
+    pub fn supports_forwarding(&self) -> bool {
         self.store.client().level(self.group) >= Level::FORWARDING
     }
 
@@ -106,7 +109,7 @@ impl OutboundQueue {
     /// See [`StoreError`].
     pub async fn catch_up(&self) -> Result<(), StoreError> {
         let latest = self.store.client().read_index(self.group, READ_WITHIN).await?;
-        self.seen.fetch_max(latest.0, Ordering::AcqRel);
+        self.latest_token.fetch_max(latest.0, Ordering::AcqRel);
         Ok(())
     }
 
@@ -115,7 +118,7 @@ impl OutboundQueue {
     /// # Errors
     /// See [`StoreError`].
     pub async fn summary(&self) -> Result<OutboundSummary, StoreError> {
-        Ok(self.ask(GetOutboundSummary).await?.0)
+        Ok(self.query(GetOutboundSummary).await?.0)
     }
 
     /// Subscribes to the summary. The first value reflects everything that the group has committed.
@@ -125,7 +128,7 @@ impl OutboundQueue {
     pub async fn follow(&self) -> Result<OutboundFeed, StoreError> {
         let feed = self.store.client().subscribe(self.group, OUTBOUND_TOPIC);
         self.catch_up().await?;
-        let (summary, as_of) = self.ask(GetOutboundSummary).await?;
+        let (summary, as_of) = self.query(GetOutboundSummary).await?;
         Ok(OutboundFeed { feed, as_of, summary })
     }
 
@@ -134,7 +137,7 @@ impl OutboundQueue {
     /// # Errors
     /// See [`StoreError`].
     pub async fn refresh(&self, feed: &mut OutboundFeed) -> Result<(), StoreError> {
-        (feed.summary, feed.as_of) = self.ask(GetOutboundSummary).await?;
+        (feed.summary, feed.as_of) = self.query(GetOutboundSummary).await?;
         Ok(())
     }
 
@@ -142,18 +145,18 @@ impl OutboundQueue {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn page(&self, after: Option<OutboundName>) -> Result<Vec<OutboundEntry>, StoreError> {
-        Ok(self.ask(ListOutbound { after }).await?.0)
+    pub async fn page(&self, after: Option<OutboundRowId>) -> Result<Vec<OutboundEntry>, StoreError> {
+        Ok(self.query(ListOutbound { after }).await?.0)
     }
 
     /// Applies an administrator action, with one entry per page of rows. Returns for each row whether the action applied to it.
     ///
     /// # Errors
     /// See [`StoreError`]. Earlier rows may be changed.
-    pub async fn change(&self, change: OutboundChange, names: &[OutboundName]) -> Result<Vec<bool>, StoreError> {
+    pub async fn change(&self, change: OutboundChange, names: &[OutboundRowId]) -> Result<Vec<bool>, StoreError> {
         let mut applied = Vec::with_capacity(names.len());
         for names in names.chunks(OUTBOUND_ROWS_PER_COMMAND).map(<[_]>::to_vec) {
-            applied.extend(self.run(ChangeOutbound { change, names }).await?.0);
+            applied.extend(self.run(ChangeOutbound { change, ids: names }).await?.0);
         }
         Ok(applied)
     }
@@ -168,11 +171,11 @@ impl OutboundQueue {
         feed: &mut OutboundFeed,
     ) -> Result<(LogIndex, Vec<OutboundEntry>), StoreError> {
         let (claimed, token) = self.run(claim).await?;
-        feed.take(token, claimed.summary);
-        let (entry, mut names) = (LogIndex(token.0), claimed.names);
+        feed.update(token, claimed.summary);
+        let (entry, mut names) = (LogIndex(token.0), claimed.ids);
         let mut entries = Vec::with_capacity(names.len());
         while !names.is_empty() {
-            let (page, _) = self.ask(GetOutbound { names: names.clone() }).await?;
+            let (page, _) = self.query(GetOutbound { ids: names.clone() }).await?;
             names.drain(..page.len().clamp(1, names.len()));
             entries.extend(page.into_iter().flatten());
         }
@@ -184,7 +187,7 @@ impl OutboundQueue {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn renew(&self, claims: Vec<(OutboundName, LogIndex)>) -> Result<Vec<bool>, StoreError> {
+    pub async fn renew(&self, claims: Vec<(OutboundRowId, LogIndex)>) -> Result<Vec<bool>, StoreError> {
         Ok(self.run(RenewClaims { claims }).await?.0)
     }
 
@@ -201,7 +204,7 @@ impl OutboundQueue {
     /// # Errors
     /// See [`StoreError`].
     pub async fn release_claims(&self, node: NodeId) -> Result<(), StoreError> {
-        while self.run(GiveClaimsBack { node }).await?.0 {}
+        while self.run(ReleaseClaims { node }).await?.0 {}
         Ok(())
     }
 
@@ -210,19 +213,19 @@ impl OutboundQueue {
     /// # Errors
     /// See [`StoreError`].
     pub async fn read(&self, prefix: Bytes, body: LogIndex) -> Result<BodyReader, StoreError> {
-        let (row, _) = self.ask(GetBody { body }).await?;
+        let (row, _) = self.query(GetBody { body }).await?;
         Ok(self.store.read_body(self.group, prefix, &row, None, 0..u64::MAX))
     }
 
     pub(super) async fn run<C: GroupCommand>(&self, command: C) -> Result<(C::Reply, Token), StoreError> {
         let (reply, token) = self.store.run(self.group, command, None, DIRECT_WITHIN).await?;
-        self.seen.fetch_max(token.0, Ordering::AcqRel);
+        self.latest_token.fetch_max(token.0, Ordering::AcqRel);
         Ok((reply, token))
     }
 
-    pub(super) async fn ask<Q: GroupQuery>(&self, query: Q) -> Result<(Q::Reply, Token), StoreError> {
-        let seen = Token(self.seen.load(Ordering::Acquire));
-        self.store.ask(self.group, seen, query).await
+    pub(super) async fn query<Q: GroupQuery>(&self, query: Q) -> Result<(Q::Reply, Token), StoreError> {
+        let seen = Token(self.latest_token.load(Ordering::Acquire));
+        self.store.query(self.group, seen, query).await
     }
 }
 
@@ -247,11 +250,11 @@ impl OutboundFeed {
         let FeedEvent::Event { token, event } = last else {
             return false;
         };
-        let summary = codec::open("outbound summary", &event);
-        summary.map(|summary| self.take(token, summary)).is_ok()
+        let summary = codec::decode("outbound summary", &event);
+        summary.map(|summary| self.update(token, summary)).is_ok()
     }
 
-    fn take(&mut self, as_of: Token, summary: OutboundSummary) {
+    fn update(&mut self, as_of: Token, summary: OutboundSummary) {
         if as_of >= self.as_of {
             (self.as_of, self.summary) = (as_of, summary);
         }
@@ -261,7 +264,7 @@ impl OutboundFeed {
 impl OutboundEntry {
     /// The delivery key of a DSN about its message. `mark` distinguishes several DSNs about one message.
     #[must_use]
-    pub fn notice_key(&self, mark: &str) -> DeliveryKey {
+    pub fn dsn_key(&self, mark: &str) -> DeliveryKey {
         let queued = self.name.queued_ms.to_be_bytes();
         key_of(&[b"outbound", &queued, &self.name.delivery.0, mark.as_bytes()])
     }
@@ -270,6 +273,10 @@ impl OutboundEntry {
     #[must_use]
     pub fn daily_key(&self) -> DeliveryKey {
         let day = (self.name.queued_ms / ALLOWANCE_DAY_MS).to_be_bytes();
-        key_of(&[b"outbound daily", &day, &codec::seal(&self.message.envelope.originator)])
+        key_of(&[
+            b"outbound daily",
+            &day,
+            &codec::encode(&self.message.envelope.originator),
+        ])
     }
 }

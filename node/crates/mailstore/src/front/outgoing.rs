@@ -6,8 +6,8 @@ use mail_model::{AccountId, GroupId, LogIndex};
 
 use super::deliver::{GroupAttempt, message_hasher};
 use super::queued::key_of;
-use super::{Accepted, Body, Delivery, Mailstore, OpenDeliveries, OwnMessage, StoreError};
-use crate::command::{ClosedDelivery, EnqueueOutbound, Enqueued, OutgoingTo, Reach, SomeRecipients};
+use super::{Accepted, Body, Delivery, GeneratedMessage, Mailstore, OpenDeliveries, StoreError};
+use crate::command::{CloseScope, ClosedDelivery, EnqueueOutbound, Enqueued, OutgoingTo, RecipientSelection};
 use crate::id::{DeliveryId, DeliveryKey};
 use crate::limits::{DIRECT_WITHIN, ENQUEUE_WITHIN, PATH_BYTES_MAX};
 use crate::record::{LocalCopy, OutboundEnvelope, StoredSender};
@@ -37,13 +37,13 @@ pub struct Outgoing {
 
 /// The remote recipients of a message that the cluster generates.
 #[derive(Clone, Debug)]
-pub struct OwnOutgoing {
+pub struct GeneratedOutgoing {
     /// What all recipients have in common.
     pub envelope: OutboundEnvelope,
     /// At least one.
     pub recipients: Vec<OutgoingTo>,
     /// See [`EnqueueOutbound::bounces`].
-    pub bounces: Option<SomeRecipients>,
+    pub bounces: Option<RecipientSelection>,
 }
 
 impl Outgoing {
@@ -62,9 +62,9 @@ impl Outgoing {
 
     /// Derives each recipient's key for duplicate detection (DESIGN M14).
     fn keys(&self, body: &Body, delivery: &Delivery) -> Vec<DeliveryKey> {
-        let look = message_hasher(body, delivery.sender.as_deref().unwrap_or_default());
+        let base_hasher = message_hasher(body, delivery.sender.as_deref().unwrap_or_default());
         let key = |to: &OutgoingTo| {
-            let (mut key, mut hasher) = ([0; 16], look.clone());
+            let (mut key, mut hasher) = ([0; 16], base_hasher.clone());
             let path = format!("elsewhere <{}>", to.mailbox);
             hasher.update(path.as_bytes()).finalize_xof().fill(&mut key);
             DeliveryKey(key)
@@ -83,23 +83,23 @@ impl Mailstore {
         attempts: &[GroupAttempt<'_>],
         open: &mut OpenDeliveries,
     ) -> Result<(GroupId, Enqueued), StoreError> {
-        let all_have_it = attempts.iter().flat_map(|attempt| &attempt.answers).all(Result::is_ok);
+        let all_accepted = attempts.iter().flat_map(|attempt| &attempt.results).all(Result::is_ok);
         // With one reply for all recipients, the client gets a failure. It may never retry, or may send a different message.
-        if delivery.may_queue && !all_have_it {
+        if delivery.may_queue && !all_accepted {
             return Err(StoreError::Unavailable(
                 "not queued for remote recipients because a local delivery failed".to_owned(),
             ));
         }
         // A copy that is queued for a mailbox may never arrive.
-        let mut answers = attempts.iter().flat_map(|attempt| &attempt.answers);
+        let mut answers = attempts.iter().flat_map(|attempt| &attempt.results);
         let are_placed = answers.all(|answer| matches!(answer, Ok(Accepted::Placed(_))));
         let without_copies = (!are_placed).then(|| outgoing.without_copies());
         let outgoing = without_copies.as_ref().unwrap_or(outgoing);
         let keys = outgoing.keys(body, delivery);
-        let enqueue = |group, within| {
+        let enqueue = |group, timeout| {
             let attempt = attempts.iter().find(|attempt| attempt.group == group);
             let stored = attempt.and_then(|attempt| attempt.stored);
-            self.enqueue_outbound(group, (body, stored), delivery, (outgoing, &keys), within)
+            self.enqueue_outbound(group, (body, stored), delivery, (outgoing, &keys), timeout)
         };
         let (group, enqueued) = match enqueue(outgoing.group, DIRECT_WITHIN).await {
             Ok(enqueued) => (outgoing.group, enqueued),
@@ -112,13 +112,13 @@ impl Mailstore {
             Err(error) => return Err(error),
         };
         // A client that gets any failure retries, perhaps to an alias that also has remote members.
-        for key in keys.into_iter().filter(|_| all_have_it) {
+        for key in keys.into_iter().filter(|_| all_accepted) {
             let closed = ClosedDelivery {
                 account: NO_ACCOUNT,
                 key,
                 delivery: delivery.id,
-                reach: Reach::Elsewhere,
-                heard_ms: delivery.received_ms,
+                scope: CloseScope::Outbound,
+                acknowledged_ms: delivery.received_ms,
             };
             open.add(group, closed);
         }
@@ -130,7 +130,7 @@ impl Mailstore {
         let answered = attempts.iter().filter(|attempt| attempt.has_answered);
         let likely = answered.map(|attempt| attempt.group).chain(self.led_groups());
         let mut groups = likely.chain(self.client().mail_groups());
-        let has_level = |group| !outgoing.needs_forwarding() || self.outbound(group).knows_forwarding();
+        let has_level = |group| !outgoing.needs_forwarding() || self.outbound(group).supports_forwarding();
         groups.find(|group| *group != outgoing.group && has_level(*group) && body.source(*group).is_ok())
     }
 
@@ -140,10 +140,10 @@ impl Mailstore {
         (body, stored): (&Body, Option<LogIndex>),
         delivery: &Delivery,
         (outgoing, keys): (&Outgoing, &[DeliveryKey]),
-        within: Duration,
+        timeout: Duration,
     ) -> Result<Enqueued, StoreError> {
         let names: Vec<_> = keys.iter().map(|key| (NO_ACCOUNT, *key)).collect();
-        self.close_before(group, &names, within).await?;
+        self.flush_matching_closes(group, &names, timeout).await?;
         let (source, blob) = body.source_or(stored, group)?;
         let command = EnqueueOutbound {
             source,
@@ -157,18 +157,18 @@ impl Mailstore {
             stored_sender: outgoing.stored_sender.clone(),
             bounces: None,
         };
-        Ok(self.run(group, command, blob, within).await?.0)
+        Ok(self.run(group, command, blob, timeout).await?.0)
     }
 
     /// Queues a generated message for remote recipients. Repeated calls with the same group and key send it once.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn send_own(
+    pub async fn send_generated(
         &self,
         group: GroupId,
-        message: &OwnMessage<'_>,
-        outgoing: OwnOutgoing,
+        message: &GeneratedMessage<'_>,
+        outgoing: GeneratedOutgoing,
     ) -> Result<(), StoreError> {
         let mut writer = self.body_writer([group]);
         writer.push(message.bytes).await?;

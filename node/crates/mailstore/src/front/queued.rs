@@ -11,9 +11,9 @@ use mail_message::Received;
 use mail_model::{AccountId, GroupId, InternalDate, LogIndex};
 use replication::Token;
 
-use super::deliver::placed;
-use super::{Body, BodyReader, BodyWriter, Mailstore, OutboundQueue, Placed, StoreError};
-use crate::command::{CompleteQueued, Deliver, DeliverTo, QueueName, Retry, RetryQueued, Spanning};
+use super::deliver::delivery_result;
+use super::{Body, BodyReader, BodyWriter, Mailstore, OutboundQueue, StoreError, StoredDelivery};
+use crate::command::{CompleteQueued, CrossGroupDelivery, Deliver, DeliverTo, QueueEntryId, Retry, RetryQueued};
 use crate::id::{DeliveryId, DeliveryKey, IdSeed};
 use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, READ_WITHIN, RECIPIENTS_PER_COMMAND};
 use crate::query::{GetBody, GetQueue};
@@ -22,7 +22,7 @@ use crate::record::{QueuedRow, Undeliverable};
 /// A delivery that waits in the queue of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QueuedDelivery {
-    name: QueueName,
+    name: QueueEntryId,
     row: QueuedRow,
 }
 
@@ -41,7 +41,7 @@ impl QueuedDelivery {
 
     /// The delivery key of its final DSN.
     #[must_use]
-    pub fn notice_key(&self) -> DeliveryKey {
+    pub fn dsn_key(&self) -> DeliveryKey {
         key_of(&[b"notice", &self.name.key.0, &self.name.delivery.0])
     }
 
@@ -53,7 +53,7 @@ impl QueuedDelivery {
 
     /// The delivery key of the notification that its account is full. It is the same for all deliveries to that account.
     #[must_use]
-    pub fn full_key(&self) -> DeliveryKey {
+    pub fn mailbox_full_key(&self) -> DeliveryKey {
         key_of(&[b"full", &self.row.account.0.to_be_bytes()])
     }
 }
@@ -70,39 +70,39 @@ pub(super) fn key_of(parts: &[&[u8]]) -> DeliveryKey {
 
 /// Deliveries of one message that one command can make.
 pub struct QueueBatch<'q> {
-    name: BatchName,
+    key: BatchKey,
     /// All for accounts of [`Self::target`].
     pub deliveries: Vec<&'q QueuedDelivery>,
 }
 
 /// What the deliveries of a batch have in common.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct BatchName {
+struct BatchKey {
     target: GroupId,
     body: LogIndex,
     delivery: DeliveryId,
-    heard_ms: Option<u64>,
-    heeds_quota: bool,
+    acknowledged_ms: Option<u64>,
+    enforces_quota: bool,
 }
 
 impl<'q> QueueBatch<'q> {
     /// Splits a page of a queue into batches.
     #[must_use]
     pub fn all_of(page: &'q [QueuedDelivery]) -> Vec<Self> {
-        let mut batches: BTreeMap<BatchName, Vec<&QueuedDelivery>> = BTreeMap::new();
+        let mut batches: BTreeMap<BatchKey, Vec<&QueuedDelivery>> = BTreeMap::new();
         for delivery in page {
-            let name = BatchName {
+            let name = BatchKey {
                 target: delivery.row.group,
                 body: delivery.row.body,
                 delivery: delivery.name.delivery,
-                heard_ms: delivery.row.heard_ms,
-                heeds_quota: delivery.row.heeds_quota,
+                acknowledged_ms: delivery.row.acknowledged_ms,
+                enforces_quota: delivery.row.enforces_quota,
             };
             batches.entry(name).or_default().push(delivery);
         }
         let chunks = batches.into_iter().flat_map(|(name, deliveries)| {
             let chunks = deliveries.chunks(RECIPIENTS_PER_COMMAND).map(<[_]>::to_vec);
-            let batches = chunks.map(|deliveries| Self { name, deliveries });
+            let batches = chunks.map(|deliveries| Self { key: name, deliveries });
             batches.collect::<Vec<_>>()
         });
         chunks.collect()
@@ -111,13 +111,13 @@ impl<'q> QueueBatch<'q> {
     /// The group that holds the accounts, as far as the queue knows.
     #[must_use]
     pub fn target(&self) -> GroupId {
-        self.name.target
+        self.key.target
     }
 
     /// Whether it waits for free quota, and not for an unreachable group.
     #[must_use]
-    pub fn heeds_quota(&self) -> bool {
-        self.name.heeds_quota
+    pub fn enforces_quota(&self) -> bool {
+        self.key.enforces_quota
     }
 }
 
@@ -136,7 +136,7 @@ pub enum BatchError {
 pub struct GroupQueue {
     store: Mailstore,
     group: GroupId,
-    seen: Token,
+    latest_token: Token,
 }
 
 impl GroupQueue {
@@ -152,7 +152,7 @@ impl GroupQueue {
     /// See [`StoreError`].
     pub async fn due(&self, by_ms: u64) -> Result<Vec<QueuedDelivery>, StoreError> {
         let query = GetQueue { by_ms, after: None };
-        self.store.queue_page(self.group, self.seen, query).await
+        self.store.queue_page(self.group, self.latest_token, query).await
     }
 
     /// Returns a page of the whole queue, starting after `after` if given. The last page is empty.
@@ -162,7 +162,7 @@ impl GroupQueue {
     pub async fn page(&self, after: Option<&QueuedDelivery>) -> Result<Vec<QueuedDelivery>, StoreError> {
         let after = after.map(|last| (last.row.next_ms, last.name));
         let query = GetQueue { by_ms: u64::MAX, after };
-        self.store.queue_page(self.group, self.seen, query).await
+        self.store.queue_page(self.group, self.latest_token, query).await
     }
 
     /// Makes later reads reflect everything that the group has committed so far. Needed on a node that does not lead the group.
@@ -171,7 +171,7 @@ impl GroupQueue {
     /// See [`StoreError`].
     pub async fn catch_up(&mut self) -> Result<(), StoreError> {
         let latest = self.store.client().read_index(self.group, READ_WITHIN).await?;
-        self.seen = self.seen.max(latest);
+        self.latest_token = self.latest_token.max(latest);
         Ok(())
     }
 
@@ -179,11 +179,11 @@ impl GroupQueue {
     ///
     /// # Errors
     /// If no delivery is known to have succeeded.
-    pub async fn deliver(&self, batch: &QueueBatch<'_>) -> Result<Vec<Result<Placed, StoreError>>, BatchError> {
+    pub async fn deliver(&self, batch: &QueueBatch<'_>) -> Result<Vec<Result<StoredDelivery, StoreError>>, BatchError> {
         let Some(first) = batch.deliveries.first() else {
             return Ok(Vec::new());
         };
-        let BatchName { target, body, .. } = batch.name;
+        let BatchKey { target, body, .. } = batch.key;
         let mut reader = self.body(body).await.map_err(BatchError::Source)?;
         let is_utf8 = Received::protocol_in(&first.row.prefix).is_some_and(Received::is_utf8);
         let body = copy(&mut reader, self.store.body_writer([target]).with_utf8(is_utf8)).await?;
@@ -195,10 +195,10 @@ impl GroupQueue {
             is_junk: delivery.row.is_junk,
         };
         let recipients: Vec<_> = batch.deliveries.iter().map(to).collect();
-        let from = FromQueue {
-            delivery: batch.name.delivery,
-            heard_ms: batch.name.heard_ms,
-            heeds_quota: batch.name.heeds_quota,
+        let from = QueuedTransaction {
+            delivery: batch.key.delivery,
+            acknowledged_ms: batch.key.acknowledged_ms,
+            enforces_quota: batch.key.enforces_quota,
             date: first.row.date,
             received_ms: first.row.received_ms,
             recipients: &recipients,
@@ -211,15 +211,15 @@ impl GroupQueue {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn beginning_of(&self, delivery: &QueuedDelivery, bytes_max: usize) -> Result<Vec<u8>, StoreError> {
-        self.body(delivery.row.body).await?.beginning(bytes_max).await
+    pub async fn read_head(&self, delivery: &QueuedDelivery, bytes_max: usize) -> Result<Vec<u8>, StoreError> {
+        self.body(delivery.row.body).await?.read_head(bytes_max).await
     }
 
     /// Defers deliveries, and updates each with its account's current group.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn put_off(&mut self, deliveries: &[(&QueuedDelivery, GroupId)]) -> Result<(), StoreError> {
+    pub async fn defer(&mut self, deliveries: &[(&QueuedDelivery, GroupId)]) -> Result<(), StoreError> {
         if deliveries.is_empty() {
             return Ok(());
         }
@@ -231,7 +231,7 @@ impl GroupQueue {
         let retries = deliveries.iter().map(retry).collect();
         let command = RetryQueued { retries };
         let (_, token) = self.store.run(self.group, command, None, COMMAND_WITHIN).await?;
-        self.seen = self.seen.max(token);
+        self.latest_token = self.latest_token.max(token);
         Ok(())
     }
 
@@ -246,19 +246,22 @@ impl GroupQueue {
         let done = deliveries.iter().map(|delivery| delivery.name).collect();
         let command = CompleteQueued { done };
         let (_, token) = self.store.run(self.group, command, None, COMMAND_WITHIN).await?;
-        self.seen = self.seen.max(token);
+        self.latest_token = self.latest_token.max(token);
         Ok(())
     }
 
     /// The bytes of a queued message, without a prefix.
     async fn body(&self, body: LogIndex) -> Result<BodyReader, StoreError> {
-        let (row, _) = self.store.ask(self.group, self.seen, GetBody { body }).await?;
+        let (row, _) = self
+            .store
+            .query(self.group, self.latest_token, GetBody { body })
+            .await?;
         Ok(self.store.read_body(self.group, Bytes::new(), &row, None, 0..u64::MAX))
     }
 }
 
 /// A message that the cluster generates.
-pub struct OwnMessage<'m> {
+pub struct GeneratedMessage<'m> {
     /// All of it but the trace headers.
     pub bytes: &'m [u8],
     /// When it was written.
@@ -268,7 +271,7 @@ pub struct OwnMessage<'m> {
 }
 
 /// An account that receives a generated message.
-pub struct OwnRecipient {
+pub struct GeneratedRecipient {
     /// The account.
     pub account: AccountId,
     /// Its group.
@@ -278,10 +281,10 @@ pub struct OwnRecipient {
 }
 
 /// What a transaction from the queue delivers.
-struct FromQueue<'q> {
+struct QueuedTransaction<'q> {
     delivery: DeliveryId,
-    heard_ms: Option<u64>,
-    heeds_quota: bool,
+    acknowledged_ms: Option<u64>,
+    enforces_quota: bool,
     date: InternalDate,
     received_ms: u64,
     recipients: &'q [DeliverTo],
@@ -292,7 +295,11 @@ impl Mailstore {
     #[must_use]
     pub fn queue(&self, group: GroupId) -> GroupQueue {
         let (store, seen) = (self.clone(), Token::default());
-        GroupQueue { store, group, seen }
+        GroupQueue {
+            store,
+            group,
+            latest_token: seen,
+        }
     }
 
     /// Returns a page of a group's deliveries that are due by `by_ms`, in milliseconds since 1970, starting after `after` if
@@ -318,7 +325,7 @@ impl Mailstore {
         at_least: Token,
         query: GetQueue,
     ) -> Result<Vec<QueuedDelivery>, StoreError> {
-        let (page, _) = self.ask(group, at_least, query).await?;
+        let (page, _) = self.query(group, at_least, query).await?;
         let deliveries = page.deliveries.into_iter();
         Ok(deliveries.map(|(name, row)| QueuedDelivery { name, row }).collect())
     }
@@ -327,13 +334,13 @@ impl Mailstore {
     ///
     /// # Errors
     /// The first error. Other recipients may have the message.
-    pub async fn place_own(
+    pub async fn deliver_generated(
         &self,
-        message: &OwnMessage<'_>,
-        recipients: impl IntoIterator<Item = OwnRecipient>,
+        message: &GeneratedMessage<'_>,
+        recipients: impl IntoIterator<Item = GeneratedRecipient>,
     ) -> Result<(), StoreError> {
         let mut groups: BTreeMap<GroupId, Vec<DeliverTo>> = BTreeMap::new();
-        for OwnRecipient { account, group, prefix } in recipients {
+        for GeneratedRecipient { account, group, prefix } in recipients {
             let key = Some(message.key);
             groups.entry(group).or_default().push(DeliverTo {
                 account,
@@ -348,10 +355,10 @@ impl Mailstore {
                 let mut writer = self.body_writer([group]);
                 writer.push(message.bytes).await?;
                 // Every repeat counts as a duplicate, however late it comes.
-                let from = FromQueue {
+                let from = QueuedTransaction {
                     delivery: DeliveryId(message.key.0),
-                    heard_ms: Some(u64::MAX),
-                    heeds_quota: false,
+                    acknowledged_ms: Some(u64::MAX),
+                    enforces_quota: false,
                     date: message.date,
                     received_ms: 0,
                     recipients,
@@ -367,13 +374,13 @@ impl Mailstore {
 
     /// Delivers an undeliverable message of `source` to one account's INBOX, ignoring its quota. Repeats with the same key are
     /// stored once.
-    pub(super) async fn place_undeliverable(
+    pub(super) async fn deliver_undeliverable(
         &self,
         source: &OutboundQueue,
         message: &Undeliverable,
         key: DeliveryKey,
-        to: OwnRecipient,
-    ) -> Result<Placed, StoreError> {
+        to: GeneratedRecipient,
+    ) -> Result<StoredDelivery, StoreError> {
         let prefix = Bytes::copy_from_slice(&message.envelope.prefix);
         let mut reader = source.read(prefix, message.body).await?;
         let writer = self.body_writer([to.group]).with_utf8(message.envelope.is_utf8);
@@ -386,16 +393,20 @@ impl Mailstore {
             key: Some(key),
             is_junk: false,
         };
-        let from = FromQueue {
+        let from = QueuedTransaction {
             delivery: DeliveryId(key.0),
-            heard_ms: Some(u64::MAX),
-            heeds_quota: false,
+            acknowledged_ms: Some(u64::MAX),
+            enforces_quota: false,
             date: message.date,
             received_ms: 0,
             recipients: &[recipient],
         };
         let answer = self.deliver_from_queue(to.group, &body, &from).await?.pop();
-        answer.unwrap_or_else(|| Err(StoreError::Broken("missing delivery result for a recipient".to_owned())))
+        answer.unwrap_or_else(|| {
+            Err(StoreError::Inconsistent(
+                "missing delivery result for a recipient".to_owned(),
+            ))
+        })
     }
 
     /// Delivers to at most [`RECIPIENTS_PER_COMMAND`] accounts of `group`. Returns a result for each, in order.
@@ -403,8 +414,8 @@ impl Mailstore {
         &self,
         group: GroupId,
         body: &Body,
-        from: &FromQueue<'_>,
-    ) -> Result<Vec<Result<Placed, StoreError>>, StoreError> {
+        from: &QueuedTransaction<'_>,
+    ) -> Result<Vec<Result<StoredDelivery, StoreError>>, StoreError> {
         let (source, blob) = body.source(group)?;
         let command = Deliver {
             seed: IdSeed::random(),
@@ -413,15 +424,17 @@ impl Mailstore {
             date: from.date,
             recipients: from.recipients.to_vec(),
             delivery: from.delivery,
-            spanning: Some(Spanning::Queued {
-                heard_ms: from.heard_ms,
-                heeds_quota: from.heeds_quota,
+            cross_group: Some(CrossGroupDelivery::Queued {
+                acknowledged_ms: from.acknowledged_ms,
+                enforces_quota: from.enforces_quota,
             }),
             received_ms: from.received_ms,
         };
         let (delivered, _) = self.run(group, command, blob, DIRECT_WITHIN).await?;
         let outcomes = delivered.outcomes.into_iter();
-        Ok(outcomes.map(|outcome| placed(from.delivery, outcome)).collect())
+        Ok(outcomes
+            .map(|outcome| delivery_result(from.delivery, outcome))
+            .collect())
     }
 }
 

@@ -97,7 +97,7 @@ impl Account {
         let mut history = History::default();
         loop {
             let page = self
-                .ask(
+                .query(
                     Freshness::Seen,
                     GetChanges {
                         account,
@@ -128,7 +128,7 @@ impl MailboxView {
     /// The MODSEQ to show of a message whose row has `stored`.
     #[must_use]
     pub fn modseq(&self, stored: ModSeq) -> ModSeq {
-        stored.min(self.known())
+        stored.min(self.synced_modseq())
     }
 
     /// Returns the changes to report to a client that knows the mailbox up to `since`.
@@ -136,7 +136,7 @@ impl MailboxView {
     /// # Errors
     /// See [`StoreError`].
     pub async fn resync(&self, since: ModSeq) -> Result<Resync, StoreError> {
-        if since >= self.known() {
+        if since >= self.synced_modseq() {
             return Ok(Resync::default());
         }
         let history = self.account().history(self.mailbox(), since, |history| history.has_gap);

@@ -72,15 +72,17 @@ impl SavedViews {
     pub(super) fn save(self: &Arc<Self>, account: AccountId, mailbox: MailboxId, view: &Version) {
         let len = view.entries.len();
         let changes = |saved: &Position| view.known.modseq.0.saturating_sub(saved.modseq.0);
-        let has_it = |saved: &Position| changes(saved) <= (len / SAVED_VIEW_CHANGED_PART) as u64;
-        if len < SAVED_VIEW_MESSAGES_MIN || self.saved().get(&(account, mailbox)).is_some_and(has_it) {
+        let is_fresh = |saved: &Position| changes(saved) <= (len / SAVED_VIEW_CHANGED_PART) as u64;
+        if len < SAVED_VIEW_MESSAGES_MIN || self.saved().get(&(account, mailbox)).is_some_and(is_fresh) {
             return;
         }
         // Views are also dropped at process exit, when there may be no runtime.
         let Ok(runtime) = Handle::try_current() else { return };
         let (views, view) = (self.clone(), view.clone());
         drop(runtime.spawn_blocking(move || {
-            let Ok(_turn) = views.writing.try_acquire() else { return };
+            let Ok(_permit) = views.writing.try_acquire() else {
+                return;
+            };
             match write(&views.dir, &views.file(account, mailbox), &encode(&view)) {
                 Ok(()) => drop(views.saved().insert((account, mailbox), view.known)),
                 Err(error) => tracing::debug!(%error, "failed to write the mailbox view to the disk cache"),
@@ -225,7 +227,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_written_is_read_as_the_same(
+        fn view_round_trips_through_its_encoding(
             messages in prop::collection::vec(
                 (1_u32..100_000, any::<u8>(), prop::collection::vec(1_u8..255, 0..125)),
                 0..40,
@@ -271,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_of_version_1_is_read_and_one_of_a_later_version_is_not() {
+    fn version_1_is_decoded_and_unknown_versions_are_rejected() {
         let file = |version| {
             let mut bytes = vec![version, 99, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255, 2, 0, 0, 0];
             bytes.extend([3, 1, 14, 0, 1, 2, 0x80, 1, 1, 5]);
@@ -287,7 +289,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn large_mailboxes_are_there_after_a_restart_and_the_oldest_make_room() {
+    async fn saved_views_survive_a_restart_and_the_oldest_are_evicted() {
         let dir = tempfile::tempdir().unwrap();
         let messages = |count| vec![(1, 0, Vec::new()); count];
         let large = view(messages(SAVED_VIEW_MESSAGES_MIN), 7);

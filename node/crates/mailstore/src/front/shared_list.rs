@@ -65,7 +65,7 @@ struct State {
 pub(super) struct SharedList {
     mailbox: MailboxId,
     state: Mutex<State>,
-    turn: Semaphore,
+    load_permit: Semaphore,
 }
 
 impl SharedList {
@@ -73,7 +73,7 @@ impl SharedList {
         Self {
             mailbox,
             state: Mutex::default(),
-            turn: Semaphore::new(1),
+            load_permit: Semaphore::new(1),
         }
     }
 
@@ -107,7 +107,7 @@ impl SharedList {
             return Ok(version);
         }
         let failures = self.state().failures;
-        let _turn = self.turn.acquire().await;
+        let _permit = self.load_permit.acquire().await;
         // If the group is unreachable, waiting sessions share the error instead of timing out one after another.
         if let Some(failure) = self.failure_after(failures) {
             return Err(failure);
@@ -158,7 +158,7 @@ impl SharedList {
             mailbox: self.mailbox,
             since,
         };
-        account.ask(freshness, query).await
+        account.query(freshness, query).await
     }
 
     /// Reads the changes since the version in memory or on disk, or else the whole mailbox. The caller holds the permit.

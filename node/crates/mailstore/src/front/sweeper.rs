@@ -23,17 +23,17 @@ impl Sweeper {
 
     /// Runs for ever. Cancel safe: a sweep that was proposed takes effect or not.
     pub async fn run(&self) {
-        let mut turns = tokio::time::interval(SWEEP_EVERY);
-        turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut ticker = tokio::time::interval(SWEEP_EVERY);
+        ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
-            turns.tick().await;
-            self.store.inner.kept_fields.expire(tokio::time::Instant::now());
-            self.turn(now_ms()).await;
+            ticker.tick().await;
+            self.store.inner.field_cache.expire(tokio::time::Instant::now());
+            self.run_once(now_ms()).await;
         }
     }
 
     /// Runs one round over all groups that this node leads.
-    async fn turn(&self, now_ms: u64) {
+    async fn run_once(&self, now_ms: u64) {
         for group in self.store.led_groups() {
             if let Err(error) = self.sweep(group, now_ms).await {
                 tracing::debug!(%group, %error, "sweep failed, will retry");
@@ -44,7 +44,7 @@ impl Sweeper {
     pub(crate) async fn sweep(&self, group: GroupId, now_ms: u64) -> Result<(), StoreError> {
         let (due, _) = self
             .store
-            .ask(group, Token::default(), GetDue { by_ms: now_ms })
+            .query(group, Token::default(), GetDue { by_ms: now_ms })
             .await?;
         if !due {
             return Ok(());

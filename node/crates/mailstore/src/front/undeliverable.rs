@@ -7,12 +7,12 @@
 use mail_model::AccountId;
 
 use super::queued::key_of;
-use super::{Mailstore, OutboundQueue, OwnRecipient, Placed, StoreError};
-use crate::command::{EnqueueOutbound, KeepUndeliverable, OutgoingTo, RemoveUndeliverable, SomeRecipients};
+use super::{GeneratedRecipient, Mailstore, OutboundQueue, StoreError, StoredDelivery};
+use crate::command::{EnqueueOutbound, OutgoingTo, RecipientSelection, RemoveUndeliverable, RetainUndeliverable};
 use crate::id::{DeliveryId, DeliveryKey};
 use crate::limits::QUEUE_PAGE;
 use crate::query::{GetUndeliverableTotal, ListUndeliverable, UndeliverableEntry};
-use crate::record::{Amount, OutboundEnvelope, OutboundName, StoredSender, Undeliverable};
+use crate::record::{Amount, OutboundEnvelope, OutboundRowId, StoredSender, Undeliverable};
 use crate::state::BodySource;
 
 impl OutboundQueue {
@@ -20,8 +20,8 @@ impl OutboundQueue {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn keep_undeliverable(&self, failed: SomeRecipients) -> Result<bool, StoreError> {
-        Ok(self.run(KeepUndeliverable(failed)).await?.0)
+    pub async fn retain_undeliverable(&self, failed: RecipientSelection) -> Result<bool, StoreError> {
+        Ok(self.run(RetainUndeliverable(failed)).await?.0)
     }
 
     /// Returns the amount of undeliverable mail in the group, from the nearest replica.
@@ -29,8 +29,8 @@ impl OutboundQueue {
     /// # Errors
     /// See [`StoreError`].
     pub async fn undeliverable_total(&self) -> Result<Amount, StoreError> {
-        match self.knows_forwarding() {
-            true => Ok(self.ask(GetUndeliverableTotal).await?.0),
+        match self.supports_forwarding() {
+            true => Ok(self.query(GetUndeliverableTotal).await?.0),
             false => Ok(Amount::default()),
         }
     }
@@ -39,9 +39,9 @@ impl OutboundQueue {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn undeliverable(&self, after: Option<OutboundName>) -> Result<Vec<UndeliverableEntry>, StoreError> {
-        match self.knows_forwarding() {
-            true => Ok(self.ask(ListUndeliverable { after }).await?.0),
+    pub async fn undeliverable(&self, after: Option<OutboundRowId>) -> Result<Vec<UndeliverableEntry>, StoreError> {
+        match self.supports_forwarding() {
+            true => Ok(self.query(ListUndeliverable { after }).await?.0),
             false => Ok(Vec::new()),
         }
     }
@@ -50,10 +50,14 @@ impl OutboundQueue {
     ///
     /// # Errors
     /// See [`StoreError`]. Earlier messages may be removed.
-    pub async fn remove_undeliverable(&self, all: &[SomeRecipients], kept_ms: u64) -> Result<Vec<bool>, StoreError> {
+    pub async fn remove_undeliverable(
+        &self,
+        all: &[RecipientSelection],
+        retention_ms: u64,
+    ) -> Result<Vec<bool>, StoreError> {
         let mut removed = Vec::with_capacity(all.len());
         for messages in all.chunks(QUEUE_PAGE).map(<[_]>::to_vec) {
-            removed.extend(self.run(RemoveUndeliverable { messages, kept_ms }).await?.0);
+            removed.extend(self.run(RemoveUndeliverable { messages, retention_ms }).await?.0);
         }
         Ok(removed)
     }
@@ -62,16 +66,20 @@ impl OutboundQueue {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn release_here(&self, message: &Undeliverable, to: OwnRecipient) -> Result<Placed, StoreError> {
+    pub async fn release_to_account(
+        &self,
+        message: &Undeliverable,
+        to: GeneratedRecipient,
+    ) -> Result<StoredDelivery, StoreError> {
         let key = release_key(message, "");
-        self.store.place_undeliverable(self, message, key, to).await
+        self.store.deliver_undeliverable(self, message, key, to).await
     }
 
     /// Queues an undeliverable message again, under a new id. It does not count against a rate limit.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn release_elsewhere(
+    pub async fn release_to_remote(
         &self,
         message: &Undeliverable,
         (envelope, stored_sender): (OutboundEnvelope, Option<StoredSender>),
@@ -108,12 +116,12 @@ impl Mailstore {
     /// See [`StoreError`].
     pub async fn erase_undeliverable(&self, account: AccountId) -> Result<(), StoreError> {
         let queues = self.outbound_groups().into_iter().map(|group| self.outbound(group));
-        for queue in Vec::from_iter(queues.filter(OutboundQueue::knows_forwarding)) {
+        for queue in Vec::from_iter(queues.filter(OutboundQueue::supports_forwarding)) {
             queue.catch_up().await?;
             let mut page = queue.undeliverable(None).await?;
             while let Some(last) = page.last().map(|entry| entry.name) {
                 let mut own = Vec::from_iter(page.iter().map(|entry| entry.select(|to| to.account == Some(account))));
-                own.retain(|selected| !selected.places.is_empty());
+                own.retain(|selected| !selected.indexes.is_empty());
                 queue.remove_undeliverable(&own, 0).await?;
                 page = queue.undeliverable(Some(last)).await?;
             }

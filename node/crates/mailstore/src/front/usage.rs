@@ -28,13 +28,13 @@ impl Mailstore {
         let ask = |account| async move {
             // Reading a cached row never yields. Yield here, so that sessions on this thread need not wait for all accounts.
             tokio::task::yield_now().await;
-            let quota = match self.ask(group, latest, GetAccount { account }).await {
+            let quota = match self.query(group, latest, GetAccount { account }).await {
                 Ok((quota, _)) => quota,
                 Err(StoreError::Rejected(Rejection::NoSuchAccount)) => return Ok(None),
                 Err(error) => return Err(error),
             };
             let deleted = match self.has_undelete(group) {
-                true => Some(self.ask(group, latest, GetDeletedTotal { account }).await?.0),
+                true => Some(self.query(group, latest, GetDeletedTotal { account }).await?.0),
                 false => None,
             };
             Ok(Some((account, Usage { quota, deleted })))

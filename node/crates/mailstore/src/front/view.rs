@@ -37,7 +37,7 @@ pub enum SelectMode {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expunges {
     /// Report them.
-    Tell,
+    Report,
     /// Hold them back for a later sync.
     HoldBack,
 }
@@ -53,14 +53,14 @@ pub struct MailboxView {
     /// What the client knows.
     entries: MessageList,
     /// Whether the client supports `\Recent`. If not, the view leaves it to other sessions.
-    knows_recent: bool,
+    supports_recent: bool,
     /// UIDs that are recent here, ascending; some may not be shown yet.
     recent: Vec<Range<u64>>,
     /// Every change up to here is in `entries`.
-    shown: ModSeq,
+    shown_modseq: ModSeq,
     /// One above the highest UID that was assigned before the view opened, or has been in `entries` since.
     uid_next: u64,
-    tells_modseqs: bool,
+    reports_modseqs: bool,
 }
 
 impl Account {
@@ -88,7 +88,7 @@ impl Account {
         &self,
         mailbox: MailboxRef,
         mode: SelectMode,
-        knows_recent: bool,
+        supports_recent: bool,
     ) -> Result<MailboxView, StoreError> {
         let selected = self.mailbox(mailbox, Freshness::Latest).await?;
         if selected.info.no_select {
@@ -96,7 +96,7 @@ impl Account {
         }
         let (mailbox, uid_next) = (selected.info.id, selected.info.uid_next);
         let list = self.store().shared_list(self.id(), mailbox);
-        let claiming = knows_recent.then_some(mode);
+        let claiming = supports_recent.then_some(mode);
         let claim = self.claim_recent(mailbox, claiming, selected.info.first_recent..uid_next);
         let (synced, claimed) = tokio::join!(list.open(self, &selected), claim);
         let synced = synced?;
@@ -106,15 +106,15 @@ impl Account {
             selected,
             list,
             entries: synced.entries.clone(),
-            shown: synced.known.modseq,
+            shown_modseq: synced.known.modseq,
             uid_next: uid_next.max(uid_end(&synced.entries)),
-            tells_modseqs: false,
+            reports_modseqs: false,
             synced,
-            knows_recent,
+            supports_recent,
             recent: Vec::new(),
         };
         view.mark_recent(claimed);
-        if view.known() > view.selected.info.highest_modseq {
+        if view.synced_modseq() > view.selected.info.highest_modseq {
             // The mailbox has changed meanwhile, and may have new keywords and messages.
             view.selected = self.mailbox(mailbox, Freshness::Seen).await?;
             // The row may be newer than the list by now, and UIDNEXT must not skip a message that the view lacks.
@@ -122,7 +122,7 @@ impl Account {
             let uids = view.selected.info.first_recent.max(uid_next)..uid_end(&view.entries);
             view.mark_recent(self.claim_recent(mailbox, claiming, uids).await);
         }
-        view.keep();
+        view.cache_list();
         Ok(view)
     }
 
@@ -144,15 +144,15 @@ impl Account {
             });
         }
         let account = self.id();
-        self.claim_within(AdvanceRecent { account, mailbox }, RECENT_WITHIN)
+        self.claim_with_timeout(AdvanceRecent { account, mailbox }, RECENT_WITHIN)
             .await
     }
 
-    async fn claim_within(&self, command: AdvanceRecent, within: Duration) -> Option<ClaimedRecent> {
+    async fn claim_with_timeout(&self, command: AdvanceRecent, timeout: Duration) -> Option<ClaimedRecent> {
         let (store, group) = (self.store(), self.group());
-        match store.run(group, command, None, within).await {
+        match store.run(group, command, None, timeout).await {
             Ok((claimed, token)) => {
-                self.saw(token);
+                self.observe_token(token);
                 Some(claimed)
             }
             Err(error) => {
@@ -253,14 +253,14 @@ impl MailboxView {
 
     /// Every change up to here is in the view, or held back.
     #[must_use]
-    pub fn known(&self) -> ModSeq {
+    pub fn synced_modseq(&self) -> ModSeq {
         self.synced.known.modseq
     }
 
     /// HIGHESTMODSEQ: every change up to here is in the view. It is below every expunge that is held back.
     #[must_use]
     pub fn highest_modseq(&self) -> ModSeq {
-        self.shown
+        self.shown_modseq
     }
 
     /// UIDNEXT; 2^32 when all UIDs are used. It never skips a message that the view has yet to show.
@@ -271,17 +271,17 @@ impl MailboxView {
 
     /// From now on the view is like one of [`Account::select_without_recent`].
     pub fn forget_recent(&mut self) {
-        (self.knows_recent, self.recent) = (false, Vec::new());
+        (self.supports_recent, self.recent) = (false, Vec::new());
     }
 
     /// The mode in which the view obtains `\Recent`; `None` if it never does.
-    pub(super) fn claiming(&self) -> Option<SelectMode> {
-        self.knows_recent.then_some(self.mode)
+    pub(super) fn recent_mode(&self) -> Option<SelectMode> {
+        self.supports_recent.then_some(self.mode)
     }
 
     /// Makes later syncs also read the modseqs of messages whose flags changed.
     pub fn report_modseqs(&mut self) {
-        self.tells_modseqs = true;
+        self.reports_modseqs = true;
     }
 
     /// Brings the view up to date and returns the updates for the client.
@@ -290,31 +290,31 @@ impl MailboxView {
     /// See [`StoreError`]. The view is unchanged and can be synced again. `NoSuchMailbox` if the mailbox was deleted.
     pub async fn sync(&mut self, freshness: Freshness, expunges: Expunges) -> Result<Updates, StoreError> {
         let (account, mailbox) = (&self.account, self.mailbox());
-        let news = self.list.refresh(account, freshness).await?;
+        let refreshed = self.list.refresh(account, freshness).await?;
         // Boxed, so that it does not enlarge the future of an idle session.
-        let modseqs = if self.tells_modseqs {
-            Box::pin(self.modseqs_in(&news.version)).await?
+        let modseqs = if self.reports_modseqs {
+            Box::pin(self.modseqs_in(&refreshed.version)).await?
         } else {
             Vec::new()
         };
         let keywords_before = self.selected.keywords.len();
-        if news.keywords.is_none_or(|keywords| keywords > keywords_before) {
+        if refreshed.keywords.is_none_or(|keywords| keywords > keywords_before) {
             self.selected.keywords = account.mailbox(mailbox, Freshness::Seen).await?.keywords;
         }
-        let end = uid_end(&news.version.entries);
+        let end = uid_end(&refreshed.version.entries);
         let claimed = if end > uid_end(&self.entries) {
             account
-                .claim_recent(mailbox, self.claiming(), news.first_recent..end)
+                .claim_recent(mailbox, self.recent_mode(), refreshed.first_recent..end)
                 .await
         } else {
             None
         };
-        self.synced = news.version;
+        self.synced = refreshed.version;
         let mut updates = self.show_synced(claimed, expunges);
         updates.keywords = self.selected.keywords.len() > keywords_before;
         updates.modseqs = modseqs;
-        if expunges == Expunges::Tell || self.entries.is_clone_of(&self.synced.entries) {
-            self.shown = self.known();
+        if expunges == Expunges::Report || self.entries.is_clone_of(&self.synced.entries) {
+            self.shown_modseq = self.synced_modseq();
         }
         self.uid_next = self.uid_next.max(end);
         Ok(updates)
@@ -332,7 +332,10 @@ impl MailboxView {
             });
         let mut changed: Vec<_> = changed.collect();
         if !changed.is_empty() {
-            let history = self.account.history(self.mailbox(), self.known(), |_| false).await?;
+            let history = self
+                .account
+                .history(self.mailbox(), self.synced_modseq(), |_| false)
+                .await?;
             for (uid, modseq) in &mut changed {
                 *modseq = history.modseq_of(*uid).map_or(known, |stored| stored.min(known));
             }
@@ -351,8 +354,8 @@ impl MailboxView {
     }
 
     /// Caches the list for the next view of its mailbox.
-    fn keep(&self) {
-        self.account.store().keep_list(self.account.id(), &self.list);
+    fn cache_list(&self) {
+        self.account.store().cache_list(self.account.id(), &self.list);
     }
 
     /// Applies those changes of `synced` that may be reported to the client.
@@ -363,15 +366,15 @@ impl MailboxView {
             return updates;
         }
         let (recent_before, end) = (self.recent(), uid_end(shown));
-        let may_tell = |difference: &Difference<'_>| match difference {
+        let may_report = |difference: &Difference<'_>| match difference {
             Difference::Added(entry) => u64::from(entry.uid.get()) >= end,
             Difference::Changed(..) => true,
-            Difference::Removed(..) => expunges == Expunges::Tell,
+            Difference::Removed(..) => expunges == Expunges::Report,
         };
-        let (mut removed, mut has_grown, mut tells_all) = (0, false, true);
+        let (mut removed, mut has_grown, mut reports_all) = (0, false, true);
         for difference in shown.differences(live) {
             match difference {
-                _ if !may_tell(&difference) => tells_all = false,
+                _ if !may_report(&difference) => reports_all = false,
                 Difference::Added(_) => has_grown = true,
                 Difference::Changed(at, _) => updates.flags.push(at - removed),
                 Difference::Removed(at, _) => {
@@ -381,11 +384,11 @@ impl MailboxView {
             }
         }
         updates.before = (removed > 0).then(|| shown.clone());
-        self.entries = if tells_all {
+        self.entries = if reports_all {
             live.clone()
         } else {
-            let told = shown.differences(live).filter(may_tell);
-            shown.edited(told.map(Difference::edit)).sharing_with(live)
+            let reported = shown.differences(live).filter(may_report);
+            shown.edited(reported.map(Difference::edit)).sharing_with(live)
         };
         self.mark_recent(claimed);
         updates.exists = has_grown.then(|| self.exists());
@@ -396,6 +399,6 @@ impl MailboxView {
 
 impl Drop for MailboxView {
     fn drop(&mut self) {
-        self.keep();
+        self.cache_list();
     }
 }

@@ -38,19 +38,19 @@ pub struct Quota {
     pub suppressed: u64,
     /// Whether INBOX or the account has reached its message count limit. `None` below level 3, which has no such limits.
     #[n(5)]
-    pub has_most_messages: Option<bool>,
+    pub is_at_message_limit: Option<bool>,
 }
 
 impl Quota {
     /// Whether a delivery of `bytes` still fits (SIZE at RCPT; DESIGN M13).
     #[must_use]
     pub fn fits(&self, bytes: u64) -> bool {
-        self.has_most_messages != Some(true) && self.fits_bytes(bytes)
+        self.is_at_message_limit != Some(true) && self.fits_bytes(bytes)
     }
 
     /// Returns the bytes that the quota would charge for `more`, if they exceed the free quota.
     #[must_use]
-    pub fn lacks_room_for(&self, more: Amount) -> Option<u64> {
+    pub fn bytes_over_quota(&self, more: Amount) -> Option<u64> {
         let least = (self.messages + more.messages) * CHARGED_BYTES_MIN;
         let by_count = least.saturating_sub(self.used_bytes);
         let needed = more.bytes.max(by_count.min(more.messages * CHARGED_BYTES_MIN));
@@ -65,7 +65,7 @@ impl Quota {
         if !self.fits_bytes(more.bytes) {
             return Err(Rejection::OverQuota);
         }
-        let level = self.has_most_messages.map_or(Level::FIRST, |_| Level::ACCOUNT_RULES);
+        let level = self.is_at_message_limit.map_or(Level::FIRST, |_| Level::ACCOUNT_RULES);
         check_counts(
             level,
             self.messages + more.messages,
@@ -93,7 +93,7 @@ impl GroupQuery for GetAccount {
             messages: row.messages,
             modseq: row.modseq,
             suppressed: row.suppressed,
-            has_most_messages: (level >= Level::ACCOUNT_RULES).then_some(has_most),
+            is_at_message_limit: (level >= Level::ACCOUNT_RULES).then_some(has_most),
         })
     }
 }

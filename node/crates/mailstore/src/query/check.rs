@@ -1,24 +1,23 @@
 //! CheckAccount: the consistency check of one account: counts, references, UID order, UIDNEXT, quota, modseq index,
 //! tombstones, retained bodies, deleted mail, names, metadata. Reads all its rows in one view; for operators and tests, not for sessions.
 
-use crate::tables::AccountTable;
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{AccountId, Level, LogIndex, MailboxId, SystemFlags, Uid};
 use minicbor::{Decode, Encode};
 
-use crate::codec;
-use crate::key;
 use crate::limits::FINDINGS_MAX;
 use crate::query::GroupQuery;
 use crate::record::{
-    AccountRow, Amount, BareRow, BodyRow, ColdRow, HotRow, KeptRow, MailboxRow, MetadataRow, TombstoneRow,
+    AccountRow, Amount, BareTombstoneRow, BodyRow, ColdRow, HotRow, MailboxRow, MetadataRow, RetainedRow, TombstoneRow,
 };
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{
-    Deletion, EXPUNGED, INBOX, TOP, account_row, all_mailboxes, deleted_total, entries, entry_value, full_names,
-    keywords_row, metadata_row, remains_row, restored_sum,
+    Deletion, EXPUNGED, INBOX, TOP, account_row, all_mailboxes, deleted_total, deletion_counters_row, entries,
+    entry_value, full_names, keywords_row, metadata_row, restored_sum,
 };
+use crate::tables::AccountTable;
+use crate::{codec, key};
 
 /// Checks the consistency of one account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -82,18 +81,34 @@ struct Check<'r, R> {
 }
 
 impl<R: Rows> Check<'_, R> {
-    fn table(&mut self, table: AccountTable, account: &AccountRow, all: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
+    fn table(
+        &mut self,
+        table: AccountTable,
+        account: &AccountRow,
+        all: &BTreeMap<MailboxId, MailboxRow>,
+    ) -> Result<(), Failure> {
         use AccountTable as T;
         match table {
             T::Account => self.totals(account, all),
             T::Mailbox => all.values().try_for_each(|row| self.mailbox(account, row))?,
             T::Name => self.names(account, all)?,
-            T::RetainedBody => self.kept(account)?,
-            T::BodylessTombstone => self.bare()?,
+            T::RetainedBody => self.retained(account)?,
+            T::BodylessTombstone => self.bare_tombstones()?,
             T::Entry => self.metadata(all)?,
             T::Deletion => self.deleted(all)?,
             // Checked together with one of the tables above.
-            T::Subscription | T::Hot | T::Cold | T::Change | T::Tombstone | T::Keywords | T::Uidl | T::TombstoneTotal | T::EntryValue | T::Metadata | T::DeletedMessage | T::DeletedTotal => {}
+            T::Subscription
+            | T::Hot
+            | T::Cold
+            | T::Change
+            | T::Tombstone
+            | T::Keywords
+            | T::Uidl
+            | T::TombstoneTotal
+            | T::EntryValue
+            | T::Metadata
+            | T::DeletedMessage
+            | T::DeletedTotal => {}
             // No other row has to agree with these.
             T::Thread | T::Reply | T::Maildrop | T::Delivery => {}
         }
@@ -112,10 +127,10 @@ impl<R: Rows> Check<'_, R> {
         });
         let overdraft = account.overdraft.unwrap_or_default();
         let overdraft = overdraft.plus(account.sent_over_quota.unwrap_or_default());
-        report.expect(overdraft.is_within(account.held()), || {
+        report.expect(overdraft.is_within(account.usage()), || {
             "the overdraft is more than the account holds".to_owned()
         });
-        let (counted, restored) = (account.restores.unwrap_or_default().held, restored_sum(all));
+        let (counted, restored) = (account.restores.unwrap_or_default().total, restored_sum(all));
         report.expect(counted == restored, || {
             format!("account counts {counted:?} as restored, there are {restored:?}")
         });
@@ -212,7 +227,7 @@ impl<R: Rows> Check<'_, R> {
         }
         for (row_key, bytes) in self.rows.rows(&key::tombstones(self.account, mailbox), usize::MAX)? {
             let uid = key::uid_of(&row_key).ok_or_else(|| missing("uid of a tombstone"))?;
-            let tombstone: TombstoneRow = codec::open("tombstone", &bytes)?;
+            let tombstone: TombstoneRow = codec::decode("tombstone", &bytes)?;
             changes.insert((tombstone.modseq, uid, true));
             self.tombstone(row, uid, &tombstone)?;
         }
@@ -276,7 +291,7 @@ impl<R: Rows> Check<'_, R> {
 
     fn tombstone(&mut self, row: &MailboxRow, uid: Uid, tombstone: &TombstoneRow) -> Result<(), Failure> {
         let live = self.rows.bytes(&key::hot(self.account, row.id, uid))?.is_some();
-        if tombstone.kept.is_some() {
+        if tombstone.retained.is_some() {
             *self.references.entry(tombstone.body).or_default() += 1;
         }
         let report = &mut self.report;
@@ -306,41 +321,44 @@ impl<R: Rows> Check<'_, R> {
         Ok(())
     }
 
-    fn kept(&mut self, account: &AccountRow) -> Result<(), Failure> {
+    fn retained(&mut self, account: &AccountRow) -> Result<(), Failure> {
         let mut sum = 0;
         for (row_key, bytes) in self
             .rows
-            .rows(&key::kept_since(self.account, mail_model::ModSeq(0)), usize::MAX)?
+            .rows(&key::retained_since(self.account, mail_model::ModSeq(0)), usize::MAX)?
         {
-            let (modseq, mailbox, uid) = key::kept_of(&row_key).ok_or_else(|| missing("name of a kept message"))?;
-            sum += codec::open::<KeptRow>("kept row", &bytes)?.bytes;
+            let (modseq, mailbox, uid) = key::retained_of(&row_key).ok_or_else(|| missing("name of a kept message"))?;
+            sum += codec::decode::<RetainedRow>("kept row", &bytes)?.bytes;
             let tombstone: Option<TombstoneRow> = self
                 .rows
                 .row("tombstone", &key::tombstone(self.account, mailbox, uid))?;
-            let is_kept = tombstone.is_some_and(|row| row.kept.is_some() && row.modseq == modseq);
-            let is_in_reach = account.kept.is_some_and(|total| total.since <= modseq);
-            self.report.expect(is_kept && is_in_reach, || {
+            let is_kept = tombstone.is_some_and(|row| row.retained.is_some() && row.modseq == modseq);
+            let is_in_range = account.retained.is_some_and(|total| total.since <= modseq);
+            self.report.expect(is_kept && is_in_range, || {
                 format!("message {uid} of mailbox {mailbox} is wrongly listed as retained")
             });
         }
-        let counted = account.kept.map_or(0, |total| total.bytes);
+        let counted = account.retained.map_or(0, |total| total.bytes);
         self.report.expect(counted == sum, || {
             format!("account counts {counted} retained bytes, there are {sum}")
         });
         Ok(())
     }
 
-    fn bare(&mut self) -> Result<(), Failure> {
-        let remains = remains_row(self.rows, self.account)?;
-        for (row_key, bytes) in self.rows.rows(&key::bares(self.account, 0..u64::MAX), usize::MAX)? {
-            let number = key::bare_of(&row_key).ok_or_else(|| missing("number of a bare row"))?;
-            let BareRow { mailbox, uid } = codec::open("bare row", &bytes)?;
+    fn bare_tombstones(&mut self) -> Result<(), Failure> {
+        let remains = deletion_counters_row(self.rows, self.account)?;
+        for (row_key, bytes) in self
+            .rows
+            .rows(&key::bare_tombstones(self.account, 0..u64::MAX), usize::MAX)?
+        {
+            let number = key::bare_tombstone_of(&row_key).ok_or_else(|| missing("number of a bare row"))?;
+            let BareTombstoneRow { mailbox, uid } = codec::decode("bare row", &bytes)?;
             let tombstone: Option<TombstoneRow> = self
                 .rows
                 .row("tombstone", &key::tombstone(self.account, mailbox, uid))?;
-            let is_bare = tombstone.is_some_and(|row| row.kept.is_none() && row.bare == Some(number));
-            let is_in_reach = (remains.bare_from..remains.bare_next).contains(&number);
-            self.report.expect(is_bare && is_in_reach, || {
+            let is_bare = tombstone.is_some_and(|row| row.retained.is_none() && row.bare == Some(number));
+            let is_in_range = (remains.bare_from..remains.bare_next).contains(&number);
+            self.report.expect(is_bare && is_in_range, || {
                 format!("tombstone {uid} of mailbox {mailbox} is wrongly numbered")
             });
         }
@@ -352,24 +370,25 @@ impl<R: Rows> Check<'_, R> {
         let (mut mail, mut deletions) = (Amount::default(), Amount::default());
         for deletion in Deletion::since(self.rows, self.account, mail_model::ModSeq(0), usize::MAX)? {
             let (modseq, row) = (deletion.modseq, &deletion.row);
-            let (mut found, mut is_whole) = (Amount::default(), true);
+            let (mut found, mut is_intact) = (Amount::default(), true);
             for (uid, hot) in deletion.messages(self.rows, 0, usize::MAX)? {
                 *self.references.entry(hot.body).or_default() += 1;
                 found = found.plus(Amount::of(&hot));
                 let cold = key::cold(self.account, row.place.mailbox, uid);
-                is_whole &= !row.is_of_mailbox || self.rows.bytes(&cold)?.is_some();
-                is_whole &= uid.get() >= row.from_uid && deletion.keywords(&hot).len() == hot.keywords.len();
+                is_intact &= !row.is_mailbox_deletion || self.rows.bytes(&cold)?.is_some();
+                is_intact &= uid.get() >= row.from_uid && deletion.keywords(&hot).len() == hot.keywords.len();
             }
             let age = key::deletion_age(row.deleted_ms, self.account, modseq);
-            let is_in_reach = total.since <= modseq && self.rows.bytes(&age)?.is_some();
+            let is_indexed = total.since <= modseq && self.rows.bytes(&age)?.is_some();
             let report = &mut self.report;
-            report.expect(is_whole && found == row.left, || {
+            report.expect(is_intact && found == row.remaining, || {
                 format!("deletion {modseq} does not have the messages that it counts")
             });
-            report.expect(is_in_reach, || format!("deletion {modseq} would never be purged"));
-            report.expect(!row.is_of_mailbox || !all.contains_key(&row.place.mailbox), || {
-                format!("mailbox {} is both live and deleted", row.place.mailbox)
-            });
+            report.expect(is_indexed, || format!("deletion {modseq} would never be purged"));
+            report.expect(
+                !row.is_mailbox_deletion || !all.contains_key(&row.place.mailbox),
+                || format!("mailbox {} is both live and deleted", row.place.mailbox),
+            );
             (mail, deletions) = (mail.plus(found), deletions.plus(row.own_amount()));
         }
         self.report

@@ -9,8 +9,6 @@ use mail_model::{AccountId, Level, LogIndex};
 use minicbor::{Decode, Encode};
 use replication::KeyRange;
 
-use crate::codec;
-use crate::key;
 use crate::limits::{CHECKED_ROWS, FINDINGS_MAX};
 use crate::query::GroupQuery;
 use crate::record::{
@@ -19,6 +17,7 @@ use crate::record::{
 };
 use crate::rows::{Failure, Row, Rows, missing};
 use crate::state::{deleted_hot_row, due_row, outbound_summary, undeliverable_total};
+use crate::{codec, key};
 
 /// Checks the consistency of all bodies of a group.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -79,30 +78,30 @@ impl BodyReferences {
 /// A message's account must exist or be in the process of erasure.
 fn add_messages(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let mut seen = None;
-    each(rows, key::all_hots(), |row_key, row| {
+    for_each_row(rows, key::all_hots(), |row_key, row| {
         held.add(HotRow::from_bytes(row)?.body);
         let account = key::account_of(row_key).ok_or_else(|| missing("account of a hot row"))?;
-        if seen.replace(account) != Some(account) && !is_known(rows, account)? {
-            report.find(|| format!("messages exist for the unknown account {account}"));
+        if seen.replace(account) != Some(account) && !account_exists(rows, account)? {
+            report.add_finding(|| format!("messages exist for the unknown account {account}"));
         }
         Ok(())
     })
 }
 
-fn is_known(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
+fn account_exists(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
     Ok(rows.bytes(&key::account(account))?.is_some() || is_being_erased(rows, account)?)
 }
 
 fn is_being_erased(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
     let mark: Option<ErasedRow> = rows.row("mark of an erased account", &key::erased(account))?;
-    Ok(mark.is_some_and(|mark| mark.reached.is_some()))
+    Ok(mark.is_some_and(|mark| mark.last_removed_key.is_some()))
 }
 
 /// A tombstone holds its body as long as it keeps the rows of its message.
 fn add_tombstones(rows: &impl Rows, held: &mut BodyReferences) -> Result<(), Failure> {
-    each(rows, key::all_tombstones(), |_, row| {
-        let tombstone: TombstoneRow = codec::open("tombstone", row)?;
-        if tombstone.kept.is_some() {
+    for_each_row(rows, key::all_tombstones(), |_, row| {
+        let tombstone: TombstoneRow = codec::decode("tombstone", row)?;
+        if tombstone.retained.is_some() {
             held.add(tombstone.body);
         }
         Ok(())
@@ -112,21 +111,23 @@ fn add_tombstones(rows: &impl Rows, held: &mut BodyReferences) -> Result<(), Fai
 /// An expunged message that is retained for undelete holds its body. It must belong to a deletion, and so must each age row.
 fn add_deleted(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let mut seen = None;
-    each(rows, key::all_deleted_messages(), |row_key, row| {
+    for_each_row(rows, key::all_deleted_messages(), |row_key, row| {
         held.add(deleted_hot_row(row)?.body);
         let (account, modseq) = key::deleted_message_of(row_key).ok_or_else(|| missing("name of a deleted message"))?;
         if seen.replace((account, modseq)) != Some((account, modseq))
             && rows.bytes(&key::deletion(account, modseq))?.is_none()
             && !is_being_erased(rows, account)?
         {
-            report.find(|| format!("messages of deletion {modseq} of account {account} would never be purged"));
+            report.add_finding(|| format!("messages of deletion {modseq} of account {account} would never be purged"));
         }
         Ok(())
     })?;
-    each(rows, key::deletions_by(u64::MAX), |row_key, _| {
+    for_each_row(rows, key::deletions_by(u64::MAX), |row_key, _| {
         let (_, account, modseq) = key::deletion_age_of(row_key).ok_or_else(|| missing("name in an age row"))?;
         if rows.bytes(&key::deletion(account, modseq))?.is_none() {
-            report.find(|| format!("deletion {modseq} of account {account} is in the age index, but its row is missing"));
+            report.add_finding(|| {
+                format!("deletion {modseq} of account {account} is in the age index, but its row is missing")
+            });
         }
         Ok(())
     })
@@ -135,67 +136,67 @@ fn add_deleted(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesR
 /// A queued delivery holds its body, and must have a due row.
 fn add_queued(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let (mut deliveries, mut due) = (0_u64, 0_u64);
-    each(rows, key::all_queued(), |row_key, row| {
+    for_each_row(rows, key::all_queued(), |row_key, row| {
         let (key, delivery) = key::queued_of(row_key).ok_or_else(|| missing("name in a queue row"))?;
-        let row: QueuedRow = codec::open("queue row", row)?;
+        let row: QueuedRow = codec::decode("queue row", row)?;
         held.add(row.body);
         deliveries += 1;
         if rows.bytes(&key::queue_due(row.next_ms, key, delivery))?.is_none() {
-            report.find(|| format!("queued delivery {delivery} is never due"));
+            report.add_finding(|| format!("queued delivery {delivery} is never due"));
         }
         Ok(())
     })?;
-    each(rows, key::queue_due_by(u64::MAX, None), |_, _| {
+    for_each_row(rows, key::queue_due_by(u64::MAX, None), |_, _| {
         due += 1;
         Ok(())
     })?;
     if due != deliveries {
-        report.find(|| format!("{due} due rows for {deliveries} queued deliveries"));
+        report.add_finding(|| format!("{due} due rows for {deliveries} queued deliveries"));
     }
     Ok(())
 }
 
 /// An outbound message holds its body. Its rows must be in their sub-queues and counted in the summary.
 fn add_outbound(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
-    let (mut of_messages, mut in_lanes, mut found) = (0, 0, OutboundSummary::default());
-    each(rows, key::outbound_messages(), |_, message| {
-        let message: OutboundMessage = codec::open("outbound message", message)?;
+    let (mut of_messages, mut in_sub_queues, mut found) = (0, 0, OutboundSummary::default());
+    for_each_row(rows, key::outbound_messages(), |_, message| {
+        let message: OutboundMessage = codec::decode("outbound message", message)?;
         held.add(message.body);
         message.bounced.iter().for_each(|bounced| held.add(bounced.body));
         of_messages += u64::from(message.rows);
         Ok(())
     })?;
-    each(rows, key::outbound_rows_from(0), |row_key, row| {
-        let name = key::outbound_name_of(row_key).ok_or_else(|| missing("name of an outbound row"))?;
-        let row: OutboundRow = codec::open("outbound row", row)?;
+    for_each_row(rows, key::outbound_rows_from(0), |row_key, row| {
+        let name = key::outbound_id_of(row_key).ok_or_else(|| missing("name of an outbound row"))?;
+        let row: OutboundRow = codec::decode("outbound row", row)?;
         found.rows += 1;
         found.held += u64::from(row.hold.is_some());
         found.oldest_ms.get_or_insert(name.queued_ms);
         if rows.bytes(&key::outbound_message(name))?.is_none() {
-            report.find(|| format!("outbound message {} is missing", name.delivery));
+            report.add_finding(|| format!("outbound message {} is missing", name.delivery));
         }
-        if let Some((lane, due_ms)) = row.place() {
-            found.enter(lane, due_ms);
-            if rows.bytes(&key::lane_entry(lane, due_ms, name))?.is_none() {
-                report.find(|| format!("outbound message {} is never due", name.delivery));
+        if let Some((lane, due_ms)) = row.queue_position() {
+            found.add_row(lane, due_ms);
+            if rows.bytes(&key::sub_queue_entry(lane, due_ms, name))?.is_none() {
+                report.add_finding(|| format!("outbound message {} is never due", name.delivery));
             }
         }
         Ok(())
     })?;
-    each(rows, key::lanes(), |_, _| {
-        in_lanes += 1;
+    for_each_row(rows, key::sub_queues(), |_, _| {
+        in_sub_queues += 1;
         Ok(())
     })?;
-    if of_messages != found.rows || in_lanes != found.lanes.iter().map(|lane| lane.rows).sum::<u64>() {
-        report.find(|| {
+    if of_messages != found.rows || in_sub_queues != found.sub_queues.iter().map(|lane| lane.rows).sum::<u64>() {
+        report.add_finding(|| {
             format!(
-                "{} outbound rows; messages count {of_messages}, sub-queues have {in_lanes}",
+                "{} outbound rows; messages count {of_messages}, sub-queues have {in_sub_queues}",
                 found.rows
             )
         });
     }
     if !outbound_summary(rows)?.describes(&found) {
-        report.find(|| "the summary of the outbound queue differs from its rows".to_owned());
+        report.add_finding(|| "the summary of the outbound queue differs from its rows".to_owned());
     }
     Ok(())
 }
@@ -203,25 +204,25 @@ fn add_outbound(rows: &impl Rows, held: &mut BodyReferences, report: &mut Bodies
 /// An undeliverable message holds its body, and the total counts it.
 fn add_undeliverable(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let mut found = Amount::default();
-    each(rows, key::all_undeliverable(), |_, row| {
-        let message: Undeliverable = codec::open("undeliverable message", row)?;
+    for_each_row(rows, key::all_undeliverable(), |_, row| {
+        let message: Undeliverable = codec::decode("undeliverable message", row)?;
         held.add(message.body);
         found = found.plus(message.amount());
         Ok(())
     })?;
     if undeliverable_total(rows)? != found {
-        report.find(|| "the total of undeliverable mail differs from its rows".to_owned());
+        report.add_finding(|| "the total of undeliverable mail differs from its rows".to_owned());
     }
     Ok(())
 }
 
 /// The sender behind a short SRS address must have an expiry.
 fn check_stored_senders(rows: &impl Rows, report: &mut BodiesReport) -> Result<(), Failure> {
-    each(rows, key::stored_senders(), |row_key, row| {
+    for_each_row(rows, key::stored_senders(), |row_key, row| {
         let token = key::stored_sender_of(row_key).ok_or_else(|| missing("token of a stored sender"))?;
-        let row: StoredSenderRow = codec::open("stored sender", row)?;
+        let row: StoredSenderRow = codec::decode("stored sender", row)?;
         if rows.bytes(&due_row(row.due_ms, &Due::StoredSender(token)))?.is_none() {
-            report.find(|| "the sender behind an SRS address never expires".to_owned());
+            report.add_finding(|| "the sender behind an SRS address never expires".to_owned());
         }
         Ok(())
     })
@@ -231,17 +232,17 @@ fn check_stored_senders(rows: &impl Rows, report: &mut BodiesReport) -> Result<(
 fn compare_bodies(rows: &impl Rows, held: &[LogIndex], report: &mut BodiesReport) -> Result<Vec<LogIndex>, Failure> {
     let mut pieces = Vec::new();
     let mut left = held;
-    each(rows, key::bodies_from(LogIndex(0)), |row_key, row| {
+    for_each_row(rows, key::bodies_from(LogIndex(0)), |row_key, row| {
         let body = key::index_of(row_key).ok_or_else(|| missing("number of a body"))?;
-        let row: BodyRow = codec::open("body row", row)?;
+        let row: BodyRow = codec::decode("body row", row)?;
         report.bodies += 1;
-        left = report.without_body(left, body);
+        left = report.report_dangling(left, body);
         let count = left.iter().take_while(|of| **of == body).count();
         left = &left[count..];
         if count == 0 {
-            report.find(|| format!("body {body} is stored, but no message refers to it"));
+            report.add_finding(|| format!("body {body} is stored, but no message refers to it"));
         } else if row.references as usize != count {
-            report.find(|| {
+            report.add_finding(|| {
                 let counted = row.references;
                 format!("body {body} counts {counted} references, there are {count}")
             });
@@ -249,14 +250,14 @@ fn compare_bodies(rows: &impl Rows, held: &[LogIndex], report: &mut BodiesReport
         pieces.extend(row.pieces.iter().skip(1).map(|piece| piece.blob));
         Ok(())
     })?;
-    report.without_body(left, LogIndex(u64::MAX));
+    report.report_dangling(left, LogIndex(u64::MAX));
     Ok(pieces)
 }
 
 /// Every piece of an upload has its own row, because the upload is not yet a body with a first piece.
 fn add_uploaded(rows: &impl Rows, pieces: &mut Vec<LogIndex>) -> Result<(), Failure> {
-    each(rows, key::all_upload_pieces(), |_, row| {
-        let uploaded: UploadPieceRow = codec::open("upload piece row", row)?;
+    for_each_row(rows, key::all_upload_pieces(), |_, row| {
+        let uploaded: UploadPieceRow = codec::decode("upload piece row", row)?;
         pieces.push(uploaded.piece.blob);
         Ok(())
     })
@@ -264,33 +265,33 @@ fn add_uploaded(rows: &impl Rows, pieces: &mut Vec<LogIndex>) -> Result<(), Fail
 
 fn compare_pieces(rows: &impl Rows, pieces: Vec<LogIndex>, report: &mut BodiesReport) -> Result<(), Failure> {
     let mut left = pieces.into_iter().peekable();
-    each(rows, key::pieces_from(LogIndex(0)), |row_key, _| {
+    for_each_row(rows, key::pieces_from(LogIndex(0)), |row_key, _| {
         let piece = key::index_of(row_key).ok_or_else(|| missing("number of a piece"))?;
         while let Some(lost) = left.next_if(|of| *of < piece) {
-            report.find(|| format!("piece {lost} of a body or upload is missing"));
+            report.add_finding(|| format!("piece {lost} of a body or upload is missing"));
         }
         if left.next_if_eq(&piece).is_none() {
-            report.find(|| format!("piece {piece} is stored, but belongs to no body or upload"));
+            report.add_finding(|| format!("piece {piece} is stored, but belongs to no body or upload"));
         }
         Ok(())
     })?;
     for lost in left {
-        report.find(|| format!("piece {lost} of a body or upload is missing"));
+        report.add_finding(|| format!("piece {lost} of a body or upload is missing"));
     }
     Ok(())
 }
 
 impl BodiesReport {
     /// Reports the references below `body` as dangling, and returns the remaining ones.
-    fn without_body<'h>(&mut self, held: &'h [LogIndex], body: LogIndex) -> &'h [LogIndex] {
+    fn report_dangling<'h>(&mut self, held: &'h [LogIndex], body: LogIndex) -> &'h [LogIndex] {
         let (before, from) = held.split_at(held.partition_point(|of| *of < body));
         for same in before.chunk_by(|one, other| one == other) {
-            self.find(|| format!("body {} is missing, but {} rows refer to it", same[0], same.len()));
+            self.add_finding(|| format!("body {} is missing, but {} rows refer to it", same[0], same.len()));
         }
         from
     }
 
-    fn find(&mut self, finding: impl FnOnce() -> String) {
+    fn add_finding(&mut self, finding: impl FnOnce() -> String) {
         if self.findings.len() < FINDINGS_MAX {
             self.findings.push(finding());
         }
@@ -298,7 +299,7 @@ impl BodiesReport {
 }
 
 /// Visits all rows of a range, a page at a time.
-fn each<R: Rows>(
+fn for_each_row<R: Rows>(
     rows: &R,
     mut range: KeyRange,
     mut visit: impl FnMut(&[u8], &[u8]) -> Result<(), Failure>,

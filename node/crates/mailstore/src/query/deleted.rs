@@ -4,14 +4,13 @@
 use mail_model::{AccountId, Level, LogIndex, ModSeq, SystemFlags, Uid};
 use minicbor::{Decode, Encode};
 
-use crate::codec;
-use crate::key;
 use crate::limits::{DELETIONS_PER_PAGE, DETAILS_BYTES, DETAILS_PER_QUERY, DETAILS_PER_READ, PAGE_ROWS};
 use crate::query::GroupQuery;
-use crate::record::{Amount, HotRow, MailboxPlace, StructureRow};
+use crate::record::{Amount, HotRow, MailboxLocation, StructureRow};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 use crate::state::{Deletion, account_row, deleted_total};
+use crate::{codec, key};
 
 /// Reads a page of an account's deleted mail, oldest deletion first.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -46,10 +45,10 @@ pub struct DeletedPart {
     pub deleted_ms: u64,
     /// Their former mailbox.
     #[n(2)]
-    pub place: MailboxPlace,
+    pub place: MailboxLocation,
     /// The mailbox itself was deleted.
     #[n(3)]
-    pub is_of_mailbox: bool,
+    pub is_mailbox_deletion: bool,
     /// Ascending by UID.
     #[n(4)]
     pub messages: Vec<DeletedMessage>,
@@ -87,19 +86,19 @@ impl GroupQuery for GetDeleted {
             parts: Vec::new(),
             next: last.map(|last| (ModSeq(last.modseq.0 + 1), 0)),
         };
-        let mut room = PAGE_ROWS;
+        let mut rows_left = PAGE_ROWS;
         for deletion in deletions {
             let from = if deletion.modseq == first { first_uid } else { 0 };
-            let mut messages = deletion.messages(rows, from.max(deletion.row.from_uid), room + 1)?;
-            let beyond = messages.get(room).map(|(uid, _)| (deletion.modseq, uid.get()));
-            messages.truncate(room);
-            room -= messages.len();
+            let mut messages = deletion.messages(rows, from.max(deletion.row.from_uid), rows_left + 1)?;
+            let beyond = messages.get(rows_left).map(|(uid, _)| (deletion.modseq, uid.get()));
+            messages.truncate(rows_left);
+            rows_left -= messages.len();
             page.parts.push(DeletedPart {
                 deletion: deletion.modseq,
                 deleted_ms: deletion.row.deleted_ms,
                 place: deletion.row.place,
-                is_of_mailbox: deletion.row.is_of_mailbox,
-                messages: messages.into_iter().map(described).collect(),
+                is_mailbox_deletion: deletion.row.is_mailbox_deletion,
+                messages: messages.into_iter().map(deleted_message).collect(),
             });
             if beyond.is_some() {
                 page.next = beyond;
@@ -110,7 +109,7 @@ impl GroupQuery for GetDeleted {
     }
 }
 
-fn described((uid, hot): (Uid, HotRow)) -> DeletedMessage {
+fn deleted_message((uid, hot): (Uid, HotRow)) -> DeletedMessage {
     DeletedMessage {
         uid,
         body: hot.body,
@@ -174,7 +173,7 @@ impl GroupQuery for GetStructures {
                     return Ok(page);
                 }
                 bytes += row.as_ref().map_or(0, |row| row.len());
-                page.push(row.map(|row| codec::open("structure row", &row)).transpose()?);
+                page.push(row.map(|row| codec::decode("structure row", &row)).transpose()?);
             }
         }
         Ok(page)

@@ -16,7 +16,7 @@ use crate::query::GroupQuery;
 use crate::record::{BodyRow, ColdRow, HotRow, StructureRow};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{kept_rows, mailbox_row};
+use crate::state::{mailbox_row, retained_message};
 
 /// Reads the details of some messages.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -90,8 +90,8 @@ impl DetailRows {
     pub fn details(&self) -> Result<Details, CodecError> {
         Ok(Details {
             summary: self.summary()?,
-            cold: codec::open("cold row", &self.cold)?,
-            body: codec::open("body row", &self.body)?,
+            cold: codec::decode("cold row", &self.cold)?,
+            body: codec::decode("body row", &self.body)?,
             edits: None,
         })
     }
@@ -107,7 +107,7 @@ impl DetailRows {
             expunged: self.expunged,
             hot: HotRow::from_bytes(&self.hot)?,
             structure: has_structure
-                .then(|| codec::open("structure row", &self.structure))
+                .then(|| codec::decode("structure row", &self.structure))
                 .transpose()?,
         })
     }
@@ -149,7 +149,7 @@ impl GroupQuery for GetDetails {
         let mut page = Vec::with_capacity(self.uids.len());
         let mut bytes = 0;
         for uids in self.uids.chunks(DETAILS_PER_READ) {
-            for details in self.some(rows, uids)? {
+            for details in self.read_batch(rows, uids)? {
                 if bytes >= DETAILS_BYTES {
                     page.push(None);
                     return Ok(page);
@@ -164,7 +164,7 @@ impl GroupQuery for GetDetails {
 
 impl GetDetails {
     /// A few messages, with one read for all rows of a kind; those that are gone are left out.
-    fn some(&self, rows: &impl Rows, uids: &[Uid]) -> Result<Vec<DetailRows>, Failure> {
+    fn read_batch(&self, rows: &impl Rows, uids: &[Uid]) -> Result<Vec<DetailRows>, Failure> {
         let of_messages = |key: fn(AccountId, MailboxId, Uid) -> Vec<u8>| {
             uids.iter().map(move |uid| key(self.account, self.mailbox, *uid))
         };
@@ -174,9 +174,9 @@ impl GetDetails {
         for (uid, (hot, cold)) in uids.iter().zip(hots.into_iter().zip(colds)) {
             let (hot, cold, expunged) = match hot {
                 Some(hot) => (hot, cold.ok_or_else(|| missing("cold row"))?, false),
-                None => match kept_rows(rows, self.account, self.mailbox, *uid)? {
+                None => match retained_message(rows, self.account, self.mailbox, *uid)? {
                     Some(kept) if self.brief => (kept.hot.into(), Bytes::new(), true),
-                    Some(kept) => (kept.hot.into(), codec::seal(&kept.cold).into(), true),
+                    Some(kept) => (kept.hot.into(), codec::encode(&kept.cold).into(), true),
                     None => continue,
                 },
             };
@@ -236,14 +236,14 @@ mod tests {
     }
 
     #[test]
-    fn an_older_node_is_told_everything() {
+    fn query_without_brief_field_returns_all_rows() {
         let before = Before {
             account: AccountId(1),
             mailbox: MailboxId(2),
             uids: vec![Uid::MIN],
             structure: true,
         };
-        let query: GetDetails = codec::open("query", &codec::seal(&before)).unwrap();
+        let query: GetDetails = codec::decode("query", &codec::encode(&before)).unwrap();
         assert!(query.structure && !query.brief);
     }
 }

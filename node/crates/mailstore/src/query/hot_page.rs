@@ -88,10 +88,10 @@ impl GroupQuery for GetHotPage {
             // Growing bit by bit would copy a large page several times.
             packed: Vec::with_capacity(expected * PACKED_ROW_BYTES),
         };
-        let (mut last, mut odd) = (None, false);
+        let (mut last, mut is_malformed) = (None, false);
         rows.visit(&range, &mut |key, row| {
             let (Some(uid), Ok(len)) = (key::uid_of(key), u8::try_from(row.len())) else {
-                odd = true;
+                is_malformed = true;
                 return ControlFlow::Break(());
             };
             page.packed.extend_from_slice(&uid.get().to_le_bytes());
@@ -105,7 +105,7 @@ impl GroupQuery for GetHotPage {
                 ControlFlow::Break(())
             }
         })?;
-        if odd {
+        if is_malformed {
             return Err(missing("uid or right length of a hot row"));
         }
         let full = page.len as usize == PAGE_ROWS;

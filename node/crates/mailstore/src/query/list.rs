@@ -58,7 +58,7 @@ impl MailboxList {
     #[must_use]
     pub fn hidden_top(&self, name: &str) -> Option<&str> {
         let top = self.restored_top(name)?;
-        (!top.restored?.is_shown).then_some(&top.name)
+        (!top.restored?.is_visible).then_some(&top.name)
     }
 
     /// All mailboxes except restored ones.
@@ -98,7 +98,7 @@ impl MailboxList {
 
     /// Whether users regard a mailbox as having this use: it or an ancestor has the use or a well-known name for it.
     #[must_use]
-    pub fn is_taken_for(&self, mailbox: &MailboxInfo, special: SpecialUse) -> bool {
+    pub fn is_regarded_as(&self, mailbox: &MailboxInfo, special: SpecialUse) -> bool {
         let is_at_or_above = |other: &&MailboxInfo| {
             let rest = mailbox.name.strip_prefix(&other.name);
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(SEPARATOR))

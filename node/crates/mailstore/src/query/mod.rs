@@ -16,7 +16,7 @@ mod outbound;
 mod queue;
 mod restore;
 mod select;
-mod sent_room;
+mod sent_allowance;
 mod undeliverable;
 
 use mail_model::Level;
@@ -40,7 +40,7 @@ pub use outbound::{GetOutbound, GetOutboundSummary, GetStoredSender, ListOutboun
 pub use queue::{CountQueue, GetBody, GetQueue, QueuePage};
 pub use restore::{GetRestores, HasBodies};
 pub use select::{GetMailbox, MailboxRef, Selected};
-pub use sent_room::HasSentRoom;
+pub use sent_allowance::FitsSentAllowance;
 pub use undeliverable::{GetUndeliverableTotal, ListUndeliverable, UndeliverableEntry};
 
 use crate::codec;
@@ -74,7 +74,7 @@ macro_rules! queries {
             /// Runs the query and returns the encoded answer.
             pub(crate) fn run(&self, rows: &impl Rows, level: Level) -> Result<Vec<u8>, Failure> {
                 match self {
-                    $(Self::$name(query) => query.run(rows, level).map(|reply| codec::seal(&Answer::Done(reply))),)*
+                    $(Self::$name(query) => query.run(rows, level).map(|reply| codec::encode(&Answer::Done(reply))),)*
                 }
             }
         }
@@ -91,7 +91,7 @@ queries! {
     6 GetMaildrop
     7 CheckAccount
     8 GetDue
-    9 HasSentRoom
+    9 FitsSentAllowance
     20 GetQueue
     21 GetBody
     22 CountQueue

@@ -3,22 +3,21 @@
 use mail_model::Level;
 use minicbor::{Decode, Encode};
 
-use crate::codec;
 use crate::id::SenderToken;
-use crate::key;
 use crate::limits::{DETAILS_BYTES, OUTBOUND_ROWS_PER_COMMAND, QUEUE_PAGE};
 use crate::query::GroupQuery;
-use crate::record::{OutboundMessage, OutboundName, OutboundRow, OutboundSummary, StoredSenderRow};
+use crate::record::{OutboundMessage, OutboundRow, OutboundRowId, OutboundSummary, StoredSenderRow};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, missing};
 use crate::state::outbound_summary;
+use crate::{codec, key};
 
 /// One row with its message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct OutboundEntry {
     /// Its id in its group.
     #[n(0)]
-    pub name: OutboundName,
+    pub name: OutboundRowId,
     /// What it shares with the rows for other hosts.
     #[n(1)]
     pub message: OutboundMessage,
@@ -44,7 +43,7 @@ impl GroupQuery for GetOutboundSummary {
 pub struct ListOutbound {
     /// Start after this row, which may be gone.
     #[n(0)]
-    pub after: Option<OutboundName>,
+    pub after: Option<OutboundRowId>,
 }
 
 impl GroupQuery for ListOutbound {
@@ -60,7 +59,7 @@ impl GroupQuery for ListOutbound {
         }
         let (mut page, mut bytes) = (Vec::new(), 0);
         for (key, row) in rows.rows(&range, QUEUE_PAGE)? {
-            let name = key::outbound_name_of(&key).ok_or_else(|| missing("name of an outbound row"))?;
+            let name = key::outbound_id_of(&key).ok_or_else(|| missing("name of an outbound row"))?;
             page.push(entry(rows, name, &row, &mut bytes)?);
             if bytes >= DETAILS_BYTES {
                 break;
@@ -75,7 +74,7 @@ impl GroupQuery for ListOutbound {
 pub struct GetOutbound {
     /// At most [`OUTBOUND_ROWS_PER_COMMAND`].
     #[n(0)]
-    pub names: Vec<OutboundName>,
+    pub ids: Vec<OutboundRowId>,
 }
 
 impl GroupQuery for GetOutbound {
@@ -83,11 +82,11 @@ impl GroupQuery for GetOutbound {
     type Reply = Vec<Option<OutboundEntry>>;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {
-        if self.names.len() > OUTBOUND_ROWS_PER_COMMAND {
+        if self.ids.len() > OUTBOUND_ROWS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
         let (mut page, mut bytes) = (Vec::new(), 0);
-        for name in &self.names {
+        for name in &self.ids {
             let row = rows.bytes(&key::outbound_row(*name))?;
             page.push(row.map(|row| entry(rows, *name, &row, &mut bytes)).transpose()?);
             if bytes >= DETAILS_BYTES {
@@ -115,13 +114,13 @@ impl GroupQuery for GetStoredSender {
 }
 
 /// Adds the size of the entry to `bytes`.
-fn entry(rows: &impl Rows, name: OutboundName, row: &[u8], bytes: &mut usize) -> Result<OutboundEntry, Failure> {
+fn entry(rows: &impl Rows, name: OutboundRowId, row: &[u8], bytes: &mut usize) -> Result<OutboundEntry, Failure> {
     let message = rows.bytes(&key::outbound_message(name))?;
     let message = message.ok_or_else(|| missing("outbound message"))?;
     *bytes += row.len() + message.len();
     Ok(OutboundEntry {
         name,
-        message: codec::open("outbound message", &message)?,
-        row: codec::open("outbound row", row)?,
+        message: codec::decode("outbound message", &message)?,
+        row: codec::decode("outbound row", row)?,
     })
 }

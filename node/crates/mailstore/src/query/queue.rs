@@ -3,7 +3,7 @@
 use mail_model::{Level, LogIndex};
 use minicbor::{Decode, Encode};
 
-use crate::command::QueueName;
+use crate::command::QueueEntryId;
 use crate::key;
 use crate::limits::{DETAILS_BYTES, QUEUE_COUNT_MAX, QUEUE_PAGE};
 use crate::query::GroupQuery;
@@ -19,7 +19,7 @@ pub struct GetQueue {
     pub by_ms: u64,
     /// Start after the delivery with this due time and name.
     #[n(1)]
-    pub after: Option<(u64, QueueName)>,
+    pub after: Option<(u64, QueueEntryId)>,
 }
 
 /// A page of the queue; the last one is empty.
@@ -27,7 +27,7 @@ pub struct GetQueue {
 pub struct QueuePage {
     /// At most [`QUEUE_PAGE`].
     #[n(0)]
-    pub deliveries: Vec<(QueueName, QueuedRow)>,
+    pub deliveries: Vec<(QueueEntryId, QueuedRow)>,
 }
 
 impl GroupQuery for GetQueue {
@@ -44,7 +44,7 @@ impl GroupQuery for GetQueue {
             let row: Option<QueuedRow> = rows.row("queue row", &key::queued(key, delivery))?;
             let row = row.ok_or_else(|| missing("queue row"))?;
             bytes += row.prefix.len() + row.sender.len() + row.recipient.len();
-            deliveries.push((QueueName { key, delivery }, row));
+            deliveries.push((QueueEntryId { key, delivery }, row));
             if bytes >= DETAILS_BYTES {
                 break;
             }

@@ -3,10 +3,10 @@
 use mail_model::Level;
 use minicbor::{Decode, Encode};
 
-use crate::command::SomeRecipients;
+use crate::command::RecipientSelection;
 use crate::limits::{DETAILS_BYTES, QUEUE_PAGE};
 use crate::query::GroupQuery;
-use crate::record::{Amount, OutboundName, Undeliverable, UndeliverableTo};
+use crate::record::{Amount, OutboundRowId, Undeliverable, UndeliverableTo};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::undeliverable_total;
 use crate::{codec, key};
@@ -16,7 +16,7 @@ use crate::{codec, key};
 pub struct UndeliverableEntry {
     /// Its id in its group. The time in the id is when retention began.
     #[n(0)]
-    pub name: OutboundName,
+    pub name: OutboundRowId,
     /// Envelope, body and recipients.
     #[n(1)]
     pub message: Undeliverable,
@@ -25,11 +25,11 @@ pub struct UndeliverableEntry {
 impl UndeliverableEntry {
     /// Names those of its recipients for which `is_selected` holds.
     #[must_use]
-    pub fn select(&self, is_selected: impl Fn(&UndeliverableTo) -> bool) -> SomeRecipients {
+    pub fn select(&self, is_selected: impl Fn(&UndeliverableTo) -> bool) -> RecipientSelection {
         let selected = self.message.recipients.iter().filter(|to| is_selected(to));
-        SomeRecipients {
+        RecipientSelection {
             name: self.name,
-            places: selected.map(|to| to.place).collect(),
+            indexes: selected.map(|to| to.index).collect(),
         }
     }
 }
@@ -51,7 +51,7 @@ impl GroupQuery for GetUndeliverableTotal {
 pub struct ListUndeliverable {
     /// Start after this message, which may be gone.
     #[n(0)]
-    pub after: Option<OutboundName>,
+    pub after: Option<OutboundRowId>,
 }
 
 impl GroupQuery for ListUndeliverable {
@@ -65,8 +65,8 @@ impl GroupQuery for ListUndeliverable {
         let (mut page, mut bytes) = (Vec::new(), 0);
         for (key, row) in rows.rows(&range, QUEUE_PAGE)? {
             page.push(UndeliverableEntry {
-                name: key::outbound_name_of(&key).ok_or_else(|| missing("name of an undeliverable message"))?,
-                message: codec::open("undeliverable message", &row)?,
+                name: key::outbound_id_of(&key).ok_or_else(|| missing("name of an undeliverable message"))?,
+                message: codec::decode("undeliverable message", &row)?,
             });
             bytes += row.len();
             if bytes >= DETAILS_BYTES {

@@ -11,7 +11,7 @@ use crate::limits::{
     CHARGED_BYTES_MIN, DELETED_BYTES_WITHOUT_QUOTA, DELETED_QUOTA_TIMES, KEPT_BYTES_MIN, KEPT_BYTES_WITHOUT_QUOTA,
     MESSAGES_PER_ACCOUNT,
 };
-use crate::record::{Amount, KeptTotal, Restores};
+use crate::record::{Amount, Restores, RetainedTotal};
 
 /// An account's counters and settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
@@ -48,7 +48,7 @@ pub struct AccountRow {
     pub suppressed: u64,
     /// Expunged messages whose bodies are retained. From level 3 on.
     #[n(10)]
-    pub kept: Option<KeptTotal>,
+    pub retained: Option<RetainedTotal>,
     /// Mail copied to Trash beyond the limits, minus what was deleted since. From level 3 on.
     #[n(11)]
     pub overdraft: Option<Amount>,
@@ -61,7 +61,7 @@ pub struct AccountRow {
 }
 
 impl AccountRow {
-    pub(crate) fn held(&self) -> Amount {
+    pub(crate) fn usage(&self) -> Amount {
         Amount {
             messages: self.messages,
             bytes: self.used_bytes,
@@ -70,19 +70,19 @@ impl AccountRow {
 
     /// What its quota counts: all but its restored mailboxes.
     pub(crate) fn charged(&self) -> Amount {
-        self.held().minus(self.restores.unwrap_or_default().held)
+        self.usage().minus(self.restores.unwrap_or_default().total)
     }
 
     /// The retention allowance: bytes of expunged messages that the account may retain. The limits for tombstones and unswept
     /// mailboxes derive from it.
-    pub(crate) fn remains_allowance(&self) -> u64 {
+    pub(crate) fn retention_allowance(&self) -> u64 {
         self.quota_bytes.unwrap_or(KEPT_BYTES_WITHOUT_QUOTA).max(KEPT_BYTES_MIN)
     }
 
     /// The limit on the account's mail retained for undelete.
-    pub(crate) fn deleted_bound(&self) -> Amount {
+    pub(crate) fn deleted_limit(&self) -> Amount {
         let bytes = match self.quota_bytes {
-            Some(_) => self.remains_allowance().saturating_mul(DELETED_QUOTA_TIMES),
+            Some(_) => self.retention_allowance().saturating_mul(DELETED_QUOTA_TIMES),
             None => DELETED_BYTES_WITHOUT_QUOTA,
         };
         Amount {
@@ -92,7 +92,7 @@ impl AccountRow {
     }
 
     /// Whether the quota admits one more message after `more`. That message may exceed the quota (DESIGN M13).
-    pub(crate) fn has_room_after(&self, level: Level, more: Amount) -> bool {
+    pub(crate) fn has_free_quota_after(&self, level: Level, more: Amount) -> bool {
         self.quota_bytes
             .is_none_or(|quota| self.charged().plus(more).charged_bytes(level) < quota)
     }

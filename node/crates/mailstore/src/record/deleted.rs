@@ -19,16 +19,16 @@ pub struct DeletionRow {
     pub deleted_ms: u64,
     /// The messages' former mailbox.
     #[n(1)]
-    pub place: MailboxPlace,
+    pub place: MailboxLocation,
     /// The mailbox itself was deleted. Its messages then stay in their hot and cold rows.
     #[n(2)]
-    pub is_of_mailbox: bool,
+    pub is_mailbox_deletion: bool,
     /// The keywords that the messages name by number.
     #[n(3)]
     pub keywords: BTreeMap<u32, Keyword>,
     /// The messages that are still retained.
     #[n(4)]
-    pub left: Amount,
+    pub remaining: Amount,
     /// A lower bound on their UIDs. A scan from the start would have to skip all removed rows.
     #[n(5)]
     pub from_uid: u32,
@@ -47,7 +47,7 @@ impl DeletionRow {
 
 /// A mailbox as it was at some time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
-pub struct MailboxPlace {
+pub struct MailboxLocation {
     /// Its id.
     #[n(0)]
     pub mailbox: MailboxId,
@@ -56,7 +56,7 @@ pub struct MailboxPlace {
     pub name: String,
     /// Its ancestors, from the top. They identify its location after a later RENAME.
     #[n(2)]
-    pub above: Vec<MailboxId>,
+    pub ancestors: Vec<MailboxId>,
 }
 
 /// The total of an account's mail retained for undelete.
@@ -75,7 +75,7 @@ pub struct DeletedTotal {
 
 /// Identifies a retained message or mailbox. Ids are never reused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct DeletedName {
+pub struct DeletedItemId {
     /// The change that deleted it.
     #[n(0)]
     pub deletion: ModSeq,

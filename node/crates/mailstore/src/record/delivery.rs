@@ -44,10 +44,10 @@ pub struct DeliveryRow {
     pub is_open: bool,
     /// Stored messages whose reply the client received, as the start times of the first and the last attempt. Newest last.
     #[n(2)]
-    pub known: Vec<(u64, u64)>,
+    pub acknowledged_spans: Vec<(u64, u64)>,
     /// Start times of the attempts whose reply the client received, ascending. A later attempt is a new message.
     #[n(3)]
-    pub heard: Vec<u64>,
+    pub acknowledged_attempts: Vec<u64>,
     /// Until when `acknowledged_spans` and `acknowledged_attempts` are retained, in log time; zero if no queue can hold an
     /// attempt.
     #[n(4)]

@@ -13,7 +13,7 @@ use crate::id::{DeliveryKey, SenderToken, UploadId};
 pub enum Due {
     /// The retention of an expunged message's body ends.
     #[n(0)]
-    KeptBody(#[n(0)] AccountId, #[n(1)] MailboxId, #[n(2)] Uid),
+    RetainedBody(#[n(0)] AccountId, #[n(1)] MailboxId, #[n(2)] Uid),
     /// The tombstone of an expunged message expires.
     #[n(1)]
     Tombstone(#[n(0)] AccountId, #[n(1)] MailboxId, #[n(2)] Uid),
@@ -28,7 +28,7 @@ pub enum Due {
     Delivery(#[n(0)] AccountId, #[n(1)] DeliveryKey),
     /// From level 7: the duplicate detection window for a remote recipient ends.
     #[n(5)]
-    Taken(#[n(0)] DeliveryKey),
+    OutboundDedup(#[n(0)] DeliveryKey),
     /// From level 7: the daily period of a rate limit ends.
     #[n(6)]
     Allowance(#[n(0)] Originator),

@@ -9,5 +9,5 @@ use minicbor::{Decode, Encode};
 pub struct ErasedRow {
     /// The key of the last removed row, while there may be more; `None` once nothing is left.
     #[cbor(n(0), with = "minicbor::bytes")]
-    pub reached: Option<Vec<u8>>,
+    pub last_removed_key: Option<Vec<u8>>,
 }

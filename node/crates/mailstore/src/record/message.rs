@@ -244,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn the_hot_row_keeps_its_bytes() {
+    fn hot_row_encoding_is_stable() {
         let golden = "0191020100000000000001010000000000\
                       00feffffffffffffffa6ff0010000004100000\
                       4d0000000000000008000080";
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hot_row_that_is_none_is_refused() {
+    fn malformed_hot_row_is_rejected() {
         let row = sample().to_bytes();
         assert!(HotRow::from_bytes(&row[..HOT_ROW_BYTES_MIN - 1]).is_err());
         assert!(HotRow::from_bytes(&[&row[..], &[0; 125]].concat()).is_err());
@@ -267,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn bits_end_where_the_last_keyword_does() {
+    fn keyword_bits_have_no_trailing_zero_bytes() {
         let mut bits = KeywordBits::default();
         bits.insert(2);
         bits.insert(900);

@@ -12,13 +12,13 @@ use mail_model::{
 use minicbor::{Decode, Encode};
 
 use super::path::{mailbox, reverse_path};
-use super::{Lane, Undeliverable};
+use super::{SubQueue, Undeliverable};
 use crate::id::DeliveryId;
 use crate::limits::QUEUED_MS;
 
 /// Identifies one [`OutboundRow`] in its group. Ids sort by age.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
-pub struct OutboundName {
+pub struct OutboundRowId {
     /// When the message was queued.
     #[n(0)]
     pub queued_ms: u64,
@@ -55,10 +55,10 @@ pub enum DsnTarget {
     Nobody,
     /// A trusted sender, local or remote.
     #[n(1)]
-    Known(#[cbor(n(0), with = "mailbox")] Mailbox),
+    Trusted(#[cbor(n(0), with = "mailbox")] Mailbox),
     /// A sender who may be forged. No DSN for it leaves the cluster.
     #[n(2)]
-    Unproven(#[cbor(n(0), with = "mailbox")] Mailbox),
+    Unverified(#[cbor(n(0), with = "mailbox")] Mailbox),
 }
 
 /// What all recipients of a message have in common.
@@ -81,7 +81,7 @@ pub struct OutboundEnvelope {
     pub originator: Originator,
     /// Who gets its DSNs.
     #[n(5)]
-    pub notices_to: DsnTarget,
+    pub dsn_target: DsnTarget,
 }
 
 /// What the rows of a message share.
@@ -134,10 +134,10 @@ pub struct OutboundRow {
     pub attempt_ms: u64,
     /// When the owed DSNs are due.
     #[n(6)]
-    pub notice_ms: u64,
+    pub dsn_due_ms: u64,
     /// The number of DSNs that it has triggered.
     #[n(7)]
-    pub notices: u32,
+    pub dsn_count: u32,
     /// When it was queued or last released. Its queue lifetime counts from then.
     #[n(8)]
     pub since_ms: u64,
@@ -157,16 +157,16 @@ pub struct Claim {
     pub until_ms: u64,
     /// What was due when it was granted.
     #[n(3)]
-    pub purpose: Purpose,
+    pub purpose: ClaimPurpose,
 }
 
 /// What the holder of a claim has to do, in addition to sending the owed DSNs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
-pub enum Purpose {
+pub enum ClaimPurpose {
     /// Nothing else.
     #[n(0)]
-    Notices,
+    DsnsOnly,
     /// An attempt.
     #[n(1)]
     Attempt,
@@ -207,10 +207,10 @@ pub struct OutboundRecipient {
     pub progress: Progress,
     /// How the last attempt ended.
     #[n(3)]
-    pub last: Option<RemoteOutcome>,
+    pub last_outcome: Option<RemoteOutcome>,
     /// The number of the DSN that must report its progress to the sender.
     #[n(4)]
-    pub owed: Option<u32>,
+    pub pending_dsn: Option<u32>,
     /// From level 11 on: an address here forwards to it.
     #[n(5)]
     pub forwarded: Option<Forwarded>,
@@ -300,7 +300,7 @@ pub struct RemoteOutcome {
 impl Progress {
     /// Whether delivery is still pending.
     #[must_use]
-    pub fn waits(self) -> bool {
+    pub fn is_pending(self) -> bool {
         matches!(self, Self::Waiting | Self::Delayed)
     }
 }
@@ -308,13 +308,14 @@ impl Progress {
 impl OutboundRow {
     /// The pending recipients, each with its index in the row.
     pub fn waiting(&self) -> impl Iterator<Item = (u16, &OutboundRecipient)> {
-        (0..).zip(&self.recipients).filter(|(_, to)| to.progress.waits())
+        (0..).zip(&self.recipients).filter(|(_, to)| to.progress.is_pending())
     }
 
     /// The recipients that an administrator sees: pending ones, and those with a held DSN.
     pub fn listed(&self) -> impl Iterator<Item = &OutboundRecipient> {
-        let holds_notices = self.hold == Some(Hold::Restored);
-        let is_listed = move |to: &&OutboundRecipient| to.progress.waits() || holds_notices && to.owed.is_some();
+        let holds_dsns = self.hold == Some(Hold::Restored);
+        let is_listed =
+            move |to: &&OutboundRecipient| to.progress.is_pending() || holds_dsns && to.pending_dsn.is_some();
         self.recipients.iter().filter(is_listed)
     }
 
@@ -325,38 +326,38 @@ impl OutboundRow {
     }
 
     /// What a claim that is granted now is for.
-    pub(crate) fn purpose(&self, now_ms: u64) -> Purpose {
+    pub(crate) fn purpose(&self, now_ms: u64) -> ClaimPurpose {
         // Do not expire recipients on a single attempt after a long local outage.
         let was_delayed = || self.waiting().all(|(_, to)| to.progress == Progress::Delayed);
         if !self.is_active() || now_ms < self.attempt_ms {
-            Purpose::Notices
+            ClaimPurpose::DsnsOnly
         } else if now_ms.saturating_sub(self.since_ms) >= QUEUED_MS && was_delayed() {
-            Purpose::LastAttempt
+            ClaimPurpose::LastAttempt
         } else {
-            Purpose::Attempt
+            ClaimPurpose::Attempt
         }
     }
 
-    pub(crate) fn owes_notice(&self) -> bool {
-        self.recipients.iter().any(|to| to.owed.is_some())
+    pub(crate) fn has_pending_dsn(&self) -> bool {
+        self.recipients.iter().any(|to| to.pending_dsn.is_some())
     }
 
     /// Whether nothing is left to do.
     pub(crate) fn is_done(&self) -> bool {
-        self.waiting().next().is_none() && !self.owes_notice()
+        self.waiting().next().is_none() && !self.has_pending_dsn()
     }
 
     /// Returns its sub-queue and the time from which it may be claimed; `None` if it waits for an administrator.
-    pub(crate) fn place(&self) -> Option<(Lane, u64)> {
+    pub(crate) fn queue_position(&self) -> Option<(SubQueue, u64)> {
         if let Some(claim) = self.claim {
-            return Some((Lane::ClaimedBy(claim.node), claim.until_ms));
+            return Some((SubQueue::ClaimedBy(claim.node), claim.until_ms));
         }
         if self.hold == Some(Hold::Restored) {
             return None;
         }
         let attempt_ms = self.is_active().then_some(self.attempt_ms);
-        let notice_ms = self.owes_notice().then_some(self.notice_ms);
-        let due_ms = attempt_ms.into_iter().chain(notice_ms).min()?;
-        Some((self.node.map_or(Lane::AnySender, Lane::For), due_ms))
+        let dsn_due_ms = self.has_pending_dsn().then_some(self.dsn_due_ms);
+        let due_ms = attempt_ms.into_iter().chain(dsn_due_ms).min()?;
+        Some((self.node.map_or(SubQueue::AnySender, SubQueue::For), due_ms))
     }
 }

@@ -9,7 +9,7 @@ use minicbor::{Decode, Encode};
 
 /// A sub-queue: the rows that wait for the same worker, ordered by due time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
-pub enum Lane {
+pub enum SubQueue {
     /// For whichever node can send to any host.
     #[n(0)]
     AnySender,
@@ -23,10 +23,10 @@ pub enum Lane {
 
 /// The summary of a non-empty sub-queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct LaneSummary {
+pub struct SubQueueSummary {
     /// The sub-queue.
     #[n(0)]
-    pub lane: Lane,
+    pub sub_queue: SubQueue,
     /// Its rows.
     #[n(1)]
     pub rows: u64,
@@ -52,7 +52,7 @@ pub struct OutboundSummary {
     pub oldest_ms: Option<u64>,
     /// The non-empty sub-queues, sorted.
     #[n(3)]
-    pub lanes: Vec<LaneSummary>,
+    pub sub_queues: Vec<SubQueueSummary>,
     /// When the queue last changed.
     #[n(4)]
     pub changed_ms: u64,
@@ -61,48 +61,48 @@ pub struct OutboundSummary {
 impl OutboundSummary {
     /// Returns the summary of a sub-queue; `None` if it is empty.
     #[must_use]
-    pub fn lane(&self, lane: Lane) -> Option<&LaneSummary> {
-        self.lanes.iter().find(|known| known.lane == lane)
+    pub fn sub_queue(&self, lane: SubQueue) -> Option<&SubQueueSummary> {
+        self.sub_queues.iter().find(|known| known.sub_queue == lane)
     }
 
-    pub(crate) fn lane_mut(&mut self, lane: Lane) -> Option<&mut LaneSummary> {
-        self.lanes.iter_mut().find(|known| known.lane == lane)
+    pub(crate) fn sub_queue_mut(&mut self, lane: SubQueue) -> Option<&mut SubQueueSummary> {
+        self.sub_queues.iter_mut().find(|known| known.sub_queue == lane)
     }
 
     /// Whether this summary is consistent with `found`, which was computed from the rows.
     pub(crate) fn describes(&self, found: &Self) -> bool {
-        let counts = |of: &Self| (of.rows, of.held, of.oldest_ms, of.lanes.len());
-        let fits = |(own, found): (&LaneSummary, &LaneSummary)| {
-            (own.lane, own.rows) == (found.lane, found.rows) && own.first_ms <= found.first_ms
+        let counts = |of: &Self| (of.rows, of.held, of.oldest_ms, of.sub_queues.len());
+        let fits = |(own, found): (&SubQueueSummary, &SubQueueSummary)| {
+            (own.sub_queue, own.rows) == (found.sub_queue, found.rows) && own.first_ms <= found.first_ms
         };
-        counts(self) == counts(found) && self.lanes.iter().zip(&found.lanes).all(fits)
+        counts(self) == counts(found) && self.sub_queues.iter().zip(&found.sub_queues).all(fits)
     }
 
     /// Counts a row that joins a sub-queue.
-    pub(crate) fn enter(&mut self, lane: Lane, due_ms: u64) {
-        match self.lanes.binary_search_by_key(&lane, |known| known.lane) {
+    pub(crate) fn add_row(&mut self, lane: SubQueue, due_ms: u64) {
+        match self.sub_queues.binary_search_by_key(&lane, |known| known.sub_queue) {
             Ok(at) => {
-                let known = &mut self.lanes[at];
+                let known = &mut self.sub_queues[at];
                 known.rows += 1;
                 known.first_ms = known.first_ms.min(due_ms);
             }
             Err(at) => {
-                let new = LaneSummary {
-                    lane,
+                let new = SubQueueSummary {
+                    sub_queue: lane,
                     rows: 1,
                     first_ms: due_ms,
                     served_ms: 0,
                 };
-                self.lanes.insert(at, new);
+                self.sub_queues.insert(at, new);
             }
         }
     }
 
     /// Accounts for a row that leaves a sub-queue.
-    pub(crate) fn leave(&mut self, lane: Lane) {
-        if let Some(known) = self.lane_mut(lane) {
+    pub(crate) fn remove_row(&mut self, lane: SubQueue) {
+        if let Some(known) = self.sub_queue_mut(lane) {
             known.rows = known.rows.saturating_sub(1);
         }
-        self.lanes.retain(|known| known.rows > 0);
+        self.sub_queues.retain(|known| known.rows > 0);
     }
 }

@@ -46,17 +46,17 @@ pub struct QueuedRow {
     pub next_ms: u64,
     /// Start of the attempt whose reply the client received (DESIGN M14), in milliseconds since 1970.
     #[n(11)]
-    pub heard_ms: Option<u64>,
+    pub acknowledged_ms: Option<u64>,
     /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
     #[n(12)]
     pub received_ms: u64,
     /// The account was over quota. It gets the message once it has free quota.
     #[n(13)]
     #[cbor(default)]
-    pub heeds_quota: bool,
+    pub enforces_quota: bool,
     /// The DSNs that its sender requested.
     #[n(14)]
-    pub asked: Option<RequestedDsn>,
+    pub requested_dsn: Option<RequestedDsn>,
     /// From level 8: it goes to Junk.
     #[cbor(n(15), skip_if = "std::ops::Not::not")]
     pub is_junk: bool,

@@ -10,13 +10,13 @@ use crate::record::Amount;
 pub struct Restored {
     /// The past state that they show.
     #[n(0)]
-    pub of: Snapshot,
+    pub snapshot: Snapshot,
     /// Log time from which sweeps delete them, in milliseconds since 1970.
     #[n(1)]
     pub expires_ms: u64,
     /// Whether wildcards match them.
     #[n(2)]
-    pub is_shown: bool,
+    pub is_visible: bool,
 }
 
 /// An account's restore state.
@@ -24,7 +24,7 @@ pub struct Restored {
 pub struct Restores {
     /// The sum over its restored mailboxes. No quota counts it.
     #[n(0)]
-    pub held: Amount,
+    pub total: Amount,
     /// The last entry that has restored messages.
     #[n(1)]
     pub last_step: Option<RestoreStep>,

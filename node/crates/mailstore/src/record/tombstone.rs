@@ -25,7 +25,7 @@ pub struct TombstoneRow {
     pub body: LogIndex,
     /// The message's former rows, until the body is released.
     #[n(4)]
-    pub kept: Option<KeptRows>,
+    pub retained: Option<RetainedMessage>,
     /// The number of its [`crate::record::BareTombstoneRow`], if it released the body at level 4 or later.
     #[n(5)]
     pub bare: Option<u64>,
@@ -33,7 +33,7 @@ pub struct TombstoneRow {
 
 /// The rows of an expunged message: in [`TombstoneRow::retained`], or in their own row while it is retained for undelete.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct KeptRows {
+pub struct RetainedMessage {
     /// The hot row.
     #[cbor(n(0), with = "minicbor::bytes")]
     pub hot: Vec<u8>,

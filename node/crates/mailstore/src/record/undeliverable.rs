@@ -9,14 +9,14 @@ use mail_model::{AccountId, InternalDate, LogIndex, Mailbox};
 use minicbor::{Decode, Encode};
 
 use super::path::mailbox;
-use super::{Amount, OutboundEnvelope, OutboundName, RemoteOutcome};
+use super::{Amount, OutboundEnvelope, OutboundRowId, RemoteOutcome};
 
 /// One message, with the recipients at one domain for whom it failed.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Undeliverable {
     /// The outbound row that it had.
     #[n(0)]
-    pub queued_as: OutboundName,
+    pub queued_as: OutboundRowId,
     /// Sender, prefix and the like.
     #[n(1)]
     pub envelope: OutboundEnvelope,
@@ -45,7 +45,7 @@ pub struct Undeliverable {
 pub struct UndeliverableTo {
     /// Its index in the outbound row.
     #[n(0)]
-    pub place: u16,
+    pub index: u16,
     /// The forward path.
     #[cbor(n(1), with = "mailbox")]
     pub mailbox: Mailbox,
@@ -57,7 +57,7 @@ pub struct UndeliverableTo {
     pub account: Option<AccountId>,
     /// How the last attempt ended.
     #[n(4)]
-    pub last: Option<RemoteOutcome>,
+    pub last_outcome: Option<RemoteOutcome>,
 }
 
 impl Undeliverable {

@@ -7,7 +7,7 @@ use crate::key;
 use crate::limits::{ALLOWANCE_DAY_MS, ALLOWANCE_HOUR_MS, HELD_ALLOWANCES_MAX};
 use crate::record::{AllowanceRow, Due, Hold, Originator, Period};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::due_row;
 
 /// A message's cost, and its originator's rate limits.
@@ -37,8 +37,8 @@ impl Period {
 }
 
 /// Charges a message, and returns the reason to hold it, if any. Rejects it with `OverQuota` if too much is held already.
-pub(crate) fn spend(
-    work: &mut Work<'_, '_>,
+pub(crate) fn charge_allowance(
+    work: &mut WriteBuffer<'_, '_>,
     originator: &Originator,
     allowance: Allowance,
 ) -> Result<Option<Hold>, Failure> {
@@ -62,7 +62,7 @@ pub(crate) fn spend(
         None => (hour.sent, day.sent) = (hour.sent.saturating_add(cost), day.sent.saturating_add(cost)),
     }
     if day.until_ms != before.day.until_ms {
-        forget_allowance(work, originator)?;
+        reset_allowance(work, originator)?;
         work.put_bytes(due_row(day.until_ms, &Due::Allowance(originator.clone())), Vec::new());
     }
     work.put(row_key(originator), &AllowanceRow { hour, day, held });
@@ -70,7 +70,7 @@ pub(crate) fn spend(
 }
 
 /// Resets the originator's rate limit counters.
-pub(crate) fn forget_allowance(work: &mut Work<'_, '_>, originator: &Originator) -> Result<(), Failure> {
+pub(crate) fn reset_allowance(work: &mut WriteBuffer<'_, '_>, originator: &Originator) -> Result<(), Failure> {
     if let Some(row) = work.row::<AllowanceRow>("allowance row", &row_key(originator))? {
         work.delete(row_key(originator));
         work.delete(due_row(row.day.until_ms, &Due::Allowance(originator.clone())));
@@ -79,5 +79,5 @@ pub(crate) fn forget_allowance(work: &mut Work<'_, '_>, originator: &Originator)
 }
 
 fn row_key(originator: &Originator) -> Vec<u8> {
-    key::allowance(&codec::seal(originator))
+    key::allowance(&codec::encode(originator))
 }

@@ -8,7 +8,7 @@ use mail_model::LogIndex;
 use mail_model::limits::MESSAGE_BYTES_MAX;
 use minicbor::{Decode, Encode};
 use replication::PIECE_BYTES;
-use replication::piece::{self, PiecePlace, PieceSummary};
+use replication::piece::{self, PiecePosition, PieceSummary};
 
 use crate::codec;
 use crate::id::UploadId;
@@ -16,7 +16,7 @@ use crate::key;
 use crate::limits::{PIECES_MAX, STRUCTURE_BYTES_MAX};
 use crate::record::{BodyFacts, BodyRow, Due, Piece, StructureRow, UploadPieceRow, UploadRow};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work, missing};
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::due_row;
 
 /// Where the bytes of a new message are.
@@ -65,7 +65,7 @@ pub(crate) struct StoredBody {
 }
 
 /// Stores or looks up the body of a command. A new body starts with no references.
-pub(crate) fn adopt(work: &mut Work<'_, '_>, source: &BodySource) -> Result<StoredBody, Failure> {
+pub(crate) fn adopt_body(work: &mut WriteBuffer<'_, '_>, source: &BodySource) -> Result<StoredBody, Failure> {
     match source {
         BodySource::Stored { body } => {
             let row: Option<BodyRow> = work.row("body row", &key::body(*body))?;
@@ -119,16 +119,16 @@ fn check(facts: &BodyFacts, structure: &StructureRow) -> Result<(), Rejection> {
 fn summary(piece: &Piece, number: u32, count: usize) -> PieceSummary {
     PieceSummary {
         place: if count == 1 {
-            PiecePlace::Whole
+            PiecePosition::Whole
         } else {
-            PiecePlace::Part(number)
+            PiecePosition::Part(number)
         },
         plain_len: piece.plain_len,
         value: piece.value,
     }
 }
 
-fn store(work: &mut Work<'_, '_>, facts: BodyFacts, structure: &StructureRow, pieces: Vec<Piece>) -> StoredBody {
+fn store(work: &mut WriteBuffer<'_, '_>, facts: BodyFacts, structure: &StructureRow, pieces: Vec<Piece>) -> StoredBody {
     // Callers give one piece at least.
     let id = pieces.first().map_or(work.index(), |piece| piece.blob);
     work.put(key::structure(id), structure);
@@ -144,7 +144,7 @@ fn store(work: &mut Work<'_, '_>, facts: BodyFacts, structure: &StructureRow, pi
 }
 
 /// Ends an upload and returns its pieces. Their piece rows remain, except for the first piece, which the body row names.
-fn take_upload(work: &mut Work<'_, '_>, upload: UploadId, pieces: u32) -> Result<Vec<Piece>, Failure> {
+fn take_upload(work: &mut WriteBuffer<'_, '_>, upload: UploadId, pieces: u32) -> Result<Vec<Piece>, Failure> {
     let row: Option<UploadRow> = work.row("upload row", &key::upload(upload))?;
     let row = row
         .filter(|row| row.pieces == pieces && pieces > 0)
@@ -165,12 +165,12 @@ fn take_upload(work: &mut Work<'_, '_>, upload: UploadId, pieces: u32) -> Result
 }
 
 /// Ends an upload and frees its pieces. Nothing happens when it is gone already.
-pub(crate) fn discard_upload(work: &mut Work<'_, '_>, upload: UploadId) -> Result<(), Failure> {
+pub(crate) fn discard_upload(work: &mut WriteBuffer<'_, '_>, upload: UploadId) -> Result<(), Failure> {
     let Some(row) = work.row::<UploadRow>("upload row", &key::upload(upload))? else {
         return Ok(());
     };
     for (key, bytes) in work.rows(&key::upload_pieces(upload), PIECES_MAX)? {
-        let row: UploadPieceRow = codec::open("upload piece row", &bytes)?;
+        let row: UploadPieceRow = codec::decode("upload piece row", &bytes)?;
         work.delete(key);
         work.delete(key::piece(row.piece.blob));
         work.free_blob(row.piece.blob);
@@ -187,7 +187,7 @@ pub(crate) fn body_row(rows: &impl Rows, body: LogIndex) -> Result<BodyRow, Fail
 }
 
 /// Increments a body's reference count.
-pub(crate) fn reference(work: &mut Work<'_, '_>, body: LogIndex) -> Result<(), Failure> {
+pub(crate) fn reference(work: &mut WriteBuffer<'_, '_>, body: LogIndex) -> Result<(), Failure> {
     let mut row = body_row(work, body)?;
     row.references += 1;
     work.put(key::body(body), &row);
@@ -195,7 +195,7 @@ pub(crate) fn reference(work: &mut Work<'_, '_>, body: LogIndex) -> Result<(), F
 }
 
 /// Decrements a body's reference count and frees the body at zero. Returns the number of pieces freed.
-pub(crate) fn release(work: &mut Work<'_, '_>, body: LogIndex) -> Result<usize, Failure> {
+pub(crate) fn release(work: &mut WriteBuffer<'_, '_>, body: LogIndex) -> Result<usize, Failure> {
     let mut row = body_row(work, body)?;
     row.references = row.references.saturating_sub(1);
     if row.references > 0 {

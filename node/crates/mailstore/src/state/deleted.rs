@@ -11,20 +11,20 @@ use crate::codec;
 use crate::key;
 use crate::limits::SWEEP_ROWS;
 use crate::record::{
-    AccountRow, Amount, ColdRow, DeletedTotal, DeletionRow, Due, HotRow, KeptRows, MailboxPlace, TombstoneRow,
+    AccountRow, Amount, ColdRow, DeletedTotal, DeletionRow, Due, HotRow, MailboxLocation, RetainedMessage, TombstoneRow,
 };
-use crate::rows::{Failure, Rows, Work, missing};
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::messages::cold_row;
-use crate::state::tombstones::put_bare;
-use crate::state::{AccountWork, TOP, due_row, hot_row, keywords_row, mailbox_row, name_of, release};
+use crate::state::tombstones::put_bare_tombstone;
+use crate::state::{AccountTxn, TOP, due_row, hot_row, keywords_row, mailbox_row, name_of, release};
 
 /// Whether deleted mail is retained.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DeletedMailFate {
     /// It cannot be recovered.
-    Gone,
+    Discarded,
     /// It is retained for undelete.
-    Kept,
+    Retained,
 }
 
 /// Reads the total of an account's retained deleted mail.
@@ -54,12 +54,12 @@ impl Deletion {
         rows: &impl Rows,
         account: AccountId,
         since: ModSeq,
-        most: usize,
+        limit: usize,
     ) -> Result<Vec<Self>, Failure> {
         let mut found = Vec::new();
-        for (key, bytes) in rows.rows(&key::deletions_since(account, since), most)? {
+        for (key, bytes) in rows.rows(&key::deletions_since(account, since), limit)? {
             let modseq = key::deletion_of(&key).ok_or_else(|| missing("modseq of a deletion"))?;
-            found.push(Self::new(account, modseq, codec::open("deletion row", &bytes)?));
+            found.push(Self::new(account, modseq, codec::decode("deletion row", &bytes)?));
         }
         Ok(found)
     }
@@ -68,21 +68,21 @@ impl Deletion {
         Self {
             account,
             modseq,
-            counted: row.left,
+            counted: row.remaining,
             row,
         }
     }
 
     /// At most `limit` of its messages from the UID `from` on, ascending.
-    pub(crate) fn messages(&self, rows: &impl Rows, from: u32, most: usize) -> Result<Vec<(Uid, HotRow)>, Failure> {
-        let range = match self.row.is_of_mailbox {
+    pub(crate) fn messages(&self, rows: &impl Rows, from: u32, limit: usize) -> Result<Vec<(Uid, HotRow)>, Failure> {
+        let range = match self.row.is_mailbox_deletion {
             true => key::hots(self.account, self.row.place.mailbox, from),
             false => key::deleted_messages(self.account, self.modseq, from),
         };
         let mut found = Vec::new();
-        for (key, bytes) in rows.rows(&range, most)? {
+        for (key, bytes) in rows.rows(&range, limit)? {
             let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a deleted message"))?;
-            let hot = match self.row.is_of_mailbox {
+            let hot = match self.row.is_mailbox_deletion {
                 true => HotRow::from_bytes(&bytes)?,
                 false => deleted_hot_row(&bytes)?,
             };
@@ -94,13 +94,14 @@ impl Deletion {
     /// The rows of one of its messages.
     pub(crate) fn message(&self, rows: &impl Rows, uid: Uid) -> Result<Option<(HotRow, ColdRow)>, Failure> {
         let (account, mailbox) = (self.account, self.row.place.mailbox);
-        if self.row.is_of_mailbox {
+        if self.row.is_mailbox_deletion {
             let hot = hot_row(rows, account, mailbox, uid)?;
             return hot
                 .map(|hot| Ok((hot, cold_row(rows, account, mailbox, uid)?)))
                 .transpose();
         }
-        let kept: Option<KeptRows> = rows.row("deleted message", &key::deleted_message(account, self.modseq, uid))?;
+        let kept: Option<RetainedMessage> =
+            rows.row("deleted message", &key::deleted_message(account, self.modseq, uid))?;
         kept.map(|kept| Ok((HotRow::from_bytes(&kept.hot)?, kept.cold)))
             .transpose()
     }
@@ -112,22 +113,22 @@ impl Deletion {
     }
 
     /// Removes the rows of one of its messages. The caller has to release the body.
-    pub(crate) fn remove(&mut self, work: &mut Work<'_, '_>, uid: Uid, hot: &HotRow) {
+    pub(crate) fn remove(&mut self, work: &mut WriteBuffer<'_, '_>, uid: Uid, hot: &HotRow) {
         let (account, mailbox) = (self.account, self.row.place.mailbox);
-        if self.row.is_of_mailbox {
+        if self.row.is_mailbox_deletion {
             work.delete(key::hot(account, mailbox, uid));
             work.delete(key::cold(account, mailbox, uid));
         } else {
             work.delete(key::deleted_message(account, self.modseq, uid));
         }
-        self.row.left = self.row.left.minus(Amount::of(hot));
+        self.row.remaining = self.row.remaining.minus(Amount::of(hot));
     }
 
     /// Writes the deletion and its account's total. Removes the deletion if no message is left.
-    pub(crate) fn close(self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    pub(crate) fn close(self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         let mut total = deleted_total(work, self.account)?;
-        total.mail = total.mail.minus(self.counted.minus(self.row.left));
-        if self.row.left.messages > 0 {
+        total.mail = total.mail.minus(self.counted.minus(self.row.remaining));
+        if self.row.remaining.messages > 0 {
             work.put(key::deletion(self.account, self.modseq), &self.row);
         } else {
             work.delete(key::deletion(self.account, self.modseq));
@@ -144,7 +145,7 @@ impl Deletion {
 
 /// Decodes the hot row from the row of a retained expunged message.
 pub(crate) fn deleted_hot_row(bytes: &[u8]) -> Result<HotRow, Failure> {
-    let kept: KeptRows = codec::open("deleted message", bytes)?;
+    let kept: RetainedMessage = codec::decode("deleted message", bytes)?;
     Ok(HotRow::from_bytes(&kept.hot)?)
 }
 
@@ -173,26 +174,26 @@ impl DeletedMailPurger {
         }
     }
 
-    pub(crate) fn has_reached_its_goal(&self) -> bool {
+    pub(crate) fn has_reached_goal(&self) -> bool {
         self.surplus == Amount::default() && self.freed_bytes >= self.wanted_bytes
     }
 
-    pub(crate) fn goes_on(&self) -> bool {
-        self.rows > 0 && !self.has_reached_its_goal()
+    pub(crate) fn should_continue(&self) -> bool {
+        self.rows > 0 && !self.has_reached_goal()
     }
 
     /// Drops messages of one deletion, the lowest UIDs first.
-    pub(crate) fn drop_from(&mut self, work: &mut Work<'_, '_>, mut deletion: Deletion) -> Result<(), Failure> {
+    pub(crate) fn purge_from(&mut self, work: &mut WriteBuffer<'_, '_>, mut deletion: Deletion) -> Result<(), Failure> {
         // An account at its bound drops about one message for each new one, so the first reads are short.
         let mut page = 1;
-        while deletion.row.left.messages > 0 && self.goes_on() {
+        while deletion.row.remaining.messages > 0 && self.should_continue() {
             let messages = deletion.messages(work, deletion.row.from_uid, page)?;
             if messages.is_empty() {
                 // The erasure of the account has removed them.
-                deletion.row.left = Amount::default();
+                deletion.row.remaining = Amount::default();
             }
             for (uid, hot) in messages {
-                if !self.goes_on() {
+                if !self.should_continue() {
                     break;
                 }
                 deletion.remove(work, uid, &hot);
@@ -204,7 +205,7 @@ impl DeletedMailPurger {
             }
             page = self.rows.min(2 * page);
         }
-        if deletion.row.left.messages == 0 {
+        if deletion.row.remaining.messages == 0 {
             self.count(deletion.row.own_amount(), 1);
         }
         deletion.close(work)
@@ -218,36 +219,36 @@ impl DeletedMailPurger {
 
 /// Purges an account's oldest deleted mail beyond its limit, in at most `rows` rows. Leaves the rest to a sweep.
 pub(crate) fn trim_deleted(
-    work: &mut Work<'_, '_>,
+    work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     row: &AccountRow,
     rows: usize,
 ) -> Result<(), Failure> {
     let mut total = deleted_total(work, account)?;
-    let mut dropper = DeletedMailPurger {
+    let mut purger = DeletedMailPurger {
         rows,
-        surplus: total.mail.plus(total.deletions).minus(row.deleted_bound()),
+        surplus: total.mail.plus(total.deletions).minus(row.deleted_limit()),
         ..DeletedMailPurger::default()
     };
-    while dropper.goes_on() {
+    while purger.should_continue() {
         let Some(oldest) = Deletion::since(work, account, total.since, 1)?.pop() else {
             return Ok(());
         };
         total.since = oldest.modseq;
         work.put(key::deleted_total(account), &total);
-        dropper.drop_from(work, oldest)?;
+        purger.purge_from(work, oldest)?;
         total = deleted_total(work, account)?;
     }
-    if !dropper.has_reached_its_goal() {
+    if !purger.has_reached_goal() {
         work.put_bytes(due_row(0, &Due::DeletedSurplus(account)), Vec::new());
     }
     Ok(())
 }
 
-impl AccountWork<'_, '_, '_> {
+impl AccountTxn<'_, '_, '_> {
     /// Expunges messages and retains them for undelete. Their tombstones are bare at once: sessions read the retained rows
     /// (DESIGN M11).
-    pub(crate) fn expunge_and_keep(&mut self, mailbox: MailboxId, found: &[(Uid, HotRow)]) -> Result<(), Failure> {
+    pub(crate) fn expunge_and_retain(&mut self, mailbox: MailboxId, found: &[(Uid, HotRow)]) -> Result<(), Failure> {
         if found.is_empty() {
             return Ok(());
         }
@@ -256,36 +257,36 @@ impl AccountWork<'_, '_, '_> {
         let is_used = |number: &u32| found.iter().any(|(_, hot)| hot.keywords.contains(*number as usize));
         deletion.keywords.retain(|number, _| is_used(number));
         for (uid, hot) in found {
-            let cold = self.take_out(mailbox, *uid, hot)?;
+            let cold = self.remove_message(mailbox, *uid, hot)?;
             let tombstone = TombstoneRow {
                 modseq,
                 expunged_ms: deletion.deleted_ms,
                 email: cold.email,
                 body: hot.body,
-                kept: None,
+                retained: None,
                 bare: None,
             };
-            put_bare(self.work, account, mailbox, *uid, tombstone)?;
-            let kept = KeptRows {
+            put_bare_tombstone(self.work, account, mailbox, *uid, tombstone)?;
+            let kept = RetainedMessage {
                 hot: hot.to_bytes(),
                 cold,
             };
             self.work.put(key::deleted_message(account, modseq, *uid), &kept);
-            self.pay_back(Amount::of(hot));
-            deletion.left = deletion.left.plus(Amount::of(hot));
+            self.repay_overdraft(Amount::of(hot));
+            deletion.remaining = deletion.remaining.plus(Amount::of(hot));
         }
         self.trim_tombstones(2 * found.len() + SWEEP_ROWS)?;
-        self.enter(&deletion, 2 * found.len() + SWEEP_ROWS)
+        self.record_deletion(&deletion, 2 * found.len() + SWEEP_ROWS)
     }
 
     /// Retains a mailbox that this command is about to delete. No row of its messages is touched.
-    pub(crate) fn keep_mailbox(&mut self, mailbox: MailboxId, held: Amount) -> Result<(), Failure> {
+    pub(crate) fn retain_mailbox(&mut self, mailbox: MailboxId, held: Amount) -> Result<(), Failure> {
         let deletion = DeletionRow {
-            is_of_mailbox: true,
-            left: held,
+            is_mailbox_deletion: true,
+            remaining: held,
             ..self.deletion_in(mailbox)?
         };
-        self.enter(&deletion, SWEEP_ROWS)
+        self.record_deletion(&deletion, SWEEP_ROWS)
     }
 
     /// A deletion without messages, with all keywords of the mailbox.
@@ -301,22 +302,26 @@ impl AccountWork<'_, '_, '_> {
         let keywords = keywords_row(self.work, self.account, mailbox)?.keywords;
         Ok(DeletionRow {
             deleted_ms: self.work.now_ms(),
-            place: MailboxPlace { mailbox, name, above },
-            is_of_mailbox: false,
+            place: MailboxLocation {
+                mailbox,
+                name,
+                ancestors: above,
+            },
+            is_mailbox_deletion: false,
             keywords: (0..).zip(keywords).collect(),
-            left: Amount::default(),
+            remaining: Amount::default(),
             from_uid: 0,
         })
     }
 
     /// Records this command's deletion, and purges at most `rows` rows of older ones to stay within the limit.
-    fn enter(&mut self, deletion: &DeletionRow, rows: usize) -> Result<(), Failure> {
+    fn record_deletion(&mut self, deletion: &DeletionRow, rows: usize) -> Result<(), Failure> {
         let (account, modseq) = (self.account, self.modseq);
         let mut total = deleted_total(self.work, account)?;
         if total.deletions.messages == 0 {
             total.since = modseq;
         }
-        total.mail = total.mail.plus(deletion.left);
+        total.mail = total.mail.plus(deletion.remaining);
         total.deletions = total.deletions.plus(deletion.own_amount());
         self.work.put(key::deleted_total(account), &total);
         self.work.put(key::deletion(account, modseq), deletion);

@@ -7,18 +7,18 @@
 use mail_model::{MailboxId, SpecialUse};
 
 use super::special::holders;
-use super::{AccountWork, TOP, all_mailboxes, check_counts, child};
+use super::{AccountTxn, TOP, all_mailboxes, check_counts, child};
 use crate::rows::Failure;
 
-impl AccountWork<'_, '_, '_> {
+impl AccountTxn<'_, '_, '_> {
     /// The account's Junk, if it can take one more message.
     pub(crate) fn junk(&mut self) -> Result<Option<MailboxId>, Failure> {
         let all = all_mailboxes(self.work, self.account)?;
         let Some(junk) = holders(&all).get(&SpecialUse::Junk).and_then(|id| all.get(id)) else {
             return self.make_junk();
         };
-        let has_room = check_counts(self.work.level(), 0, u64::from(junk.messages) + 1).is_ok();
-        Ok((has_room && junk.next_uid() <= u64::from(u32::MAX)).then_some(junk.id))
+        let is_below_limit = check_counts(self.work.level(), 0, u64::from(junk.messages) + 1).is_ok();
+        Ok((is_below_limit && junk.next_uid() <= u64::from(u32::MAX)).then_some(junk.id))
     }
 
     fn make_junk(&mut self) -> Result<Option<MailboxId>, Failure> {
@@ -38,7 +38,7 @@ impl AccountWork<'_, '_, '_> {
             Some(_) => return Ok(None),
         };
         // Some mail clients show only subscribed mailboxes.
-        self.subscribe_if_it_can(name)?;
+        self.try_subscribe(name)?;
         Ok(Some(id))
     }
 }

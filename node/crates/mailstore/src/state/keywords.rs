@@ -7,7 +7,7 @@ use crate::key;
 use crate::limits::{KEYWORDS_PER_MAILBOX, KEYWORDS_PER_MESSAGE};
 use crate::record::{KeywordBits, KeywordsRow};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 
 /// The registry of a mailbox.
 pub(crate) fn keywords_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId) -> Result<KeywordsRow, Failure> {
@@ -17,7 +17,7 @@ pub(crate) fn keywords_row(rows: &impl Rows, account: AccountId, mailbox: Mailbo
 
 /// The numbers of `wanted`, registering those that are new.
 pub(crate) fn keyword_bits(
-    work: &mut Work<'_, '_>,
+    work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     wanted: &[Keyword],
@@ -51,7 +51,7 @@ pub(crate) fn keyword_bits(
 }
 
 /// The numbers of those of `wanted` that the mailbox knows.
-pub(crate) fn known_bits(
+pub(crate) fn registered_bits(
     rows: &impl Rows,
     account: AccountId,
     mailbox: MailboxId,

@@ -10,12 +10,15 @@ use mail_model::{AccountId, EmailId, InternalDate, Keyword, MailboxId, SystemFla
 
 use crate::key;
 use crate::limits::PREFIX_BYTES_MAX;
-use crate::record::{Amount, ColdRow, HotRow, KeptRows, KeywordBits, Leaving, MailboxRow, Pop3Identity, TombstoneRow};
+use crate::record::{
+    Amount, ColdRow, ExpungeReason, HotRow, KeywordBits, MailboxRow, Pop3Identity, RetainedMessage, TombstoneRow,
+};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::tombstones::due_of;
 use crate::state::{
-    AccountWork, DeletedMailFate, StoredBody, check_own, keyword_bits, keywords_row, known_bits, reference,
+    AccountTxn, DeletedMailFate, StoredBody, check_imported_uidl, keyword_bits, keywords_row, reference,
+    registered_bits,
 };
 use crate::uid_set::UidSet;
 
@@ -25,7 +28,7 @@ pub(crate) const CHANGED: &[u8] = &[0];
 pub(crate) const EXPUNGED: &[u8] = &[1];
 
 /// A message to be added to a mailbox.
-pub(crate) struct NewInstance {
+pub(crate) struct NewMailboxMessage {
     pub(crate) flags: SystemFlags,
     pub(crate) keywords: KeywordBits,
     pub(crate) date: InternalDate,
@@ -37,9 +40,9 @@ pub(crate) struct NewInstance {
     pub(crate) body: StoredBody,
 }
 
-impl AccountWork<'_, '_, '_> {
+impl AccountTxn<'_, '_, '_> {
     /// Adds a message under the next UID.
-    pub(crate) fn add(&mut self, mailbox: MailboxId, new: NewInstance) -> Result<Uid, Failure> {
+    pub(crate) fn add(&mut self, mailbox: MailboxId, new: NewMailboxMessage) -> Result<Uid, Failure> {
         if new.prefix.len() > PREFIX_BYTES_MAX {
             return Err(Rejection::Limit(LimitKind::Size).into());
         }
@@ -118,17 +121,17 @@ impl AccountWork<'_, '_, '_> {
     pub(crate) fn bits_in(&mut self, to: MailboxId, keywords: &[Keyword]) -> Result<KeywordBits, Failure> {
         match keyword_bits(self.work, self.account, to, keywords) {
             Err(Failure::Rejected(Rejection::Limit(LimitKind::KeywordsOfMailbox))) => {
-                known_bits(self.work, self.account, to, keywords)
+                registered_bits(self.work, self.account, to, keywords)
             }
             bits => bits,
         }
     }
 
     fn insert(&mut self, mailbox: MailboxId, hot: &HotRow, cold: &ColdRow) -> Result<Uid, Failure> {
-        self.check_open(mailbox)?;
+        self.check_writable(mailbox)?;
         if let Some(pop3) = &cold.pop3 {
             let uid_validity = self.mailbox(mailbox)?.uid_validity;
-            check_own(self.work, self.account, (mailbox, uid_validity), &pop3.uidl)?;
+            check_imported_uidl(self.work, self.account, (mailbox, uid_validity), &pop3.uidl)?;
         }
         let row = self.touch_messages(mailbox)?;
         let next = u32::try_from(row.next_uid()).ok().and_then(Uid::new);
@@ -180,15 +183,15 @@ impl AccountWork<'_, '_, '_> {
         &mut self,
         mailbox: MailboxId,
         found: &[(Uid, HotRow)],
-        leaving: Leaving,
+        leaving: ExpungeReason,
     ) -> Result<(), Failure> {
         for (uid, hot) in found {
             self.expunge_one(mailbox, *uid, hot)?;
-            if leaving == Leaving::Deleted {
-                self.pay_back(Amount::of(hot));
+            if leaving == ExpungeReason::Deleted {
+                self.repay_overdraft(Amount::of(hot));
             }
         }
-        self.keep(mailbox, found, leaving)
+        self.retain_bodies(mailbox, found, leaving)
     }
 
     /// Expunges messages that their owner deletes.
@@ -199,13 +202,15 @@ impl AccountWork<'_, '_, '_> {
         fate: DeletedMailFate,
     ) -> Result<(), Failure> {
         match fate {
-            DeletedMailFate::Kept if !self.is_restored(mailbox)? => self.expunge_and_keep(mailbox, found),
-            DeletedMailFate::Kept | DeletedMailFate::Gone => self.expunge(mailbox, found, Leaving::Deleted),
+            DeletedMailFate::Retained if !self.is_restored(mailbox)? => self.expunge_and_retain(mailbox, found),
+            DeletedMailFate::Retained | DeletedMailFate::Discarded => {
+                self.expunge(mailbox, found, ExpungeReason::Deleted)
+            }
         }
     }
 
     /// Takes a message out of its mailbox, and returns its cold row. The caller has to write its tombstone.
-    pub(super) fn take_out(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<ColdRow, Failure> {
+    pub(super) fn remove_message(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<ColdRow, Failure> {
         let row = self.touch_messages(mailbox)?;
         row.messages = row.messages.saturating_sub(1);
         row.bytes = row.bytes.saturating_sub(u64::from(hot.size));
@@ -228,14 +233,14 @@ impl AccountWork<'_, '_, '_> {
     }
 
     fn expunge_one(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<(), Failure> {
-        let cold = self.take_out(mailbox, uid, hot)?;
+        let cold = self.remove_message(mailbox, uid, hot)?;
         let (account, modseq, now) = (self.account, self.modseq, self.work.now_ms());
         let tombstone = TombstoneRow {
             modseq,
             expunged_ms: now,
             email: cold.email,
             body: hot.body,
-            kept: Some(KeptRows {
+            retained: Some(RetainedMessage {
                 hot: hot.to_bytes(),
                 cold,
             }),
@@ -281,7 +286,7 @@ pub(crate) fn hot_rows(
     uids: &UidSet,
     most: usize,
 ) -> Result<Vec<(Uid, HotRow)>, Failure> {
-    if !uids.is_legal() || uids.ranges().len() > crate::limits::UID_RANGES_MAX {
+    if !uids.is_valid() || uids.ranges().len() > crate::limits::UID_RANGES_MAX {
         return Err(Rejection::Malformed.into());
     }
     let mut found = Vec::new();
@@ -303,16 +308,18 @@ pub(crate) fn hot_rows(
 }
 
 /// The rows of an expunged message, as long as they are retained (DESIGN M11).
-pub(crate) fn kept_rows(
+pub(crate) fn retained_message(
     rows: &impl Rows,
     account: AccountId,
     mailbox: MailboxId,
     uid: Uid,
-) -> Result<Option<KeptRows>, Failure> {
+) -> Result<Option<RetainedMessage>, Failure> {
     let tombstone: Option<TombstoneRow> = rows.row("tombstone", &key::tombstone(account, mailbox, uid))?;
     match tombstone {
         None => Ok(None),
-        Some(TombstoneRow { kept: Some(kept), .. }) => Ok(Some(kept)),
+        Some(TombstoneRow {
+            retained: Some(kept), ..
+        }) => Ok(Some(kept)),
         Some(bare) => rows.row("deleted message", &key::deleted_message(account, bare.modseq, uid)),
     }
 }

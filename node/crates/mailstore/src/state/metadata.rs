@@ -2,7 +2,7 @@
 
 use mail_model::{AccountId, EntryName, Level, MailboxId};
 
-use super::AccountWork;
+use super::AccountTxn;
 use crate::codec;
 use crate::key;
 use crate::limits::{ENTRIES_PER_ACCOUNT, METADATA_BYTES_MAX};
@@ -23,7 +23,7 @@ pub(crate) fn entries(
     let mut found = Vec::new();
     for (key, bytes) in rows.rows(&key::entries(account, mailbox), ENTRIES_PER_ACCOUNT)? {
         let (mailbox, name) = key::entry_of(&key).ok_or_else(|| missing("name of an entry"))?;
-        found.push((mailbox, name, codec::open("entry row", &bytes)?));
+        found.push((mailbox, name, codec::decode("entry row", &bytes)?));
     }
     Ok(found)
 }
@@ -64,7 +64,7 @@ impl MetadataRow {
     }
 }
 
-impl AccountWork<'_, '_, '_> {
+impl AccountTxn<'_, '_, '_> {
     /// Sets an entry, or removes it. The caller checks the bounds.
     pub(crate) fn set_entry(
         &mut self,

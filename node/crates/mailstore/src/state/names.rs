@@ -48,7 +48,7 @@ pub(crate) fn name_of(rows: &impl Rows, account: AccountId, mailbox: MailboxId) 
 pub(crate) fn all_mailboxes(rows: &impl Rows, account: AccountId) -> Result<BTreeMap<MailboxId, MailboxRow>, Failure> {
     let mut all = BTreeMap::new();
     for (_, bytes) in rows.rows(&key::mailboxes(account), MAILBOXES_MAX)? {
-        let row: MailboxRow = codec::open("mailbox row", &bytes)?;
+        let row: MailboxRow = codec::decode("mailbox row", &bytes)?;
         all.insert(row.id, row);
     }
     Ok(all)

@@ -9,13 +9,13 @@
 use crate::codec;
 use crate::event::OUTBOUND_TOPIC;
 use crate::key;
-use crate::record::{Lane, OutboundMessage, OutboundName, OutboundRow, OutboundSummary};
-use crate::rows::{Failure, Rows, Work, missing};
+use crate::record::{OutboundMessage, OutboundRow, OutboundRowId, OutboundSummary, SubQueue};
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::{reference, release};
 
 /// One command's changes to the outbound queue. They are incomplete until [`OutboundTxn::finish`].
-pub(crate) struct OutboundWork<'w, 't, 'v> {
-    pub(crate) work: &'w mut Work<'t, 'v>,
+pub(crate) struct OutboundTxn<'w, 't, 'v> {
+    pub(crate) work: &'w mut WriteBuffer<'t, 'v>,
     before: OutboundSummary,
     summary: OutboundSummary,
     has_lost_oldest: bool,
@@ -27,17 +27,17 @@ pub(crate) fn outbound_summary(rows: &impl Rows) -> Result<OutboundSummary, Fail
 }
 
 /// Reads the message of an existing row.
-pub(crate) fn outbound_message(rows: &impl Rows, name: OutboundName) -> Result<OutboundMessage, Failure> {
+pub(crate) fn outbound_message(rows: &impl Rows, name: OutboundRowId) -> Result<OutboundMessage, Failure> {
     let message = rows.row("outbound message", &key::outbound_message(name))?;
     message.ok_or_else(|| missing("outbound message"))
 }
 
-pub(crate) fn outbound_row(rows: &impl Rows, name: OutboundName) -> Result<Option<OutboundRow>, Failure> {
+pub(crate) fn outbound_row(rows: &impl Rows, name: OutboundRowId) -> Result<Option<OutboundRow>, Failure> {
     rows.row("outbound row", &key::outbound_row(name))
 }
 
-impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
-    pub(crate) fn begin(work: &'w mut Work<'t, 'v>) -> Result<Self, Failure> {
+impl<'w, 't, 'v> OutboundTxn<'w, 't, 'v> {
+    pub(crate) fn begin(work: &'w mut WriteBuffer<'t, 'v>) -> Result<Self, Failure> {
         let summary = outbound_summary(work)?;
         Ok(Self {
             work,
@@ -50,7 +50,7 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
     /// Adds a message with all its rows. `first` is the id of row 0.
     pub(crate) fn add(
         &mut self,
-        first: OutboundName,
+        first: OutboundRowId,
         message: &OutboundMessage,
         rows: &[OutboundRow],
     ) -> Result<(), Failure> {
@@ -61,7 +61,7 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
         self.work.put(key::outbound_message(first), message);
         self.summary.oldest_ms.get_or_insert(first.queued_ms);
         for (number, row) in (0..).zip(rows) {
-            self.put(OutboundName { number, ..first }, row);
+            self.put(OutboundRowId { number, ..first }, row);
         }
         Ok(())
     }
@@ -69,7 +69,7 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
     /// Changes a row, and removes it if nothing is left to do. `None` if it is gone already.
     pub(crate) fn change<T>(
         &mut self,
-        name: OutboundName,
+        name: OutboundRowId,
         change: impl FnOnce(&mut OutboundRow) -> T,
     ) -> Result<Option<T>, Failure> {
         let Some(before) = outbound_row(self.work, name)? else {
@@ -78,9 +78,9 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
         let mut row = before.clone();
         let outcome = change(&mut row);
         if row != before {
-            self.take(name, &before);
+            self.remove(name, &before);
             match row.is_done() {
-                true => self.leave_message(name)?,
+                true => self.release_message(name)?,
                 false => self.put(name, &row),
             }
         }
@@ -89,44 +89,44 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
 
     /// Applies `step` to a sub-queue's rows in order, until it returns `false` or no row is due by `by_ms`. Returns the ids of
     /// the rows that it accepted.
-    pub(crate) fn process_lane(
+    pub(crate) fn process_sub_queue(
         &mut self,
-        lane: Lane,
+        lane: SubQueue,
         by_ms: u64,
         rows_max: usize,
         mut step: impl FnMut(&mut OutboundRow) -> bool,
-    ) -> Result<Vec<OutboundName>, Failure> {
-        let Some(known) = self.summary.lane(lane).copied() else {
+    ) -> Result<Vec<OutboundRowId>, Failure> {
+        let Some(summary) = self.summary.sub_queue(lane).copied() else {
             return Ok(Vec::new());
         };
         // End the scan at the last row, so that it does not have to skip the deleted keys after it.
-        let wanted = usize::try_from(known.rows).map_or(rows_max + 1, |rows| rows.min(rows_max + 1));
-        let entries = self.work.rows(&key::lane_from(lane, known.first_ms), wanted)?;
+        let wanted = usize::try_from(summary.rows).map_or(rows_max + 1, |rows| rows.min(rows_max + 1));
+        let entries = self.work.rows(&key::sub_queue_from(lane, summary.first_ms), wanted)?;
         // Recompute `first_ms`: rows that `step` puts back lower it, and so does the first row that stays.
         let mut first_ms = u64::MAX;
-        if let Some(known) = self.summary.lane_mut(lane) {
-            known.first_ms = first_ms;
+        if let Some(summary) = self.summary.sub_queue_mut(lane) {
+            summary.first_ms = first_ms;
         }
-        let mut taken = Vec::new();
+        let mut accepted = Vec::new();
         for (entry, _) in entries {
-            let (due_ms, name) = key::lane_entry_of(&entry).ok_or_else(|| missing("name in a lane"))?;
-            let may_take = due_ms <= by_ms && taken.len() < rows_max;
+            let (due_ms, name) = key::sub_queue_entry_of(&entry).ok_or_else(|| missing("name in a lane"))?;
+            let may_take = due_ms <= by_ms && accepted.len() < rows_max;
             if !(may_take && self.change(name, &mut step)?.ok_or_else(|| missing("outbound row"))?) {
                 first_ms = due_ms;
                 break;
             }
-            taken.push(name);
+            accepted.push(name);
         }
-        if let Some(known) = self.summary.lane_mut(lane) {
-            known.first_ms = known.first_ms.min(first_ms);
+        if let Some(summary) = self.summary.sub_queue_mut(lane) {
+            summary.first_ms = summary.first_ms.min(first_ms);
         }
-        Ok(taken)
+        Ok(accepted)
     }
 
     /// Records that a node that the sub-queue is assigned to is serving it.
-    pub(crate) fn mark_served(&mut self, lane: Lane) {
+    pub(crate) fn mark_served(&mut self, lane: SubQueue) {
         let now_ms = self.work.now_ms();
-        if let Some(known) = self.summary.lane_mut(lane) {
+        if let Some(known) = self.summary.sub_queue_mut(lane) {
             known.served_ms = now_ms;
         }
     }
@@ -142,7 +142,7 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
                 0 => self.work.delete(key::outbound_summary()),
                 _ => self.work.put(key::outbound_summary(), &self.summary),
             }
-            self.work.emit(OUTBOUND_TOPIC, codec::seal(&self.summary));
+            self.work.emit(OUTBOUND_TOPIC, codec::encode(&self.summary));
         }
         Ok(self.summary)
     }
@@ -152,33 +152,34 @@ impl<'w, 't, 'v> OutboundWork<'w, 't, 'v> {
             return Ok(None);
         };
         let first = self.work.rows(&key::outbound_rows_from(from_ms), 1)?;
-        let name = first.first().and_then(|(key, _)| key::outbound_name_of(key));
+        let name = first.first().and_then(|(key, _)| key::outbound_id_of(key));
         Ok(Some(name.ok_or_else(|| missing("oldest outbound row"))?.queued_ms))
     }
 
-    fn put(&mut self, name: OutboundName, row: &OutboundRow) {
+    fn put(&mut self, name: OutboundRowId, row: &OutboundRow) {
         self.work.put(key::outbound_row(name), row);
         self.summary.rows += 1;
         self.summary.held += u64::from(row.hold.is_some());
-        if let Some((lane, due_ms)) = row.place() {
-            self.work.put_bytes(key::lane_entry(lane, due_ms, name), Vec::new());
-            self.summary.enter(lane, due_ms);
+        if let Some((lane, due_ms)) = row.queue_position() {
+            self.work
+                .put_bytes(key::sub_queue_entry(lane, due_ms, name), Vec::new());
+            self.summary.add_row(lane, due_ms);
         }
     }
 
     /// Undoes [`Self::put`].
-    fn take(&mut self, name: OutboundName, row: &OutboundRow) {
+    fn remove(&mut self, name: OutboundRowId, row: &OutboundRow) {
         self.work.delete(key::outbound_row(name));
         self.summary.rows = self.summary.rows.saturating_sub(1);
         self.summary.held = self.summary.held.saturating_sub(row.hold.is_some().into());
-        if let Some((lane, due_ms)) = row.place() {
-            self.work.delete(key::lane_entry(lane, due_ms, name));
-            self.summary.leave(lane);
+        if let Some((lane, due_ms)) = row.queue_position() {
+            self.work.delete(key::sub_queue_entry(lane, due_ms, name));
+            self.summary.remove_row(lane);
         }
     }
 
     /// Decrements a message's row count, and removes the message at zero.
-    fn leave_message(&mut self, name: OutboundName) -> Result<(), Failure> {
+    fn release_message(&mut self, name: OutboundRowId) -> Result<(), Failure> {
         let mut message = outbound_message(self.work, name)?;
         message.rows = message.rows.saturating_sub(1);
         if message.rows > 0 {

@@ -9,7 +9,7 @@ use crate::id::{DeliveryId, DeliveryKey};
 use crate::key;
 use crate::limits::{EPISODE_MS, KNOWN_MAX, REDELIVERY_MS};
 use crate::record::{DeliveryRow, Due, Placement};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::due_row;
 
 /// One attempt at a delivery. Times are milliseconds since 1970, by the clocks of front nodes.
@@ -18,17 +18,17 @@ pub(crate) struct Attempt {
     /// When it began.
     pub(crate) received_ms: u64,
     /// Start of the attempt whose reply the client is reported to have received; `None` if there is no such report.
-    pub(crate) heard_ms: Option<u64>,
+    pub(crate) acknowledged_ms: Option<u64>,
 }
 
 /// One command's working copy of a delivery row.
-pub(crate) struct Redelivery {
+pub(crate) struct DeliveryDedup {
     name: (AccountId, DeliveryKey),
     stored: Option<DeliveryRow>,
     row: DeliveryRow,
 }
 
-impl Redelivery {
+impl DeliveryDedup {
     pub(crate) fn read(rows: &impl Rows, account: AccountId, key: DeliveryKey) -> Result<Self, Failure> {
         let stored: Option<DeliveryRow> = rows.row("delivery row", &key::delivery(account, key))?;
         let row = stored.clone().unwrap_or_default();
@@ -37,36 +37,44 @@ impl Redelivery {
     }
 
     /// Start of the earliest acknowledged attempt that covers this one, taken from the attempt or from the closes recorded here.
-    fn heard(&self, attempt: Attempt) -> Option<u64> {
-        let closed = self.row.heard.iter().find(|heard| attempt.received_ms <= **heard);
-        closed.copied().into_iter().chain(attempt.heard_ms).min()
+    fn acknowledged_ms(&self, attempt: Attempt) -> Option<u64> {
+        let closed = self
+            .row
+            .acknowledged_attempts
+            .iter()
+            .find(|heard| attempt.received_ms <= **heard);
+        closed.copied().into_iter().chain(attempt.acknowledged_ms).min()
     }
 
     /// Returns the stored delivery that this attempt duplicates, if any.
-    pub(crate) fn stands_for(&self, attempt: Attempt) -> Option<Placement> {
+    pub(crate) fn duplicate_of(&self, attempt: Attempt) -> Option<Placement> {
         let row = &self.row;
-        let stands = match self.heard(attempt) {
+        let is_duplicate = match self.acknowledged_ms(attempt) {
             // This may be a retry, which must get the result of the first delivery.
             None => row.is_open,
             // An attempt after the acknowledged one is a new message. An earlier, unacknowledged attempt is the same message.
             Some(heard) => {
                 let overlaps = |(first, last): &(u64, u64)| *first <= heard && attempt.received_ms <= *last;
-                row.known.iter().any(overlaps) || self.is_open_up_to(heard)
+                row.acknowledged_spans.iter().any(overlaps) || self.is_open_up_to(heard)
             }
         };
-        row.placed.filter(|_| stands)
+        row.placed.filter(|_| is_duplicate)
     }
 
-    fn is_open_up_to(&self, heard_ms: u64) -> bool {
-        self.row.is_open && self.row.placed.is_some_and(|placed| placed.received_ms <= heard_ms)
+    fn is_open_up_to(&self, acknowledged_ms: u64) -> bool {
+        self.row.is_open
+            && self
+                .row
+                .placed
+                .is_some_and(|placed| placed.received_ms <= acknowledged_ms)
     }
 
     /// Records a duplicate attempt. Extends the window, because more retries may follow.
-    pub(crate) fn repeat(&mut self, now_ms: u64, attempt: Attempt) {
+    pub(crate) fn record_duplicate(&mut self, now_ms: u64, attempt: Attempt) {
         if self.row.is_open {
             self.row.due_ms = self.row.due_ms.max(now_ms.saturating_add(REDELIVERY_MS));
         }
-        if let Some(heard) = self.heard(attempt)
+        if let Some(heard) = self.acknowledged_ms(attempt)
             && self.is_open_up_to(heard)
         {
             self.close(now_ms, heard);
@@ -74,8 +82,8 @@ impl Redelivery {
     }
 
     /// Records that the attempt stored the message.
-    pub(crate) fn place(&mut self, now_ms: u64, attempt: Attempt, placed: Placement) {
-        match self.heard(attempt) {
+    pub(crate) fn record_stored(&mut self, now_ms: u64, attempt: Attempt, placed: Placement) {
+        match self.acknowledged_ms(attempt) {
             None => {
                 self.row.placed = Some(placed);
                 self.row.is_open = true;
@@ -86,37 +94,37 @@ impl Redelivery {
                 if !self.row.is_open {
                     self.row.placed = Some(placed);
                 }
-                self.know(now_ms, placed.received_ms, heard);
+                self.record_acknowledged_span(now_ms, placed.received_ms, heard);
             }
         }
     }
 
     /// Closes a delivery whose reply the client received, and of which no queue holds an attempt.
-    pub(crate) fn close_own(&mut self, delivery: DeliveryId) {
+    pub(crate) fn close_unqueued(&mut self, delivery: DeliveryId) {
         if self.row.placed.is_some_and(|placed| placed.delivery == delivery) {
             self.row.is_open = false;
         }
     }
 
     /// Closes all attempts that began up to `acknowledged_ms`. A queue may still hold more of them.
-    pub(crate) fn close(&mut self, now_ms: u64, heard_ms: u64) {
+    pub(crate) fn close(&mut self, now_ms: u64, acknowledged_ms: u64) {
         if let Some(placed) = self.row.placed
-            && self.is_open_up_to(heard_ms)
+            && self.is_open_up_to(acknowledged_ms)
         {
             self.row.is_open = false;
-            self.know(now_ms, placed.received_ms, heard_ms);
+            self.record_acknowledged_span(now_ms, placed.received_ms, acknowledged_ms);
         }
-        let heard = &mut self.row.heard;
-        if let Err(at) = heard.binary_search(&heard_ms) {
-            heard.insert(at, heard_ms);
+        let heard = &mut self.row.acknowledged_attempts;
+        if let Err(at) = heard.binary_search(&acknowledged_ms) {
+            heard.insert(at, acknowledged_ms);
             let too_many = heard.len().saturating_sub(KNOWN_MAX);
             heard.drain(..too_many);
         }
         self.row.keep_until_ms = now_ms.saturating_add(EPISODE_MS);
     }
 
-    fn know(&mut self, now_ms: u64, first_ms: u64, last_ms: u64) {
-        let known = &mut self.row.known;
+    fn record_acknowledged_span(&mut self, now_ms: u64, first_ms: u64, last_ms: u64) {
+        let known = &mut self.row.acknowledged_spans;
         known.push((first_ms, last_ms));
         let too_many = known.len().saturating_sub(KNOWN_MAX);
         known.drain(..too_many);
@@ -124,14 +132,14 @@ impl Redelivery {
     }
 
     /// Writes the changes. Removes a row that is no longer needed.
-    pub(crate) fn write(mut self, work: &mut Work<'_, '_>) {
+    pub(crate) fn write(mut self, work: &mut WriteBuffer<'_, '_>) {
         let (account, key) = self.name;
         let due = Due::Delivery(account, key);
-        let is_kept = self.row.keep_until_ms > work.now_ms();
-        if is_kept {
+        let is_retained = self.row.keep_until_ms > work.now_ms();
+        if is_retained {
             self.row.due_ms = self.row.due_ms.max(self.row.keep_until_ms);
         }
-        let row = Some(self.row).filter(|row| row.is_open || is_kept);
+        let row = Some(self.row).filter(|row| row.is_open || is_retained);
         if row == self.stored {
             return;
         }
@@ -156,23 +164,26 @@ mod tests {
 
     const DIRECT: Option<u64> = None;
 
-    fn at(received_ms: u64, heard_ms: Option<u64>) -> Attempt {
-        Attempt { received_ms, heard_ms }
+    fn at(received_ms: u64, acknowledged_ms: Option<u64>) -> Attempt {
+        Attempt {
+            received_ms,
+            acknowledged_ms,
+        }
     }
 
-    fn empty() -> Redelivery {
-        Redelivery {
+    fn empty() -> DeliveryDedup {
+        DeliveryDedup {
             name: (AccountId(1), DeliveryKey([0; 16])),
             stored: None,
             row: DeliveryRow::default(),
         }
     }
 
-    impl Redelivery {
+    impl DeliveryDedup {
         /// Whether the attempt places the message now.
         fn attempt(&mut self, attempt: Attempt) -> bool {
-            if self.stands_for(attempt).is_some() {
-                self.repeat(0, attempt);
+            if self.duplicate_of(attempt).is_some() {
+                self.record_duplicate(0, attempt);
                 return false;
             }
             let placed = Placement {
@@ -183,24 +194,24 @@ mod tests {
                 email: EmailId::default(),
                 received_ms: attempt.received_ms,
             };
-            self.place(0, attempt, placed);
+            self.record_stored(0, attempt, placed);
             true
         }
     }
 
     #[test]
-    fn what_nobody_heard_is_placed_once_until_it_is_closed() {
+    fn unacknowledged_delivery_is_stored_once_until_closed() {
         let mut row = empty();
         assert!(row.attempt(at(1, DIRECT)));
         assert!(!row.attempt(at(2, DIRECT)), "sent again");
-        row.close_own(DeliveryId([1; 16]));
+        row.close_unqueued(DeliveryId([1; 16]));
         assert!(row.attempt(at(3, DIRECT)), "sent on purpose");
-        row.close_own(DeliveryId([1; 16]));
+        row.close_unqueued(DeliveryId([1; 16]));
         assert!(!row.attempt(at(4, DIRECT)), "that closed another one");
     }
 
     #[test]
-    fn an_attempt_from_a_queue_that_comes_late_knows_that_it_was_heard() {
+    fn late_queued_attempt_carries_its_own_acknowledgement() {
         let mut row = empty();
         row.close(0, 5);
         assert!(row.attempt(at(5, None)), "nothing was placed before");
@@ -214,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn all_attempts_of_one_episode_place_one_message_in_any_order() {
+    fn retries_in_any_order_store_one_message() {
         // Attempts at 1, 2 and 3 wait in three queues; the third was acknowledged. At 9 the same message is sent again on
         // purpose.
         for order in [[1, 2, 3, 9], [3, 2, 1, 9], [9, 1, 3, 2], [2, 9, 3, 1]] {

@@ -5,18 +5,18 @@ use mail_model::{AccountId, LogIndex};
 use crate::codec;
 use crate::key;
 use crate::record::{DeletionRow, Due, HotRow, TombstoneRow};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{deleted_hot_row, release};
 
 /// The key of a due row.
 pub(crate) fn due_row(due_ms: u64, due: &Due) -> Vec<u8> {
-    key::due(due_ms, &codec::seal(due))
+    key::due(due_ms, &codec::encode(due))
 }
 
 /// Removes up to `most` rows of an erased account, starting after the key `reached`. Freed body pieces count as rows. Returns the
 /// last key removed, or `None` when no more are left.
-pub(crate) fn erase_some(
-    work: &mut Work<'_, '_>,
+pub(crate) fn erase_batch(
+    work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mut reached: Vec<u8>,
     most: usize,
@@ -31,7 +31,7 @@ pub(crate) fn erase_some(
                 None => 0,
             };
             if let Some(modseq) = key::deletion_of(&key) {
-                let deletion: DeletionRow = codec::open("deletion row", &row)?;
+                let deletion: DeletionRow = codec::decode("deletion row", &row)?;
                 work.delete(key::deletion_age(deletion.deleted_ms, account, modseq));
             }
             work.delete(key.clone());
@@ -54,8 +54,8 @@ fn body_of(key: &[u8], row: &[u8]) -> Result<Option<LogIndex>, Failure> {
         return Ok(Some(deleted_hot_row(row)?.body));
     }
     if key::is_tombstone(key) {
-        let tombstone: TombstoneRow = codec::open("tombstone", row)?;
-        return Ok(tombstone.kept.is_some().then_some(tombstone.body));
+        let tombstone: TombstoneRow = codec::decode("tombstone", row)?;
+        return Ok(tombstone.retained.is_some().then_some(tombstone.body));
     }
     Ok(None)
 }

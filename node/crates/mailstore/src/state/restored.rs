@@ -12,10 +12,10 @@ use mail_model::{AccountId, DEPTH_MAX, MailboxId};
 use crate::key;
 use crate::record::{Amount, MailboxRow};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, TOP, account_row, all_mailboxes};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, TOP, account_row, all_mailboxes};
 
-impl AccountWork<'_, '_, '_> {
+impl AccountTxn<'_, '_, '_> {
     /// Whether a mailbox is a restored one. It reads no row for an account that never had a restore.
     pub(crate) fn is_restored(&mut self, mut id: MailboxId) -> Result<bool, Failure> {
         if self.row.restores.is_none() {
@@ -32,7 +32,7 @@ impl AccountWork<'_, '_, '_> {
     }
 
     /// Checks that this command may put something into a mailbox.
-    pub(crate) fn check_open(&mut self, id: MailboxId) -> Result<(), Failure> {
+    pub(crate) fn check_writable(&mut self, id: MailboxId) -> Result<(), Failure> {
         match !self.is_restoring && self.is_restored(id)? {
             true => Err(Rejection::RestoredMailbox.into()),
             false => Ok(()),
@@ -48,7 +48,7 @@ impl AccountWork<'_, '_, '_> {
         if self.is_restored(id)?
             && let Some(restores) = &mut self.row.restores
         {
-            restores.held = change(restores.held);
+            restores.total = change(restores.total);
         }
         Ok(())
     }
@@ -69,10 +69,10 @@ pub(crate) fn restored_sum(all: &BTreeMap<MailboxId, MailboxRow>) -> Amount {
 }
 
 /// Recomputes the sum after mailboxes have left the restored tree.
-pub(crate) fn recount_restored(work: &mut Work<'_, '_>, account: AccountId) -> Result<(), Failure> {
+pub(crate) fn recount_restored(work: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<(), Failure> {
     let mut row = account_row(work, account)?;
     if let Some(restores) = &mut row.restores {
-        restores.held = restored_sum(&all_mailboxes(work, account)?);
+        restores.total = restored_sum(&all_mailboxes(work, account)?);
         work.put(key::account(account), &row);
     }
     Ok(())

@@ -17,7 +17,7 @@ use crate::record::{AccountRow, Amount};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 use crate::state::special::is_used_for;
-use crate::state::{AccountWork, all_mailboxes, check_counts};
+use crate::state::{AccountTxn, all_mailboxes, check_counts};
 
 /// The bytes that an account may owe after an APPEND to `to`. Reads all mailboxes, so callers ask only after the quota has refused.
 pub(crate) fn sent_allowance(
@@ -37,12 +37,12 @@ pub(crate) fn sent_allowance(
     })
 }
 
-impl AccountWork<'_, '_, '_> {
+impl AccountTxn<'_, '_, '_> {
     /// Checks that `to` takes one appended message, or charges it to what the account owes.
     pub(crate) fn charge_append(&mut self, to: MailboxId, bytes: u64) -> Result<(), Failure> {
-        self.row.sent_over_quota = match self.refusal(to, Amount::default())? {
+        self.row.sent_over_quota = match self.rejection_reason(to, Amount::default())? {
             None => None,
-            Some(Rejection::OverQuota) if self.work.level() >= Level::BOUNDED_REMAINS => {
+            Some(Rejection::OverQuota) if self.work.level() >= Level::BOUNDED_DELETION_RECORDS => {
                 let in_mailbox = u64::from(self.mailbox(to)?.messages);
                 check_counts(self.work.level(), self.row.messages + 1, in_mailbox + 1)?;
                 Some(
@@ -58,7 +58,7 @@ impl AccountWork<'_, '_, '_> {
     }
 
     /// Checks after the last message of an APPEND that the account may owe so much.
-    pub(crate) fn check_sent_room(&self, to: MailboxId) -> Result<(), Failure> {
+    pub(crate) fn check_sent_allowance(&self, to: MailboxId) -> Result<(), Failure> {
         if let Some(owed) = self.row.sent_over_quota
             && owed.charged_bytes(self.work.level()) > sent_allowance(self.work, self.account, &self.row, to)?
         {

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use mail_model::{AccountId, DEPTH_MAX, MailboxId, SpecialUse};
 
-use super::usual_names::use_of;
+use super::well_known_names::use_of;
 use crate::record::MailboxRow;
 use crate::rows::{Failure, Rows};
 use crate::state::{INBOX, TOP, all_mailboxes};
@@ -21,10 +21,10 @@ type Mailboxes = BTreeMap<MailboxId, MailboxRow>;
 enum Claim {
     Chosen,
     /// The default name in a new account.
-    OwnName,
-    UsualName,
+    DefaultName,
+    WellKnownName,
     /// Some servers keep all mailboxes there, and an import brings them along.
-    UsualNameInInbox,
+    WellKnownNameInInbox,
     /// It was renamed below level 3 and kept its use. Raising the level must not take that use from its owner.
     Inherited,
 }
@@ -37,7 +37,7 @@ pub(crate) fn holders(all: &Mailboxes) -> BTreeMap<SpecialUse, MailboxId> {
     let mut holders = BTreeMap::new();
     for (special, claim, id) in claims {
         let trash = holders.get(&SpecialUse::Trash).copied();
-        let is_below_trash = upwards(all, id).skip(1).any(|row| is_trash(row, trash));
+        let is_below_trash = self_and_ancestors(all, id).skip(1).any(|row| is_trash(row, trash));
         if !is_below_trash && (claim == Claim::Chosen || Some(id) != trash) {
             holders.entry(special).or_insert(id);
         }
@@ -56,9 +56,9 @@ pub(crate) fn uses_of(rows: &impl Rows, account: AccountId, row: &MailboxRow) ->
 }
 
 /// Whether mail in this mailbox counts as deleted: it is Trash, or below it.
-pub(crate) fn is_for_deleted(all: &Mailboxes, id: MailboxId) -> bool {
+pub(crate) fn is_in_trash(all: &Mailboxes, id: MailboxId) -> bool {
     let trash = holders(all).get(&SpecialUse::Trash).copied();
-    upwards(all, id).any(|row| is_trash(row, trash))
+    self_and_ancestors(all, id).any(|row| is_trash(row, trash))
 }
 
 /// Whether a mailbox has a use, or a well-known name for it. A client that ignores `\Sent` saves into one such as `Sent Items`.
@@ -87,14 +87,21 @@ fn by_name(row: &MailboxRow) -> Option<(SpecialUse, Claim)> {
     match row.parent {
         TOP => use_of(&row.leaf).map(|special| {
             let is_own = row.leaf == special.mailbox();
-            (special, if is_own { Claim::OwnName } else { Claim::UsualName })
+            (
+                special,
+                if is_own {
+                    Claim::DefaultName
+                } else {
+                    Claim::WellKnownName
+                },
+            )
         }),
-        INBOX => use_of(&row.leaf).map(|special| (special, Claim::UsualNameInInbox)),
+        INBOX => use_of(&row.leaf).map(|special| (special, Claim::WellKnownNameInInbox)),
         _ => None,
     }
 }
 
 /// A mailbox and those above it.
-fn upwards(all: &Mailboxes, id: MailboxId) -> impl Iterator<Item = &MailboxRow> {
+fn self_and_ancestors(all: &Mailboxes, id: MailboxId) -> impl Iterator<Item = &MailboxRow> {
     std::iter::successors(all.get(&id), |row| all.get(&row.parent)).take(DEPTH_MAX)
 }

@@ -16,11 +16,11 @@ use crate::key;
 use crate::limits::{REPLY_SLOTS, THREAD_KEYS_MAX};
 use crate::record::ReplyRow;
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 
 /// The thread of a message. `keys` are its own and then those that it refers to, the nearest first. `new` makes a random thread.
 pub(crate) fn thread_of(
-    work: &mut Work<'_, '_>,
+    work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     keys: &[ThreadKey],
     new: impl FnOnce() -> ThreadId,
@@ -28,8 +28,8 @@ pub(crate) fn thread_of(
     if keys.len() > THREAD_KEYS_MAX {
         return Err(Rejection::Limit(LimitKind::Size).into());
     }
-    if work.level() < Level::BOUNDED_REMAINS {
-        return with_a_row_for_each_key(work, account, keys, new());
+    if work.level() < Level::BOUNDED_DELETION_RECORDS {
+        return legacy_thread_of(work, account, keys, new());
     }
     let begun_by = |first: ThreadKey| IdSeed(first.0).thread(account, 0);
     match *keys {
@@ -63,8 +63,8 @@ fn nearest_reply(rows: &impl Rows, account: AccountId, keys: &[ThreadKey]) -> Re
 }
 
 /// Below level 4 a message joins the thread of its first known key. These rows stay until the account is erased.
-fn with_a_row_for_each_key(
-    work: &mut Work<'_, '_>,
+fn legacy_thread_of(
+    work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     keys: &[ThreadKey],
     new: ThreadId,

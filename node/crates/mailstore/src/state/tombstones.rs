@@ -18,40 +18,48 @@ use mail_model::{AccountId, Level, MailboxId, ModSeq, Uid};
 use crate::codec;
 use crate::key;
 use crate::limits::{ALLOWANCE_PER_TOMBSTONE_BYTES, KEPT_BODY_MS, TOMBSTONE_MS};
-use crate::record::{BareRow, Due, MailboxRow, RemainsRow, TombstoneRow};
+use crate::record::{BareTombstoneRow, DeletionCountersRow, Due, MailboxRow, TombstoneRow};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work, missing};
-use crate::state::kept::forget_kept;
-use crate::state::{AccountWork, due_row, release};
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::retention::remove_retained_row;
+use crate::state::{AccountTxn, due_row, release};
 
 /// Reads an account's counters for tombstones and deleted mailboxes.
-pub(crate) fn remains_row(rows: &impl Rows, account: AccountId) -> Result<RemainsRow, Failure> {
-    Ok(rows.row("remains row", &key::remains(account))?.unwrap_or_default())
+pub(crate) fn deletion_counters_row(rows: &impl Rows, account: AccountId) -> Result<DeletionCountersRow, Failure> {
+    Ok(rows
+        .row("remains row", &key::deletion_counters(account))?
+        .unwrap_or_default())
 }
 
 /// The key of the due row that ends the present state of a tombstone.
 pub(super) fn due_of(account: AccountId, mailbox: MailboxId, uid: Uid, row: &TombstoneRow) -> Vec<u8> {
-    let (after_ms, due) = match row.kept {
-        Some(_) => (KEPT_BODY_MS, Due::KeptBody(account, mailbox, uid)),
+    let (after_ms, due) = match row.retained {
+        Some(_) => (KEPT_BODY_MS, Due::RetainedBody(account, mailbox, uid)),
         None => (TOMBSTONE_MS, Due::Tombstone(account, mailbox, uid)),
     };
     due_row(row.expunged_ms.saturating_add(after_ms), &due)
 }
 
 /// Removes the due row and the bare row of a tombstone whose state ends.
-pub(super) fn unlist(work: &mut Work<'_, '_>, account: AccountId, mailbox: MailboxId, uid: Uid, row: &TombstoneRow) {
-    if work.level() >= Level::BOUNDED_REMAINS {
+pub(super) fn remove_index_rows(
+    work: &mut WriteBuffer<'_, '_>,
+    account: AccountId,
+    mailbox: MailboxId,
+    uid: Uid,
+    row: &TombstoneRow,
+) {
+    if work.level() >= Level::BOUNDED_DELETION_RECORDS {
         work.delete(due_of(account, mailbox, uid, row));
     }
     if let Some(number) = row.bare {
-        work.delete(key::bare(account, number));
+        work.delete(key::bare_tombstone(account, number));
     }
 }
 
 /// Makes a tombstone bare. Returns the bytes that the caller has to give back to the allowance of the account. The caller also has
 /// to call [`AccountTxn::trim_tombstones`].
-pub(crate) fn drop_kept_body(
-    work: &mut Work<'_, '_>,
+pub(crate) fn release_retained_body(
+    work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     uid: Uid,
@@ -60,30 +68,33 @@ pub(crate) fn drop_kept_body(
     let Some(mut row) = work.row::<TombstoneRow>("tombstone", &key)? else {
         return Ok(0);
     };
-    let kept = key::kept(account, row.modseq, mailbox, uid);
-    if row.kept.is_some() {
-        unlist(work, account, mailbox, uid, &row);
-        row.kept = None;
+    let kept = key::retained(account, row.modseq, mailbox, uid);
+    if row.retained.is_some() {
+        remove_index_rows(work, account, mailbox, uid, &row);
+        row.retained = None;
         release(work, row.body)?;
-        put_bare(work, account, mailbox, uid, row)?;
+        put_bare_tombstone(work, account, mailbox, uid, row)?;
     }
-    forget_kept(work, kept)
+    remove_retained_row(work, kept)
 }
 
 /// Writes a tombstone that holds no body, with its other rows. The caller has to call [`AccountTxn::trim_tombstones`].
-pub(super) fn put_bare(
-    work: &mut Work<'_, '_>,
+pub(super) fn put_bare_tombstone(
+    work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     uid: Uid,
     mut row: TombstoneRow,
 ) -> Result<(), Failure> {
-    if work.level() >= Level::BOUNDED_REMAINS {
-        let mut remains = remains_row(work, account)?;
+    if work.level() >= Level::BOUNDED_DELETION_RECORDS {
+        let mut remains = deletion_counters_row(work, account)?;
         row.bare = Some(remains.bare_next);
-        work.put(key::bare(account, remains.bare_next), &BareRow { mailbox, uid });
+        work.put(
+            key::bare_tombstone(account, remains.bare_next),
+            &BareTombstoneRow { mailbox, uid },
+        );
         remains.bare_next += 1;
-        work.put(key::remains(account), &remains);
+        work.put(key::deletion_counters(account), &remains);
     }
     work.put_bytes(due_of(account, mailbox, uid, &row), Vec::new());
     work.put(key::tombstone(account, mailbox, uid), &row);
@@ -92,7 +103,7 @@ pub(super) fn put_bare(
 
 /// Removes an expired bare tombstone.
 pub(crate) fn drop_tombstone(
-    work: &mut Work<'_, '_>,
+    work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     uid: Uid,
@@ -109,7 +120,7 @@ pub(crate) fn drop_tombstone(
 
 /// Returns the modseq to which the caller has to raise the floor of the mailbox.
 fn remove(
-    work: &mut Work<'_, '_>,
+    work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     uid: Uid,
@@ -118,29 +129,31 @@ fn remove(
     let Some(row) = work.row::<TombstoneRow>("tombstone", &key)? else {
         return Ok(None);
     };
-    unlist(work, account, mailbox, uid, &row);
+    remove_index_rows(work, account, mailbox, uid, &row);
     work.delete(key::change(account, mailbox, row.modseq, uid));
     work.delete(key);
     Ok(Some(row.modseq))
 }
 
-impl AccountWork<'_, '_, '_> {
+impl AccountTxn<'_, '_, '_> {
     /// Removes the oldest bare tombstones beyond the bound, at most `most` of them.
     pub(crate) fn trim_tombstones(&mut self, most: usize) -> Result<(), Failure> {
-        let mut remains = remains_row(self.work, self.account)?;
-        let bound = self.row.remains_allowance() / ALLOWANCE_PER_TOMBSTONE_BYTES;
+        let mut remains = deletion_counters_row(self.work, self.account)?;
+        let bound = self.row.retention_allowance() / ALLOWANCE_PER_TOMBSTONE_BYTES;
         let surplus = remains.bare_from..remains.bare_next.saturating_sub(bound);
         if surplus.is_empty() {
             return Ok(());
         }
-        let rows = self.work.rows(&key::bares(self.account, surplus.clone()), most + 1)?;
+        let rows = self
+            .work
+            .rows(&key::bare_tombstones(self.account, surplus.clone()), most + 1)?;
         remains.bare_from = match rows.get(most) {
-            Some((key, _)) => key::bare_of(key).ok_or_else(|| missing("number of a bare row"))?,
+            Some((key, _)) => key::bare_tombstone_of(key).ok_or_else(|| missing("number of a bare row"))?,
             None => surplus.end,
         };
-        self.work.put(key::remains(self.account), &remains);
+        self.work.put(key::deletion_counters(self.account), &remains);
         for (_, bytes) in rows.iter().take(most) {
-            let BareRow { mailbox, uid } = codec::open("bare row", bytes)?;
+            let BareTombstoneRow { mailbox, uid } = codec::decode("bare row", bytes)?;
             let modseq = remove(self.work, self.account, mailbox, uid)?.ok_or_else(|| missing("tombstone"))?;
             // This command may hold the row of the mailbox, and would write over a floor that was stored directly.
             match self.mailbox(mailbox) {

@@ -14,7 +14,7 @@ pub(crate) fn default_uidl(of: UidValidity, uid: Uid) -> String {
 }
 
 /// Checks that `uidl` may be given to a new message of the mailbox.
-pub(crate) fn check_own(
+pub(crate) fn check_imported_uidl(
     rows: &impl Rows,
     account: AccountId,
     (mailbox, uid_validity): (MailboxId, UidValidity),

@@ -2,10 +2,10 @@
 //!
 //! Invariant: the total counts all rows, and exists only while there are any.
 
-use crate::command::SomeRecipients;
+use crate::command::RecipientSelection;
 use crate::key;
-use crate::record::{Amount, OutboundName, Undeliverable, UndeliverableTo};
-use crate::rows::{Failure, Rows, Work};
+use crate::record::{Amount, OutboundRowId, Undeliverable, UndeliverableTo};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{outbound_message, outbound_row, reference, release};
 
 pub(crate) fn undeliverable_total(rows: &impl Rows) -> Result<Amount, Failure> {
@@ -15,19 +15,22 @@ pub(crate) fn undeliverable_total(rows: &impl Rows) -> Result<Amount, Failure> {
 }
 
 /// Builds the undeliverable record for these recipients of an outbound row. `None` if the message is not lost for any of them.
-pub(crate) fn undeliverable_of(rows: &impl Rows, failed: &SomeRecipients) -> Result<Option<Undeliverable>, Failure> {
+pub(crate) fn undeliverable_of(
+    rows: &impl Rows,
+    failed: &RecipientSelection,
+) -> Result<Option<Undeliverable>, Failure> {
     let Some(row) = outbound_row(rows, failed.name)? else {
         return Ok(None);
     };
     let lost = (0..)
         .zip(row.recipients)
-        .filter(|(place, to)| failed.places.contains(place) && to.would_be_lost());
+        .filter(|(place, to)| failed.indexes.contains(place) && to.would_be_lost());
     let recipients = Vec::from_iter(lost.map(|(place, to)| UndeliverableTo {
-        place,
+        index: place,
         mailbox: to.mailbox,
         original: to.dsn.original,
         account: to.forwarded.and_then(|forwarded| forwarded.account),
-        last: to.last,
+        last_outcome: to.last_outcome,
     }));
     if recipients.is_empty() {
         return Ok(None);
@@ -46,14 +49,14 @@ pub(crate) fn undeliverable_of(rows: &impl Rows, failed: &SomeRecipients) -> Res
 }
 
 /// Stores a message as undeliverable.
-pub(crate) fn keep_undeliverable(work: &mut Work<'_, '_>, mut message: Undeliverable) -> Result<(), Failure> {
-    let key = key::undeliverable(OutboundName {
+pub(crate) fn retain_undeliverable(work: &mut WriteBuffer<'_, '_>, mut message: Undeliverable) -> Result<(), Failure> {
+    let key = key::undeliverable(OutboundRowId {
         queued_ms: work.now_ms(),
         ..message.queued_as
     });
     // Other recipients of the same row may have been stored in the same millisecond.
     if let Some(before) = work.row::<Undeliverable>("undeliverable message", &key)? {
-        let is_new = |to: &UndeliverableTo| before.recipients.iter().all(|known| known.place != to.place);
+        let is_new = |to: &UndeliverableTo| before.recipients.iter().all(|known| known.index != to.index);
         message.recipients.retain(is_new);
         message.recipients.extend(before.recipients);
     } else {
@@ -66,13 +69,16 @@ pub(crate) fn keep_undeliverable(work: &mut Work<'_, '_>, mut message: Undeliver
 }
 
 /// Removes recipients, and the message with the last one. Returns whether it had any of them.
-pub(crate) fn remove_undeliverable(work: &mut Work<'_, '_>, selected: &SomeRecipients) -> Result<bool, Failure> {
+pub(crate) fn remove_undeliverable(
+    work: &mut WriteBuffer<'_, '_>,
+    selected: &RecipientSelection,
+) -> Result<bool, Failure> {
     let key = key::undeliverable(selected.name);
     let Some(mut message) = work.row::<Undeliverable>("undeliverable message", &key)? else {
         return Ok(false);
     };
     let before = message.recipients.len();
-    message.recipients.retain(|to| !selected.places.contains(&to.place));
+    message.recipients.retain(|to| !selected.indexes.contains(&to.index));
     if !message.recipients.is_empty() {
         work.put(key, &message);
         return Ok(message.recipients.len() < before);

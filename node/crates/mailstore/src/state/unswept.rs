@@ -14,59 +14,59 @@ use mail_model::{AccountId, Level, MailboxId, ModSeq};
 use crate::codec;
 use crate::key;
 use crate::limits::{CHARGED_BYTES_MIN, SWEEP_ROWS};
-use crate::record::{Amount, Due, HotRow, RemainsRow, TombstoneRow, UnsweptRow};
+use crate::record::{Amount, DeletionCountersRow, Due, HotRow, TombstoneRow, UnsweptRow};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work, missing};
-use crate::state::kept::forget_kept;
-use crate::state::tombstones::unlist;
-use crate::state::{DeletedMailFate, account_row, credit_kept, due_row, release, remains_row};
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::retention::remove_retained_row;
+use crate::state::tombstones::remove_index_rows;
+use crate::state::{DeletedMailFate, account_row, credit_retention, deletion_counters_row, due_row, release};
 
 /// Removes the first rows of a mailbox that this command has deleted, and leaves the others to sweeps.
-pub(crate) fn leave_to_sweeps(
-    work: &mut Work<'_, '_>,
+pub(crate) fn begin_mailbox_cleanup(
+    work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     held: Amount,
     fate: DeletedMailFate,
 ) -> Result<(), Failure> {
-    let is_kept = fate == DeletedMailFate::Kept;
-    let Some(reached) = delete_some(work, account, mailbox, &[], is_kept)? else {
+    let is_retained = fate == DeletedMailFate::Retained;
+    let Some(reached) = delete_batch(work, account, mailbox, &[], is_retained)? else {
         return Ok(());
     };
     let due = due_row(work.now_ms(), &Due::DeletedMailbox(account, mailbox));
-    if work.level() < Level::BOUNDED_REMAINS {
+    if work.level() < Level::BOUNDED_DELETION_RECORDS {
         work.put_bytes(due, Vec::new());
         return Ok(());
     }
-    if !may_leave_rows(work, account)? {
+    if !is_within_unswept_limit(work, account)? {
         return Err(Rejection::Limit(LimitKind::Unswept).into());
     }
-    let mut remains = remains_row(work, account)?;
+    let mut remains = deletion_counters_row(work, account)?;
     // A mailbox without messages leaves the change rows of its tombstones.
     let bytes = held
         .charged_bytes(work.level())
         .max(SWEEP_ROWS as u64 * CHARGED_BYTES_MIN);
     remains.unswept_bytes = remains.unswept_bytes.saturating_add(bytes);
-    work.put(key::remains(account), &remains);
+    work.put(key::deletion_counters(account), &remains);
     work.put(
         due,
         &UnsweptRow {
             bytes,
-            reached,
-            is_kept,
+            last_removed_key: reached,
+            is_retained,
         },
     );
     Ok(())
 }
 
 /// Whether the unswept mailboxes of an account are within its allowance.
-pub(crate) fn may_leave_rows(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
-    Ok(remains_row(rows, account)?.unswept_bytes <= account_row(rows, account)?.remains_allowance())
+pub(crate) fn is_within_unswept_limit(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
+    Ok(deletion_counters_row(rows, account)?.unswept_bytes <= account_row(rows, account)?.retention_allowance())
 }
 
 /// Removes more rows of the mailbox that the due row `due` with its `value` names. Returns whether none is left.
 pub(crate) fn sweep_mailbox(
-    work: &mut Work<'_, '_>,
+    work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     due: Vec<u8>,
@@ -74,20 +74,20 @@ pub(crate) fn sweep_mailbox(
 ) -> Result<bool, Failure> {
     let UnsweptRow {
         bytes,
-        reached,
-        is_kept,
+        last_removed_key: reached,
+        is_retained,
     } = match value {
         [] => UnsweptRow::default(),
-        _ => codec::open("unswept row", value)?,
+        _ => codec::decode("unswept row", value)?,
     };
-    if let Some(reached) = delete_some(work, account, mailbox, &reached, is_kept)? {
-        if work.level() >= Level::BOUNDED_REMAINS {
+    if let Some(reached) = delete_batch(work, account, mailbox, &reached, is_retained)? {
+        if work.level() >= Level::BOUNDED_DELETION_RECORDS {
             work.put(
                 due,
                 &UnsweptRow {
                     bytes,
-                    reached,
-                    is_kept,
+                    last_removed_key: reached,
+                    is_retained,
                 },
             );
         }
@@ -95,20 +95,20 @@ pub(crate) fn sweep_mailbox(
     }
     work.delete(due);
     // An erased account must not get the row again.
-    if let Some(mut remains) = work.row::<RemainsRow>("remains row", &key::remains(account))? {
+    if let Some(mut remains) = work.row::<DeletionCountersRow>("remains row", &key::deletion_counters(account))? {
         remains.unswept_bytes = remains.unswept_bytes.saturating_sub(bytes);
-        work.put(key::remains(account), &remains);
+        work.put(key::deletion_counters(account), &remains);
     }
     Ok(true)
 }
 
 /// Removes rows after the key `reached`. Returns the last key removed, or `None` when no more are left.
-fn delete_some(
-    work: &mut Work<'_, '_>,
+fn delete_batch(
+    work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     reached: &[u8],
-    is_kept: bool,
+    is_retained: bool,
 ) -> Result<Option<Vec<u8>>, Failure> {
     work.delete(key::keywords(account, mailbox));
     // The rows that hold bodies go first.
@@ -120,7 +120,7 @@ fn delete_some(
         key::changes(account, mailbox, ModSeq(0), 0),
         key::uidls(account, mailbox),
     ];
-    tables.retain(|range| !is_kept || range.from != hots.from && range.from != colds.from);
+    tables.retain(|range| !is_retained || range.from != hots.from && range.from != colds.from);
     let begun = tables.iter().position(|range| range.from.first() == reached.first());
     if let Some(begun) = begun {
         tables[begun].from = reached.to_vec();
@@ -131,13 +131,13 @@ fn delete_some(
             if key::is_hot(&key) {
                 release(work, HotRow::from_bytes(&bytes)?.body)?;
             } else if key::is_tombstone(&key) {
-                let row: TombstoneRow = codec::open("tombstone", &bytes)?;
+                let row: TombstoneRow = codec::decode("tombstone", &bytes)?;
                 let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a tombstone"))?;
-                unlist(work, account, mailbox, uid, &row);
-                if row.kept.is_some() {
+                remove_index_rows(work, account, mailbox, uid, &row);
+                if row.retained.is_some() {
                     release(work, row.body)?;
-                    let bytes = forget_kept(work, key::kept(account, row.modseq, mailbox, uid))?;
-                    credit_kept(work, account, bytes)?;
+                    let bytes = remove_retained_row(work, key::retained(account, row.modseq, mailbox, uid))?;
+                    credit_retention(work, account, bytes)?;
                 }
             }
             work.delete(key.clone());

@@ -6,7 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{AccountId, FlagSet, GroupId, Level, LogIndex, MailboxId};
 use replication::GroupClient;
-use replication::piece::{self, PiecePlace};
+use replication::piece::{self, PiecePosition};
 use replication::testing::{FaultyGroups, MemoryGroups};
 
 use super::{MailReplica, Replica};
@@ -32,7 +32,7 @@ impl Cluster {
     pub fn new(groups: &[GroupId]) -> Self {
         let replicas = groups.iter().copied().map(|group| {
             let mut replica = Replica::new(group);
-            replica.level = Level::KNOWN;
+            replica.level = Level::MAX_SUPPORTED;
             replica
         });
         let groups = Arc::new(FaultyGroups::new(MemoryGroups::new(replicas)));
@@ -51,7 +51,7 @@ impl Cluster {
     /// Like `with_account`, with a policy that retains no deleted mail.
     pub(crate) async fn without_undelete(id: AccountId) -> (Self, Account) {
         let (cluster, account) = Self::with_account(id).await;
-        cluster.store.keep_deleted(false);
+        cluster.store.set_retain_deleted(false);
         (cluster, account)
     }
 
@@ -82,7 +82,7 @@ impl Cluster {
     ///
     /// # Panics
     /// If the duration overflows.
-    pub fn pass(&self, group: GroupId, time: Duration) {
+    pub fn advance_time(&self, group: GroupId, time: Duration) {
         let passed = u64::try_from(time.as_millis()).expect("not for ever");
         self.replica(group, |replica| replica.now_ms += passed);
     }
@@ -94,8 +94,8 @@ impl Cluster {
     }
 
     /// Runs a closure on the replica of a group.
-    pub(crate) fn replica<T>(&self, group: GroupId, look: impl FnOnce(&mut Replica) -> T) -> T {
-        self.groups.inner().replica(group, look)
+    pub(crate) fn replica<T>(&self, group: GroupId, inspect: impl FnOnce(&mut Replica) -> T) -> T {
+        self.groups.inner().replica(group, inspect)
     }
 
     /// The group applies its next entries at this level.
@@ -180,9 +180,9 @@ impl Cluster {
     ///
     /// # Panics
     /// When one is left.
-    pub async fn assert_uploads_end(&self) {
+    pub async fn assert_uploads_expire(&self) {
         for group in self.groups.mail_groups() {
-            self.pass(group, Duration::from_millis(2 * UPLOAD_IDLE_MS));
+            self.advance_time(group, Duration::from_millis(2 * UPLOAD_IDLE_MS));
             self.sweep(group).await;
             assert_eq!(self.replica(group, |replica| replica.count_rows(0x0D)), 0);
         }
@@ -199,7 +199,7 @@ impl Cluster {
 
 /// Builds an inline body and its blob.
 fn inline(message: &[u8]) -> (BodySource, Bytes) {
-    let record = piece::encode(message, PiecePlace::Whole).expect("one piece");
+    let record = piece::encode(message, PiecePosition::Whole).expect("one piece");
     let size = message.len() as u64;
     let facts = BodyFacts {
         size,

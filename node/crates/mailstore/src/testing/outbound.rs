@@ -42,7 +42,7 @@ pub fn outgoing(recipients: &[&str]) -> Outgoing {
             is_utf8: false,
             prefix: b"Received: by test.example\r\n".to_vec(),
             originator: Originator::Account(ANN),
-            notices_to: DsnTarget::Known(ann),
+            dsn_target: DsnTarget::Trusted(ann),
         },
         recipients: recipients.iter().map(to).collect(),
         allowance: None,
@@ -56,7 +56,7 @@ pub fn outgoing(recipients: &[&str]) -> Outgoing {
 pub fn forwarded(recipients: &[&str]) -> Outgoing {
     let mut mail = outgoing(recipients);
     mail.envelope.originator = Originator::Forwarding("ann@test.example".to_owned());
-    mail.envelope.notices_to = DsnTarget::Unproven(mailbox("Carl@c.org"));
+    mail.envelope.dsn_target = DsnTarget::Unverified(mailbox("Carl@c.org"));
     for to in &mut mail.recipients {
         to.dsn.original = Some("rfc822;ann@test.example".to_owned());
         to.forwarded = Some(Forwarded {

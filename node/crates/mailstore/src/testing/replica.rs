@@ -21,9 +21,9 @@ pub(crate) trait MailReplica {
     fn apply<C: GroupCommand>(&mut self, command: C, blob: Option<Bytes>) -> Result<C::Reply, Rejection>;
 
     /// Whether a query reads only rows that are in memory.
-    fn knows<Q: GroupQuery>(&self, query: Q) -> bool;
+    fn is_served_from_memory<Q: GroupQuery>(&self, query: Q) -> bool;
 
-    fn ask<Q: GroupQuery>(&self, query: Q) -> Result<Q::Reply, Rejection>;
+    fn run_query<Q: GroupQuery>(&self, query: Q) -> Result<Q::Reply, Rejection>;
 
     /// Asserts that accounts and bodies pass their checks, that the bodies have exactly the references that accounts and queue
     /// hold, and that each blob of a body is named once.
@@ -33,25 +33,25 @@ pub(crate) trait MailReplica {
 impl MailReplica for Replica {
     fn apply<C: GroupCommand>(&mut self, command: C, blob: Option<Bytes>) -> Result<C::Reply, Rejection> {
         let any: AnyCommand = command.into();
-        let reply = self.apply_payload(codec::seal(&any).into(), blob).reply;
-        match codec::open("reply", &reply).expect("a reply") {
+        let reply = self.apply_payload(codec::encode(&any).into(), blob).reply;
+        match codec::decode("reply", &reply).expect("a reply") {
             Answer::Done(reply) => Ok(reply),
             Answer::Rejected(rejection) => Err(rejection),
         }
     }
 
-    fn knows<Q: GroupQuery>(&self, query: Q) -> bool {
+    fn is_served_from_memory<Q: GroupQuery>(&self, query: Q) -> bool {
         let any: AnyQuery = query.into();
         let memory = self.store.memory_view().expect("nothing is being written");
-        MailMachine.query(&memory, self.level, &codec::seal(&any)).is_ok()
+        MailMachine.query(&memory, self.level, &codec::encode(&any)).is_ok()
     }
 
-    fn ask<Q: GroupQuery>(&self, query: Q) -> Result<Q::Reply, Rejection> {
+    fn run_query<Q: GroupQuery>(&self, query: Q) -> Result<Q::Reply, Rejection> {
         let any: AnyQuery = query.into();
         let reply = MailMachine
-            .query(&self.view(), self.level, &codec::seal(&any))
+            .query(&self.view(), self.level, &codec::encode(&any))
             .expect("readable");
-        match codec::open("reply", &reply).expect("a reply") {
+        match codec::decode("reply", &reply).expect("a reply") {
             Answer::Done(reply) => Ok(reply),
             Answer::Rejected(rejection) => Err(rejection),
         }
@@ -61,7 +61,7 @@ impl MailReplica for Replica {
         let mut held: BTreeMap<u64, u32> = BTreeMap::new();
         for account in accounts {
             let report = self
-                .ask(CheckAccount { account: *account })
+                .run_query(CheckAccount { account: *account })
                 .expect("the account is there");
             assert_eq!(report.findings, Vec::<String>::new(), "account {account}");
             for (body, count) in report.references {
@@ -69,29 +69,30 @@ impl MailReplica for Replica {
             }
         }
         for (_, value) in self.rows().iter().filter(|(key, _)| key.first() == Some(&0x14)) {
-            let row: QueuedRow = codec::open("queue row", value).expect("a queue row");
+            let row: QueuedRow = codec::decode("queue row", value).expect("a queue row");
             *held.entry(row.body.0).or_default() += 1;
         }
         for (_, value) in self.rows().iter().filter(|(key, _)| key.first() == Some(&0x1C)) {
-            let message: OutboundMessage = codec::open("outbound message", value).expect("an outbound message");
+            let message: OutboundMessage = codec::decode("outbound message", value).expect("an outbound message");
             *held.entry(message.body.0).or_default() += 1;
             if let Some(bounced) = message.bounced {
                 *held.entry(bounced.body.0).or_default() += 1;
             }
         }
         for (_, value) in self.rows().iter().filter(|(key, _)| key.first() == Some(&0x2C)) {
-            let message: Undeliverable = codec::open("undeliverable message", value).expect("an undeliverable message");
+            let message: Undeliverable =
+                codec::decode("undeliverable message", value).expect("an undeliverable message");
             *held.entry(message.body.0).or_default() += 1;
         }
         let mut stored: BTreeMap<u64, u32> = BTreeMap::new();
         let mut pieces = Vec::new();
         for (key, value) in self.rows().iter().filter(|(key, _)| key.first() == Some(&0x0A)) {
-            let row: BodyRow = codec::open("body row", value).expect("a body row");
+            let row: BodyRow = codec::decode("body row", value).expect("a body row");
             stored.insert(crate::key::index_of(key).expect("an index").0, row.references);
             pieces.extend(row.pieces.iter().map(|piece| piece.blob));
         }
         assert_eq!(stored, held, "references of bodies");
-        let report = self.ask(CheckBodies {}).expect("the group is there");
+        let report = self.run_query(CheckBodies {}).expect("the group is there");
         assert_eq!(report.findings, Vec::<String>::new(), "bodies");
         assert_eq!(report.bodies, stored.len() as u64);
         let live = self.live_blobs();

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use mail_model::{MailboxId, SystemFlags};
 
-use crate::front::{Account, Appending, Body, ErrorClass, Freshness, NewMessage, SelectMode, StoreError, Sweeper};
+use crate::front::{Account, Body, ErrorClass, Freshness, NewMessage, PendingAppend, SelectMode, StoreError, Sweeper};
 use crate::limits::{KEYWORDS_PER_MESSAGE, MESSAGES_PER_APPEND, UPLOAD_IDLE_MS};
 use crate::rejection::{LimitKind, Rejection};
 use crate::testing::{ANN, Cluster, DATE, Fault, ONE, flags, keyword, message, name, noise};
@@ -29,8 +29,8 @@ async fn small(cluster: &Cluster, number: u64) -> NewMessage {
 }
 
 /// Two small messages and one of three pieces, after which a last one has to come.
-async fn three(cluster: &Cluster, account: &Account, mailbox: MailboxId) -> Appending {
-    let mut appending = account.appending(mailbox);
+async fn append_with_three_messages(cluster: &Cluster, account: &Account, mailbox: MailboxId) -> PendingAppend {
+    let mut appending = account.begin_append(mailbox);
     appending.push(small(cluster, 1).await).await.unwrap();
     appending
         .push(new(cluster.body(&[ONE], &noise(600_000)).await))
@@ -52,16 +52,16 @@ async fn assert_nothing_left(cluster: &Cluster, account: &Account) {
 }
 
 async fn sweep(cluster: &Cluster) {
-    cluster.pass(ONE, Duration::from_millis(UPLOAD_IDLE_MS));
+    cluster.advance_time(ONE, Duration::from_millis(UPLOAD_IDLE_MS));
     let sweeper = Sweeper::new(cluster.mailstore().clone());
     sweeper.sweep(ONE, cluster.now_ms(ONE)).await.unwrap();
 }
 
 #[tokio::test]
-async fn d18_messages_of_one_command_are_one_entry_and_one_step() {
+async fn d18_multiappend_is_one_entry_and_one_modseq() {
     let (cluster, ann, inbox) = with_inbox().await;
     let before = ann.quota(Freshness::Latest).await.unwrap().modseq;
-    let appending = three(&cluster, &ann, inbox).await;
+    let appending = append_with_three_messages(&cluster, &ann, inbox).await;
     assert_eq!(ann.quota(Freshness::Latest).await.unwrap().messages, 0, "not yet");
     let last = small(&cluster, 4).await;
     let appended = appending.finish(last).await.unwrap();
@@ -85,13 +85,13 @@ async fn d18_messages_of_one_command_are_one_entry_and_one_step() {
 }
 
 #[tokio::test]
-async fn a_refused_command_appends_none_and_frees_all() {
+async fn rejected_multiappend_stores_nothing_and_frees_uploads() {
     let (cluster, ann, inbox) = with_inbox().await;
     let rejection = |outcome: Result<_, StoreError>| outcome.map(drop).unwrap_err().rejection();
 
     // The mailbox is deleted while the messages arrive.
     let gone = ann.create(name("gone")).await.unwrap();
-    let appending = three(&cluster, &ann, gone).await;
+    let appending = append_with_three_messages(&cluster, &ann, gone).await;
     ann.delete(name("gone")).await.unwrap();
     let outcome = appending.finish(small(&cluster, 4).await).await;
     assert_eq!(rejection(outcome), Some(Rejection::NoSuchMailbox));
@@ -99,14 +99,14 @@ async fn a_refused_command_appends_none_and_frees_all() {
 
     // The quota is used up by the first two of them.
     ann.set_quota(Some(600_000)).await.unwrap();
-    let appending = three(&cluster, &ann, inbox).await;
+    let appending = append_with_three_messages(&cluster, &ann, inbox).await;
     let outcome = appending.finish(small(&cluster, 4).await).await;
     assert_eq!(rejection(outcome), Some(Rejection::OverQuota));
     assert_nothing_left(&cluster, &ann).await;
     ann.set_quota(None).await.unwrap();
 
     // The last one has too many keywords.
-    let appending = three(&cluster, &ann, inbox).await;
+    let appending = append_with_three_messages(&cluster, &ann, inbox).await;
     let mut last = small(&cluster, 4).await;
     last.flags.keywords = (0..=KEYWORDS_PER_MESSAGE)
         .map(|at| keyword(&format!("k{at}")))
@@ -118,13 +118,13 @@ async fn a_refused_command_appends_none_and_frees_all() {
 }
 
 #[tokio::test]
-async fn a_command_that_is_given_up_leaves_nothing() {
+async fn abandoned_multiappend_leaves_nothing() {
     let (cluster, ann, inbox) = with_inbox().await;
-    three(&cluster, &ann, inbox).await.abort().await;
+    append_with_three_messages(&cluster, &ann, inbox).await.abort().await;
     assert_nothing_left(&cluster, &ann).await;
 
     // Its session dies.
-    let appending = three(&cluster, &ann, inbox).await;
+    let appending = append_with_three_messages(&cluster, &ann, inbox).await;
     for _ in 0..8 {
         tokio::task::yield_now().await;
     }
@@ -135,10 +135,10 @@ async fn a_command_that_is_given_up_leaves_nothing() {
 }
 
 #[tokio::test]
-async fn p6_an_upload_without_an_answer_is_certainly_no_message() {
+async fn p6_unanswered_upload_is_a_definite_failure() {
     let (cluster, ann, inbox) = with_inbox().await;
     for fault in [Fault::LostAnswer, Fault::NotDone] {
-        let mut appending = ann.appending(inbox);
+        let mut appending = ann.begin_append(inbox);
         appending.push(small(&cluster, 1).await).await.unwrap();
         cluster.groups.plan(ONE, [Some(fault)]);
         let error = appending.finish(small(&cluster, 2).await).await.unwrap_err();
@@ -148,9 +148,9 @@ async fn p6_an_upload_without_an_answer_is_certainly_no_message() {
 }
 
 #[tokio::test]
-async fn p6_a_command_without_an_answer_is_uncertain_and_whole() {
+async fn p6_unanswered_multiappend_is_uncertain_but_atomic() {
     let (cluster, ann, inbox) = with_inbox().await;
-    let mut appending = ann.appending(inbox);
+    let mut appending = ann.begin_append(inbox);
     appending.push(small(&cluster, 1).await).await.unwrap();
     cluster.groups.plan(ONE, [None, Some(Fault::LostAnswer)]);
     let error = appending.finish(small(&cluster, 2).await).await.unwrap_err();
@@ -160,9 +160,9 @@ async fn p6_a_command_without_an_answer_is_uncertain_and_whole() {
 }
 
 #[tokio::test]
-async fn giving_up_does_not_wait_for_a_group_out_of_reach_again_and_again() {
+async fn abort_waits_only_once_for_an_unreachable_group() {
     let (cluster, ann, inbox) = with_inbox().await;
-    let mut appending = ann.appending(inbox);
+    let mut appending = ann.begin_append(inbox);
     for number in 0..10 {
         appending.push(small(&cluster, number).await).await.unwrap();
     }
@@ -179,9 +179,9 @@ async fn giving_up_does_not_wait_for_a_group_out_of_reach_again_and_again() {
 }
 
 #[tokio::test]
-async fn a_command_carries_so_many_messages_and_no_more() {
+async fn multiappend_message_count_is_limited() {
     let (cluster, ann, inbox) = with_inbox().await;
-    let mut appending = ann.appending(inbox);
+    let mut appending = ann.begin_append(inbox);
     for number in 1..MESSAGES_PER_APPEND as u64 {
         appending.push(small(&cluster, number).await).await.unwrap();
     }
@@ -189,7 +189,7 @@ async fn a_command_carries_so_many_messages_and_no_more() {
     let messages = ann.quota(Freshness::Latest).await.unwrap().messages;
     assert_eq!(messages, MESSAGES_PER_APPEND as u64);
 
-    let mut appending = ann.appending(inbox);
+    let mut appending = ann.begin_append(inbox);
     for number in 0..MESSAGES_PER_APPEND as u64 {
         appending.push(small(&cluster, number).await).await.unwrap();
     }

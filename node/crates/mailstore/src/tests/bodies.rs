@@ -2,13 +2,12 @@
 
 use mail_model::{LogIndex, MailboxId, SystemFlags};
 
-use crate::codec;
 use crate::command::StoreMode;
 use crate::front::{Account, Freshness, NewMessage};
-use crate::key;
 use crate::query::{BodiesReport, CheckBodies};
 use crate::record::BodyRow;
 use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, Replica, flags, message, name, noise, uid, uids};
+use crate::{codec, key};
 
 /// A cluster in which Ann has a small message and one of several pieces.
 async fn with_two_messages() -> (Cluster, Account, MailboxId) {
@@ -27,7 +26,7 @@ async fn with_two_messages() -> (Cluster, Account, MailboxId) {
 }
 
 fn report(replica: &Replica) -> BodiesReport {
-    replica.ask(CheckBodies {}).unwrap()
+    replica.run_query(CheckBodies {}).unwrap()
 }
 
 /// The bodies, with their rows.
@@ -35,7 +34,7 @@ fn bodies(replica: &Replica) -> Vec<(LogIndex, BodyRow)> {
     let rows = replica.rows().into_iter();
     let bodies = rows.filter(|(key, _)| key.first() == key::body(LogIndex(0)).first());
     bodies
-        .map(|(key, row)| (key::index_of(&key).unwrap(), codec::open("body row", &row).unwrap()))
+        .map(|(key, row)| (key::index_of(&key).unwrap(), codec::decode("body row", &row).unwrap()))
         .collect()
 }
 
@@ -63,7 +62,7 @@ async fn references_of_messages_and_tombstones_are_counted_over_many_pages() {
 }
 
 #[tokio::test]
-async fn a_leaked_a_miscounted_and_a_missing_body_are_told() {
+async fn check_reports_leaked_miscounted_and_missing_bodies() {
     let (cluster, _, _) = with_two_messages().await;
     cluster.replica(ONE, |replica| {
         let [(small, row), (large, _)] = bodies(replica).try_into().unwrap();
@@ -71,48 +70,48 @@ async fn a_leaked_a_miscounted_and_a_missing_body_are_told() {
             references: 3,
             ..row.clone()
         };
-        replica.damage(key::body(small), Some(codec::seal(&wrong)));
+        replica.damage(key::body(small), Some(codec::encode(&wrong)));
         let told = format!("body {small} counts 3 references, there are 1");
         assert_eq!(report(replica).findings, [told]);
-        replica.damage(key::body(small), Some(codec::seal(&row)));
+        replica.damage(key::body(small), Some(codec::encode(&row)));
         assert_eq!(report(replica).findings, [""; 0]);
 
         let leaked = LogIndex(large.0 + 100);
-        replica.damage(key::body(leaked), Some(codec::seal(&row)));
-        let told = format!("body {leaked} is kept, and no message needs it");
+        replica.damage(key::body(leaked), Some(codec::encode(&row)));
+        let told = format!("body {leaked} is stored, but no message refers to it");
         assert_eq!(report(replica).findings, [told]);
         replica.damage(key::body(leaked), None);
 
         replica.damage(key::body(small), None);
-        let told = format!("body {small} is not there, and 1 rows refer to it");
+        let told = format!("body {small} is missing, but 1 rows refer to it");
         assert_eq!(report(replica).findings, [told]);
     });
 }
 
 #[tokio::test]
-async fn a_lost_piece_and_one_without_a_body_are_told() {
+async fn check_reports_missing_and_orphaned_pieces() {
     let (cluster, _, _) = with_two_messages().await;
     cluster.replica(ONE, |replica| {
         let [_, (large, row)] = bodies(replica).try_into().unwrap();
         let piece = row.pieces[1].blob;
         let own = replica.view().get(&key::piece(piece)).unwrap().unwrap().to_vec();
         replica.damage(key::piece(piece), None);
-        let told = format!("piece {piece} of a body or upload is not kept");
+        let told = format!("piece {piece} of a body or upload is missing");
         assert_eq!(report(replica).findings, [told]);
         replica.damage(key::piece(piece), Some(own.clone()));
         let stray = LogIndex(large.0 + 100);
         replica.damage(key::piece(stray), Some(own));
-        let told = format!("piece {stray} is kept, and belongs to no body or upload");
+        let told = format!("piece {stray} is stored, but belongs to no body or upload");
         assert_eq!(report(replica).findings, [told]);
     });
 }
 
 #[tokio::test]
-async fn messages_without_an_account_are_told() {
+async fn check_reports_messages_without_an_account() {
     let (cluster, _, _) = with_two_messages().await;
     cluster.replica(ONE, |replica| {
         replica.damage(key::account(ANN), None);
-        let told = format!("messages of account {ANN} are kept, and there is no such account");
+        let told = format!("messages exist for the unknown account {ANN}");
         assert_eq!(report(replica).findings, [told]);
     });
 }

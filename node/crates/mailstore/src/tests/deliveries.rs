@@ -3,7 +3,7 @@
 use mail_model::{SystemFlags, Uid};
 
 use crate::front::{
-    Accepted, DeliverRecipient, Delivery, DeliveryCloser, ErrorClass, Freshness, NewMessage, Placed, StoreError,
+    Accepted, DeliverRecipient, Delivery, DeliveryCloser, ErrorClass, Freshness, NewMessage, StoreError, StoredDelivery,
 };
 use crate::limits::{RECIPIENTS_PER_COMMAND, REDELIVERY_MS};
 use crate::rejection::Rejection;
@@ -17,8 +17,8 @@ pub(super) fn to(account: mail_model::AccountId, group: mail_model::GroupId) -> 
         group,
         prefix,
         path,
-        has_room: true,
-        asked: None,
+        has_free_quota: true,
+        requested_dsn: None,
         is_junk: false,
     }
 }
@@ -54,11 +54,11 @@ async fn bytes_of(account: &crate::front::Account, mailbox: mail_model::MailboxI
     while let Some(part) = reader.next().await.expect("read") {
         bytes.extend_from_slice(&part);
     }
-    assert_eq!(reader.left(), 0);
+    assert_eq!(reader.remaining(), 0);
     bytes
 }
 
-fn placed(answer: &Result<Accepted, StoreError>) -> Placed {
+fn placed(answer: &Result<Accepted, StoreError>) -> StoredDelivery {
     match answer.as_ref().expect("delivered") {
         Accepted::Placed(placed) => *placed,
         Accepted::Queued(queued) => panic!("{queued:?}"),
@@ -75,7 +75,7 @@ async fn m01_recipients_share_the_body_and_not_the_prefix() {
         .mailstore()
         .deliver(body, &once(), &[to(ANN, ONE), to(BOB, ONE)])
         .await
-        .answers;
+        .results;
     let (of_ann, of_bob) = (placed(&answers[0]), placed(&answers[1]));
     assert_ne!(of_ann.email, of_bob.email, "ids of accounts have nothing in common");
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 1);
@@ -91,7 +91,7 @@ async fn m01_recipients_share_the_body_and_not_the_prefix() {
 }
 
 #[tokio::test]
-async fn a_large_message_is_one_body_of_many_pieces_and_reads_back_in_any_range() {
+async fn multi_piece_message_reads_back_in_any_range() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let bytes = noise(600_000);
     let body = cluster.body(&[ONE], &bytes).await;
@@ -99,7 +99,7 @@ async fn a_large_message_is_one_body_of_many_pieces_and_reads_back_in_any_range(
         .mailstore()
         .deliver(body, &once(), &[to(ANN, ONE)])
         .await
-        .answers;
+        .results;
     let placed = placed(&answers[0]);
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 3);
     let whole = [b"Delivered-To: 11\r\n".as_slice(), &bytes].concat();
@@ -129,7 +129,7 @@ async fn a_large_message_is_one_body_of_many_pieces_and_reads_back_in_any_range(
 }
 
 #[tokio::test]
-async fn a_piece_that_is_not_the_one_that_was_stored_is_never_served() {
+async fn mismatched_piece_is_never_served() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let body = cluster.body(&[ONE], &message(1)).await;
     let placed = placed(
@@ -137,10 +137,10 @@ async fn a_piece_that_is_not_the_one_that_was_stored_is_never_served() {
             .mailstore()
             .deliver(body, &once(), &[to(ANN, ONE)])
             .await
-            .answers[0],
+            .results[0],
     );
     let (details, _) = ann.details(placed.mailbox, &[placed.uid], false).await.unwrap();
-    let other = replication::piece::encode(&message(2), replication::piece::PiecePlace::Whole).unwrap();
+    let other = replication::piece::encode(&message(2), replication::piece::PiecePosition::Whole).unwrap();
     let blob = details[0].body.pieces[0].blob;
     cluster.replica(ONE, |replica| replica.blobs.insert(blob.0, other.record));
     let mut reader = ann.read(&details[0], 0..u64::MAX);
@@ -150,7 +150,7 @@ async fn a_piece_that_is_not_the_one_that_was_stored_is_never_served() {
 }
 
 #[tokio::test]
-async fn m13_each_recipient_has_its_own_answer() {
+async fn m13_each_recipient_gets_its_own_result() {
     let cluster = Cluster::new(&[ONE, TWO]);
     let (ann, bob) = (
         cluster.mailstore().account(ANN, ONE),
@@ -162,7 +162,7 @@ async fn m13_each_recipient_has_its_own_answer() {
     let body = cluster.body(&[ONE, TWO], &message(1)).await;
     cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let recipients = [to(ANN, ONE), to(BOB, TWO), to(missing, ONE), to(ANN, ONE)];
-    let answers = cluster.mailstore().deliver(body, &once(), &recipients).await.answers;
+    let answers = cluster.mailstore().deliver(body, &once(), &recipients).await.results;
     assert_eq!(placed(&answers[0]), placed(&answers[3]), "one account, one message");
     assert_eq!(answers[1].as_ref().unwrap_err().class(), ErrorClass::Temporary);
     assert_eq!(
@@ -176,7 +176,7 @@ async fn m13_each_recipient_has_its_own_answer() {
 }
 
 #[tokio::test]
-async fn an_answer_that_was_lost_is_said_to_be_uncertain() {
+async fn lost_reply_is_reported_as_uncertain() {
     let (cluster, _) = Cluster::with_account(ANN).await;
     let body = cluster.body(&[ONE], &message(1)).await;
     cluster.groups.plan(ONE, [Some(Fault::LostAnswer)]);
@@ -184,13 +184,13 @@ async fn an_answer_that_was_lost_is_said_to_be_uncertain() {
         .mailstore()
         .deliver(body, &once(), &[to(ANN, ONE)])
         .await
-        .answers;
+        .results;
     assert_eq!(answers[0].as_ref().unwrap_err().class(), ErrorClass::Uncertain);
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn m13_quota_may_be_overrun_by_one_message_and_nothing_is_kept_of_the_next() {
+async fn m13_one_message_may_exceed_the_quota_and_the_next_is_rejected() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     ann.set_quota(Some(50)).await.unwrap();
     assert!(ann.quota(Freshness::Latest).await.unwrap().fits(50));
@@ -201,7 +201,7 @@ async fn m13_quota_may_be_overrun_by_one_message_and_nothing_is_kept_of_the_next
             .mailstore()
             .deliver(body, &once(), &[to(ANN, ONE)])
             .await
-            .answers;
+            .results;
         assert_eq!(answers[0].as_ref().err().and_then(StoreError::rejection), expected);
     }
     let large = cluster.body(&[ONE], &noise(300_000)).await;
@@ -209,7 +209,7 @@ async fn m13_quota_may_be_overrun_by_one_message_and_nothing_is_kept_of_the_next
         .mailstore()
         .deliver(large, &once(), &[to(ANN, ONE)])
         .await
-        .answers;
+        .results;
     assert_eq!(answers[0].as_ref().unwrap_err().rejection(), Some(Rejection::OverQuota));
     assert_eq!(
         cluster.replica(ONE, |replica| replica.live_blobs().len()),
@@ -220,7 +220,7 @@ async fn m13_quota_may_be_overrun_by_one_message_and_nothing_is_kept_of_the_next
 }
 
 #[tokio::test]
-async fn more_recipients_than_one_command_takes_still_share_one_body() {
+async fn recipients_split_across_commands_share_one_body() {
     let (cluster, _) = Cluster::with_account(ANN).await;
     let count = RECIPIENTS_PER_COMMAND as u64 + 6;
     let accounts: Vec<_> = (100..100 + count).map(mail_model::AccountId).collect();
@@ -229,14 +229,14 @@ async fn more_recipients_than_one_command_takes_still_share_one_body() {
     }
     let body = cluster.body(&[ONE], &message(1)).await;
     let recipients: Vec<_> = accounts.iter().map(|account| to(*account, ONE)).collect();
-    let answers = cluster.mailstore().deliver(body, &once(), &recipients).await.answers;
+    let answers = cluster.mailstore().deliver(body, &once(), &recipients).await.results;
     assert!(answers.iter().all(Result::is_ok));
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 1);
     cluster.check(ONE, &accounts);
 }
 
 #[tokio::test]
-async fn appended_messages_come_all_or_none_and_name_their_uids() {
+async fn append_is_atomic_and_returns_uids() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
     let new = |body, keywords: &[&str]| NewMessage {
@@ -245,7 +245,7 @@ async fn appended_messages_come_all_or_none_and_name_their_uids() {
         date: DATE,
         pop3: None,
     };
-    let mut appending = ann.appending(inbox.id);
+    let mut appending = ann.begin_append(inbox.id);
     for number in 1..=2 {
         let message = new(cluster.body(&[ONE], &message(number)).await, &["$work"]);
         appending.push(message).await.unwrap();
@@ -256,7 +256,7 @@ async fn appended_messages_come_all_or_none_and_name_their_uids() {
     assert_eq!(appended.uid_validity, inbox.uid_validity);
     let too_many: Vec<String> = (0..101).map(|number| format!("k{number}")).collect();
     let too_many: Vec<&str> = too_many.iter().map(String::as_str).collect();
-    let mut appending = ann.appending(inbox.id);
+    let mut appending = ann.begin_append(inbox.id);
     let message = new(cluster.body(&[ONE], &message(4)).await, &[]);
     appending.push(message).await.unwrap();
     let last = new(cluster.body(&[ONE], &noise(300_000)).await, &too_many);
@@ -298,7 +298,7 @@ async fn m10_append_stores_what_was_sent() {
 }
 
 #[tokio::test]
-async fn m07_a_reply_joins_the_thread_that_it_answers_and_threads_never_merge() {
+async fn m07_reply_joins_its_parent_thread_and_threads_never_merge() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let texts = [
         "Message-ID: <a@x>\r\n\r\n1\r\n",
@@ -312,7 +312,7 @@ async fn m07_a_reply_joins_the_thread_that_it_answers_and_threads_never_merge() 
             .mailstore()
             .deliver(body, &once(), &[to(ANN, ONE)])
             .await
-            .answers[0]
+            .results[0]
             .as_ref()
             .unwrap();
     }
@@ -329,14 +329,14 @@ async fn m07_a_reply_joins_the_thread_that_it_answers_and_threads_never_merge() 
 }
 
 #[tokio::test]
-async fn i07_the_one_inbox_is_never_replaced_by_an_empty_one() {
+async fn i07_inbox_is_never_replaced_by_an_empty_one() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let body = cluster.body(&[ONE], &message(1)).await;
     cluster
         .mailstore()
         .deliver(body, &once(), &[to(ANN, ONE)])
         .await
-        .answers[0]
+        .results[0]
         .as_ref()
         .unwrap();
     let before = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
@@ -362,19 +362,19 @@ async fn i07_the_one_inbox_is_never_replaced_by_an_empty_one() {
 }
 
 #[tokio::test]
-async fn m14_a_message_sent_again_after_a_lost_reply_is_stored_once_and_names_the_first_delivery() {
+async fn m14_retry_after_lost_reply_is_stored_once_and_returns_first_delivery() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let store = cluster.mailstore().clone();
     let first = sent(CARL);
     cluster.groups.plan(ONE, [Some(Fault::LostAnswer)]);
     let body = cluster.body(&[ONE], &message(1)).await;
     let lost = store.deliver(body, &first, &[to(ANN, ONE)]).await;
-    assert_eq!(lost.answers[0].as_ref().unwrap_err().class(), ErrorClass::Uncertain);
+    assert_eq!(lost.results[0].as_ref().unwrap_err().class(), ErrorClass::Uncertain);
     // Any node may receive the retry.
     let again = sent(CARL);
     let body = cluster.body(&[ONE], &message(1)).await;
     let repeated = cluster.other_node().deliver(body, &again, &[to(ANN, ONE)]).await;
-    assert_eq!(placed(&repeated.answers[0]).delivery, first.id);
+    assert_eq!(placed(&repeated.results[0]).delivery, first.id);
     let quota = ann.quota(Freshness::Latest).await.unwrap();
     assert_eq!((quota.messages, quota.suppressed), (1, 1));
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 1);
@@ -382,7 +382,7 @@ async fn m14_a_message_sent_again_after_a_lost_reply_is_stored_once_and_names_th
 }
 
 #[tokio::test]
-async fn m14_only_the_same_message_from_the_same_sender_is_a_repetition() {
+async fn m14_duplicate_requires_same_content_and_sender() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let store = cluster.mailstore().clone();
     let cases = [
@@ -394,14 +394,14 @@ async fn m14_only_the_same_message_from_the_same_sender_is_a_repetition() {
     for (delivery, number) in &cases {
         let body = cluster.body(&[ONE], &message(*number)).await;
         let delivered = store.deliver(body, delivery, &[to(ANN, ONE)]).await;
-        assert_eq!(placed(&delivered.answers[0]).delivery, delivery.id);
+        assert_eq!(placed(&delivered.results[0]).delivery, delivery.id);
     }
     assert_eq!(ann.quota(Freshness::Latest).await.unwrap().messages, cases.len() as u64);
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn m14_once_the_client_went_on_the_same_message_is_another_one() {
+async fn m14_identical_message_after_close_is_stored_again() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let store = cluster.mailstore().clone();
     let closer = DeliveryCloser::new(store.clone());
@@ -411,8 +411,8 @@ async fn m14_once_the_client_went_on_the_same_message_is_another_one() {
         assert_eq!(ann.quota(Freshness::Latest).await.unwrap().messages, round);
         delivered.open.close();
         cluster.groups.plan(ONE, [Some(Fault::NotDone)]);
-        closer.turn().await;
-        closer.turn().await;
+        closer.run_once().await;
+        closer.run_once().await;
     }
     assert_eq!(
         cluster.replica(ONE, |replica| (replica.count_rows(0x13), replica.count_rows(0x09))),
@@ -422,13 +422,13 @@ async fn m14_once_the_client_went_on_the_same_message_is_another_one() {
 }
 
 #[tokio::test]
-async fn m14_the_same_message_right_behind_the_first_is_another_one_before_the_closer_has_its_turn() {
+async fn m14_identical_message_is_stored_again_while_its_close_is_pending() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for round in 1..=3 {
         let body = cluster.body(&[ONE], &message(1)).await;
         let delivery = sent(CARL);
         let delivered = cluster.mailstore().deliver(body, &delivery, &[to(ANN, ONE)]).await;
-        assert_eq!(placed(&delivered.answers[0]).delivery, delivery.id);
+        assert_eq!(placed(&delivered.results[0]).delivery, delivery.id);
         assert_eq!(ann.quota(Freshness::Latest).await.unwrap().messages, round);
         delivered.open.close();
     }
@@ -436,12 +436,12 @@ async fn m14_the_same_message_right_behind_the_first_is_another_one_before_the_c
 }
 
 #[tokio::test]
-async fn m14_the_window_ends_five_days_after_the_last_attempt() {
+async fn m14_dedup_window_ends_five_days_after_the_last_attempt() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let sweeper = crate::front::Sweeper::new(cluster.mailstore().clone());
     let mut stored = Vec::new();
     for wait_ms in [0, REDELIVERY_MS - 1, 1, REDELIVERY_MS] {
-        cluster.pass(ONE, std::time::Duration::from_millis(wait_ms));
+        cluster.advance_time(ONE, std::time::Duration::from_millis(wait_ms));
         sweeper.sweep(ONE, cluster.now_ms(ONE)).await.unwrap();
         let body = cluster.body(&[ONE], &message(1)).await;
         drop(cluster.mailstore().deliver(body, &sent(CARL), &[to(ANN, ONE)]).await);

@@ -13,7 +13,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
 
     #[test]
-    fn the_same_log_gives_the_same_rows_in_any_batches(steps in steps(), batch in 1_usize..9) {
+    fn state_is_independent_of_apply_batch_size(steps in steps(), batch in 1_usize..9) {
         let first = run(&steps);
         let mut second = Replica::new(ONE);
         second.level = first.level;
@@ -24,7 +24,7 @@ proptest! {
     }
 
     #[test]
-    fn bytes_that_are_no_command_are_answered_and_change_nothing(
+    fn malformed_commands_get_a_reply_and_change_nothing(
         mut payload in proptest::collection::vec(any::<u8>(), 0..80),
         versioned: bool,
     ) {
@@ -34,9 +34,9 @@ proptest! {
         let mut replica = Replica::new(ONE);
         replica.apply(EnsureAccount { account: ANN, quota_bytes: None }, None).unwrap();
         let before = replica.rows();
-        let known = codec::open::<AnyCommand>("command", &payload).is_ok();
+        let known = codec::decode::<AnyCommand>("command", &payload).is_ok();
         let reply = replica.apply_payload(Bytes::from(payload), Some(Bytes::from_static(b"blob"))).reply;
-        let answer: Result<Answer<()>, _> = codec::open("reply", &reply);
+        let answer: Result<Answer<()>, _> = codec::decode("reply", &reply);
         if !known {
             prop_assert_eq!(answer, Ok(Answer::Rejected(Rejection::Malformed)));
             // The only change is the record that frees the blob, which is outside the state.
@@ -47,9 +47,9 @@ proptest! {
 }
 
 #[test]
-fn the_record_of_a_command_keeps_its_bytes() {
+fn command_encoding_is_stable() {
     let hex = |command: AnyCommand| {
-        codec::seal(&command)
+        codec::encode(&command)
             .iter()
             .map(|byte| format!("{byte:02x}"))
             .collect::<String>()

@@ -4,15 +4,14 @@ use std::collections::BTreeSet;
 
 use mail_model::{AccountId, EntryName, SystemFlags};
 
-use crate::command::{CloseDeliveries, ClosedDelivery, EraseAccount, LockMaildrop, Reach, Sweep};
+use crate::command::{CloseDeliveries, CloseScope, ClosedDelivery, EraseAccount, LockMaildrop, Sweep};
 use crate::front::{Accepted, Account, DeliverRecipient, Delivery, Freshness, NewMessage, SelectMode, StoreError};
-use crate::key;
 use crate::limits::TOMBSTONE_MS;
 use crate::query::CheckBodies;
 use crate::record::{EntryValue, Pop3Identity};
 use crate::rejection::Rejection;
 use crate::testing::{ANN, BOB, Cluster, DATE, MailReplica, ONE, Replica, flags, message, name, noise, uid};
-use crate::{DeliveryId, DeliveryKey, LockId};
+use crate::{DeliveryId, DeliveryKey, LockId, key};
 
 /// One message for Ann and Bob, by a client that sends it again as long as it gets no reply.
 async fn send(cluster: &Cluster) -> Vec<Result<Accepted, StoreError>> {
@@ -30,12 +29,12 @@ async fn send(cluster: &Cluster) -> Vec<Result<Accepted, StoreError>> {
         group: ONE,
         prefix: Vec::new(),
         path: String::new(),
-        has_room: true,
-        asked: None,
+        has_free_quota: true,
+        requested_dsn: None,
         is_junk: false,
     });
     let body = cluster.body(&[ONE], &noise(600_000)).await;
-    cluster.mailstore().deliver(body, &delivery, &recipients).await.answers
+    cluster.mailstore().deliver(body, &delivery, &recipients).await.results
 }
 
 async fn append(cluster: &Cluster, account: &Account, number: u64, keyword: &str) {
@@ -61,7 +60,7 @@ async fn with_everything() -> (Cluster, Account, Account) {
     // Only older levels write a thread row.
     cluster.set_level(ONE, mail_model::Level::ACCOUNT_RULES);
     append(&cluster, &ann, 1, "red").await;
-    cluster.set_level(ONE, mail_model::Level::KNOWN);
+    cluster.set_level(ONE, mail_model::Level::MAX_SUPPORTED);
     append(&cluster, &ann, 2, "green").await;
     let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
     ann.expunge(inbox, &[uid(2)]).await.unwrap();
@@ -76,13 +75,13 @@ async fn with_everything() -> (Cluster, Account, Account) {
 
 fn erase_some(replica: &mut Replica, account: AccountId, rows: u32) -> bool {
     let is_done = replica.apply(EraseAccount { account, rows }, None).unwrap();
-    let report = replica.ask(CheckBodies {}).unwrap();
+    let report = replica.run_query(CheckBodies {}).unwrap();
     assert_eq!(report.findings, Vec::<String>::new());
     is_done
 }
 
 #[tokio::test]
-async fn an_erased_account_leaves_its_mark_and_nothing_else() {
+async fn erased_account_leaves_only_its_marker() {
     let (cluster, ann, bob) = with_everything().await;
     cluster.replica(ONE, |replica| {
         let rows = replica.rows().into_iter();
@@ -116,7 +115,7 @@ async fn an_erased_account_leaves_its_mark_and_nothing_else() {
 }
 
 #[tokio::test]
-async fn nothing_is_made_for_an_erased_account_and_others_get_their_mail() {
+async fn delivery_skips_an_erased_account_but_reaches_other_recipients() {
     let (cluster, ann, _) = with_everything().await;
     // At first only her account row is removed, and her delivery rows still exist.
     for rows in [1, 1_000] {
@@ -134,8 +133,8 @@ async fn nothing_is_made_for_an_erased_account_and_others_get_their_mail() {
             account: ANN,
             key: DeliveryKey([9; 16]),
             delivery: DeliveryId([9; 16]),
-            reach: Reach::Target,
-            heard_ms: 1,
+            scope: CloseScope::Target,
+            acknowledged_ms: 1,
         };
         let deliveries = vec![late];
         replica.apply(CloseDeliveries { deliveries }, None).unwrap();

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{FlagSet, Level, MailboxId, SystemFlags, Uid};
 use proptest::prelude::*;
-use replication::piece::{PiecePlace, encode};
+use replication::piece::{PiecePosition, encode};
 
 use crate::command::{
     AppendItem, AppendMessages, CopyMessages, Deliver, DeliverTo, EnsureAccount, EraseAccount, Expunge, GroupCommand,
@@ -159,7 +159,7 @@ impl Run {
         }
         let boxes = BOXES.iter().map(|text| {
             let mailbox = name(text).into();
-            let info = replica.ask(GetMailbox { account: ANN, mailbox }).unwrap().info;
+            let info = replica.run_query(GetMailbox { account: ANN, mailbox }).unwrap().info;
             Mailbox {
                 id: info.id,
                 next: 1,
@@ -180,7 +180,7 @@ impl Run {
     fn source(&mut self, len: usize) -> (BodySource, bytes::Bytes, IdSeed) {
         self.seed = self.seed.wrapping_add(1);
         let plain = vec![self.seed; len];
-        let record = encode(&plain, PiecePlace::Whole).unwrap().record;
+        let record = encode(&plain, PiecePosition::Whole).unwrap().record;
         let facts = BodyFacts {
             size: len as u64,
             pop3_size: len as u64,
@@ -216,7 +216,7 @@ impl Run {
                 let transaction = self.seed;
                 let delivered = self.apply(
                     Deliver {
-                        spanning: None,
+                        cross_group: None,
                         received_ms: 0,
                         seed,
                         source,
@@ -318,7 +318,7 @@ impl Run {
                 let mailbox = id(self, 0);
                 let inbox = self
                     .replica
-                    .ask(GetMailbox {
+                    .run_query(GetMailbox {
                         account: ANN,
                         mailbox: mailbox.into(),
                     })
@@ -351,7 +351,7 @@ impl Run {
         self.erasing = true;
         let (account, rows) = (BOB, rows.into());
         let is_done = self.apply(EraseAccount { account, rows }, None);
-        let report = self.replica.ask(CheckBodies {}).unwrap();
+        let report = self.replica.run_query(CheckBodies {}).unwrap();
         assert_eq!(report.findings, Vec::<String>::new());
         is_done
     }
@@ -396,7 +396,11 @@ impl Run {
             None,
         );
         let mailbox = name(&to).into();
-        let info = self.replica.ask(GetMailbox { account: ANN, mailbox }).unwrap().info;
+        let info = self
+            .replica
+            .run_query(GetMailbox { account: ANN, mailbox })
+            .unwrap()
+            .info;
         let mut renamed = Mailbox {
             id: info.id,
             next: 1,
@@ -412,14 +416,14 @@ impl Run {
     fn compare(&mut self) {
         for model in &self.boxes {
             let mailbox = model.id.into();
-            let selected = self.replica.ask(GetMailbox { account: ANN, mailbox }).unwrap();
+            let selected = self.replica.run_query(GetMailbox { account: ANN, mailbox }).unwrap();
             let query = GetHotPage {
                 account: ANN,
                 mailbox: model.id,
                 from: 0,
                 to: u32::MAX,
             };
-            let page = self.replica.ask(query).unwrap();
+            let page = self.replica.run_query(query).unwrap();
             let found: BTreeMap<_, _> = page
                 .messages()
                 .map(|message| {
@@ -451,7 +455,7 @@ impl Run {
 
 pub(super) fn run(steps: &[Step]) -> Replica {
     let mut run = Run::new();
-    run.replica.level = Level::KNOWN;
+    run.replica.level = Level::MAX_SUPPORTED;
     steps.iter().for_each(|step| run.step(step));
     run.replica
 }
@@ -460,11 +464,11 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
-    fn an_account_is_what_its_history_says(steps in steps(), raised_at in 0_usize..20) {
+    fn account_matches_the_model_after_a_random_history(steps in steps(), raised_at in 0_usize..20) {
         let mut run = Run::new();
         for (at, step) in steps.iter().enumerate() {
             if at == raised_at {
-                run.replica.level = Level::KNOWN;
+                run.replica.level = Level::MAX_SUPPORTED;
             }
             run.step(step);
         }

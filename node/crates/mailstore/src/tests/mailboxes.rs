@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use mail_model::{MailboxId, SeqNum, SpecialUse};
 
-use crate::command::GoOn;
+use crate::command::ResumeAfterRecovery;
 use crate::front::{Account, Expunges, Freshness, SelectMode, Sweeper, Update};
 use crate::key;
 use crate::limits::{NUMBERS_SKIPPED, SWEEP_ROWS};
@@ -32,7 +32,7 @@ async fn fill(cluster: &Cluster, mailbox: MailboxId, count: u32) {
         parser_version: 1,
         bytes: Vec::new(),
     };
-    let record = replication::piece::encode(b"hi", replication::piece::PiecePlace::Whole)
+    let record = replication::piece::encode(b"hi", replication::piece::PiecePosition::Whole)
         .unwrap()
         .record;
     cluster.replica(ONE, |replica| {
@@ -61,7 +61,7 @@ async fn fill(cluster: &Cluster, mailbox: MailboxId, count: u32) {
 }
 
 #[tokio::test]
-async fn a_new_account_has_inbox_and_the_mailboxes_of_special_use() {
+async fn new_account_has_inbox_and_special_use_mailboxes() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     assert_eq!(
         names(&ann).await,
@@ -73,19 +73,19 @@ async fn a_new_account_has_inbox_and_the_mailboxes_of_special_use() {
 }
 
 #[tokio::test]
-async fn a_group_that_lost_its_last_entries_gives_no_number_again_and_tells_what_is_gone() {
+async fn forced_recovery_reuses_no_numbers_and_reports_lost_messages() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let inbox = info(&ann, "INBOX").await;
     fill(&cluster, inbox.id, 3).await;
     let mut view = ann.select(name("INBOX"), SelectMode::ReadOnly).await.unwrap();
     let (before, skipped) = (info(&ann, "INBOX").await, u64::from(NUMBERS_SKIPPED));
-    cluster.replica(ONE, |replica| replica.apply(GoOn, None).unwrap());
+    cluster.replica(ONE, |replica| replica.apply(ResumeAfterRecovery, None).unwrap());
     let after = info(&ann, "INBOX").await;
     assert_eq!((after.uid_validity, after.messages), (before.uid_validity, 3));
     assert_eq!(after.uid_next, before.uid_next + skipped);
     assert!(after.highest_modseq.0 > before.highest_modseq.0 + skipped);
     assert_eq!(
-        view.sync(Freshness::Latest, Expunges::Tell)
+        view.sync(Freshness::Latest, Expunges::Report)
             .await
             .unwrap()
             .iter()
@@ -100,7 +100,7 @@ async fn a_group_that_lost_its_last_entries_gives_no_number_again_and_tells_what
 }
 
 #[tokio::test]
-async fn who_has_seen_a_message_that_is_lost_is_told_that_it_is_gone() {
+async fn session_that_saw_a_lost_message_gets_an_expunge() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let inbox = info(&ann, "INBOX").await.id;
     fill(&cluster, inbox, 2).await;
@@ -108,9 +108,9 @@ async fn who_has_seen_a_message_that_is_lost_is_told_that_it_is_gone() {
     cluster.replica(ONE, |replica| {
         // As if the entry that brought it had never come here: no row says that it was expunged.
         replica.damage(key::hot(ANN, inbox, uid(2)), None);
-        replica.apply(GoOn, None).unwrap();
+        replica.apply(ResumeAfterRecovery, None).unwrap();
     });
-    let updates = view.sync(Freshness::Latest, Expunges::Tell).await.unwrap();
+    let updates = view.sync(Freshness::Latest, Expunges::Report).await.unwrap();
     assert!(
         updates
             .iter()
@@ -121,7 +121,7 @@ async fn who_has_seen_a_message_that_is_lost_is_told_that_it_is_gone() {
 }
 
 #[tokio::test]
-async fn create_makes_what_is_missing_above() {
+async fn create_adds_missing_parents() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let id = ann.create(name("a/b/c")).await.unwrap();
     assert_eq!(info(&ann, "a/b/c").await.id, id);
@@ -156,7 +156,7 @@ async fn m05_delete_and_create_gives_a_new_uidvalidity_and_id() {
 }
 
 #[tokio::test]
-async fn delete_with_mailboxes_below_leaves_a_name_that_cannot_be_selected() {
+async fn delete_with_children_leaves_a_noselect_mailbox() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let child = ann.create(name("a/b")).await.unwrap();
     let before = info(&ann, "a").await;
@@ -183,7 +183,7 @@ async fn delete_with_mailboxes_below_leaves_a_name_that_cannot_be_selected() {
 }
 
 #[tokio::test]
-async fn a_name_that_only_holds_others_goes_with_the_last_of_them() {
+async fn noselect_mailbox_is_removed_with_its_last_child() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let before = names(&ann).await;
     for way in ["delete", "rename"] {
@@ -221,7 +221,7 @@ async fn a_large_mailbox_is_deleted_at_once_and_swept_in_steps() {
 }
 
 #[tokio::test]
-async fn m05_rename_keeps_ids_and_takes_the_tree_along() {
+async fn m05_rename_preserves_ids_and_moves_descendants() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     ann.create(name("a/b/c")).await.unwrap();
     let before = (info(&ann, "a/b").await, info(&ann, "a/b/c").await);
@@ -263,7 +263,7 @@ async fn m05_rename_of_inbox_moves_its_messages_and_inbox_stays() {
 }
 
 #[tokio::test]
-async fn m06_names_differ_by_case_except_inbox_and_subscriptions_survive_delete() {
+async fn m06_only_inbox_ignores_case_and_subscriptions_survive_delete() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let new = ann.list(Freshness::Latest).await.unwrap();
     assert_eq!(new.subscriptions.len(), new.mailboxes.len());

@@ -10,7 +10,7 @@ use crate::rejection::Rejection;
 use crate::testing::{ANN, BOB, Cluster, DATE, ONE, flags, message, name, uid};
 
 /// UIDVALIDITY of INBOX.
-async fn life(account: &Account) -> u32 {
+async fn inbox_uid_validity(account: &Account) -> u32 {
     let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
     inbox.uid_validity.get()
 }
@@ -40,17 +40,17 @@ async fn append(
 }
 
 #[tokio::test]
-async fn m09_one_session_has_the_maildrop_until_its_lease_runs_out() {
+async fn m09_maildrop_lock_is_exclusive_until_its_lease_expires() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let first = ann.open_maildrop().await.unwrap();
     let elsewhere = cluster.other_node().account(ANN, ONE);
     let refused = elsewhere.open_maildrop().await.err().unwrap();
     assert_eq!(refused.rejection(), Some(Rejection::MaildropInUse));
-    cluster.pass(ONE, Duration::from_secs(10));
+    cluster.advance_time(ONE, Duration::from_secs(10));
     first.renew().await.unwrap();
-    cluster.pass(ONE, Duration::from_secs(10));
+    cluster.advance_time(ONE, Duration::from_secs(10));
     assert!(elsewhere.open_maildrop().await.is_err(), "renewed");
-    cluster.pass(ONE, Duration::from_secs(6));
+    cluster.advance_time(ONE, Duration::from_secs(6));
     let second = elsewhere.open_maildrop().await.unwrap();
     assert_eq!(
         first.renew().await.unwrap_err().rejection(),
@@ -64,7 +64,7 @@ async fn m09_one_session_has_the_maildrop_until_its_lease_runs_out() {
 }
 
 #[tokio::test]
-async fn m09_quit_hits_the_messages_that_the_session_showed_whatever_came_since() {
+async fn m09_quit_deletes_the_listed_messages_despite_later_changes() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for number in 1..=3 {
         append(&cluster, &ann, number, None).await.unwrap();
@@ -72,7 +72,7 @@ async fn m09_quit_hits_the_messages_that_the_session_showed_whatever_came_since(
     let maildrop = ann.open_maildrop().await.unwrap();
     let marked = [maildrop.items()[0].uid, maildrop.items()[2].uid];
     append(&cluster, &ann, 4, None).await.unwrap();
-    cluster.pass(ONE, Duration::from_secs(60));
+    cluster.advance_time(ONE, Duration::from_secs(60));
     maildrop.quit(&marked).await.unwrap();
     let left: Vec<_> = ann
         .open_maildrop()
@@ -87,7 +87,7 @@ async fn m09_quit_hits_the_messages_that_the_session_showed_whatever_came_since(
 }
 
 #[tokio::test]
-async fn m09_uidl_is_made_of_what_never_changes() {
+async fn m09_uidl_derives_from_uidvalidity_and_uid() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for number in 1..=2 {
         append(&cluster, &ann, number, None).await.unwrap();
@@ -99,7 +99,7 @@ async fn m09_uidl_is_made_of_what_never_changes() {
             .map(|item| item.uidl.clone())
             .collect::<Vec<_>>()
     };
-    let life = life(&ann).await;
+    let life = inbox_uid_validity(&ann).await;
     let maildrop = ann.open_maildrop().await.unwrap();
     assert_eq!(
         listed(&maildrop),
@@ -115,16 +115,16 @@ async fn m09_uidl_is_made_of_what_never_changes() {
 
 /// Mail clients identify an account by its address and mailboxes by their names.
 #[tokio::test]
-async fn m05_the_next_account_of_an_address_has_numbers_of_its_own() {
+async fn m05_recreated_account_gets_a_new_uidvalidity() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
-    cluster.pass(ONE, Duration::from_secs(60));
+    cluster.advance_time(ONE, Duration::from_secs(60));
     let next = cluster.mailstore().account(BOB, ONE);
     next.ensure(None).await.unwrap();
-    assert!(life(&next).await > life(&ann).await);
+    assert!(inbox_uid_validity(&next).await > inbox_uid_validity(&ann).await);
 }
 
 #[tokio::test]
-async fn i01_unique_ids_survive_import_so_that_nobody_downloads_again() {
+async fn i01_import_preserves_uidls() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     append(&cluster, &ann, 1, None).await.unwrap();
     append(&cluster, &ann, 2, Some(("old-server-7", Some(2))))
@@ -133,7 +133,7 @@ async fn i01_unique_ids_survive_import_so_that_nobody_downloads_again() {
     append(&cluster, &ann, 3, Some(("old-server-3", Some(1))))
         .await
         .unwrap();
-    let life = life(&ann).await;
+    let life = inbox_uid_validity(&ann).await;
     let maildrop = ann.open_maildrop().await.unwrap();
     let listed: Vec<_> = maildrop.items().iter().map(|item| item.uidl.as_str()).collect();
     assert_eq!(listed, ["old-server-3", "old-server-7", &format!("{life:x}.00000001")]);

@@ -32,7 +32,7 @@ async fn modseq(account: &Account) -> ModSeq {
 }
 
 #[tokio::test]
-async fn m03_a_command_is_one_step_of_the_accounts_counter_and_nothing_is_none() {
+async fn m03_command_advances_modseq_once_and_a_no_op_does_not() {
     let (cluster, ann, inbox) = with_messages(3).await;
     let before = modseq(&ann).await;
     let seen = flags(SystemFlags::SEEN, &[]);
@@ -83,7 +83,7 @@ async fn m07_keywords_keep_their_first_spelling_and_compare_without_case() {
 }
 
 #[tokio::test]
-async fn m07_there_is_a_limit_of_keywords_for_a_message_and_for_a_mailbox() {
+async fn m07_keywords_are_limited_per_message_and_per_mailbox() {
     let (cluster, ann, inbox) = with_messages(1).await;
     let many = |from: usize, count: usize| {
         let mut set = flags(SystemFlags::NONE, &[]);
@@ -187,9 +187,9 @@ async fn a_moved_message_is_in_one_mailbox_at_every_instant() {
 }
 
 #[tokio::test]
-async fn m11_an_expunged_message_is_kept_for_those_who_still_show_it_and_then_freed() {
+async fn m11_expunged_message_stays_readable_until_its_retention_ends() {
     let (cluster, ann, inbox) = with_messages(2).await;
-    cluster.mailstore().keep_deleted(false);
+    cluster.mailstore().set_retain_deleted(false);
     ann.store_flags(inbox, &uids(&[1]), StoreMode::Add, &flags(SystemFlags::DELETED, &[]))
         .await
         .unwrap();
@@ -210,10 +210,10 @@ async fn m11_an_expunged_message_is_kept_for_those_who_still_show_it_and_then_fr
     cluster.check(ONE, &[ANN]);
 
     let sweeper = Sweeper::new(cluster.mailstore().clone());
-    cluster.pass(ONE, Duration::from_millis(KEPT_BODY_MS - 1));
+    cluster.advance_time(ONE, Duration::from_millis(KEPT_BODY_MS - 1));
     sweeper.sweep(ONE, cluster.now_ms(ONE)).await.unwrap();
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 2, "not yet");
-    cluster.pass(ONE, Duration::from_millis(1));
+    cluster.advance_time(ONE, Duration::from_millis(1));
     sweeper.sweep(ONE, cluster.now_ms(ONE)).await.unwrap();
     assert_eq!(cluster.replica(ONE, |replica| replica.live_blobs().len()), 1);
     let (gone, _) = ann.details(inbox, &uids(&[1]), false).await.unwrap();
@@ -224,9 +224,9 @@ async fn m11_an_expunged_message_is_kept_for_those_who_still_show_it_and_then_fr
 }
 
 #[tokio::test]
-async fn m03_a_tombstone_goes_at_its_time_and_the_mailbox_remembers_up_to_where() {
+async fn m03_expired_tombstone_raises_the_tombstone_floor() {
     let (cluster, ann, inbox) = with_messages(3).await;
-    cluster.mailstore().keep_deleted(false);
+    cluster.mailstore().set_retain_deleted(false);
     let mut view = ann.select(inbox, SelectMode::ReadWrite).await.unwrap();
     ann.store_flags(inbox, &uids(&[2]), StoreMode::Add, &flags(SystemFlags::DELETED, &[]))
         .await
@@ -235,7 +235,7 @@ async fn m03_a_tombstone_goes_at_its_time_and_the_mailbox_remembers_up_to_where(
     let expunged_at = modseq(&ann).await;
     let sweeper = Sweeper::new(cluster.mailstore().clone());
     for time in [KEPT_BODY_MS, TOMBSTONE_MS - KEPT_BODY_MS] {
-        cluster.pass(ONE, Duration::from_millis(time));
+        cluster.advance_time(ONE, Duration::from_millis(time));
         sweeper.sweep(ONE, cluster.now_ms(ONE)).await.unwrap();
     }
     assert_eq!(cluster.replica(ONE, |replica| replica.count_rows(0x08)), 0);
@@ -245,7 +245,7 @@ async fn m03_a_tombstone_goes_at_its_time_and_the_mailbox_remembers_up_to_where(
     );
     // A client that was idle that long is still notified.
     let updates = view
-        .sync(Freshness::Latest, crate::front::Expunges::Tell)
+        .sync(Freshness::Latest, crate::front::Expunges::Report)
         .await
         .unwrap();
     assert!(
@@ -258,7 +258,7 @@ async fn m03_a_tombstone_goes_at_its_time_and_the_mailbox_remembers_up_to_where(
 }
 
 #[tokio::test]
-async fn m02_apply_takes_structure_and_sizes_as_the_command_gives_them() {
+async fn m02_apply_trusts_the_structure_and_sizes_in_the_command() {
     let (cluster, ann, inbox) = with_messages(1).await;
     let (details, _) = ann.details(inbox, &uids(&[1]), true).await.unwrap();
     let stored = details[0].summary.structure.clone().unwrap();
@@ -273,12 +273,12 @@ async fn m02_apply_takes_structure_and_sizes_as_the_command_gives_them() {
         pop3_size: 4,
         root: *blake3::hash(b"hi").as_bytes(),
     };
-    let record = replication::piece::encode(b"hi", replication::piece::PiecePlace::Whole)
+    let record = replication::piece::encode(b"hi", replication::piece::PiecePosition::Whole)
         .unwrap()
         .record;
     cluster.replica(ONE, |replica| {
         let command = crate::command::Deliver {
-            spanning: None,
+            cross_group: None,
             received_ms: 0,
             seed: crate::IdSeed::random(),
             source: crate::BodySource::Inline {
@@ -304,7 +304,7 @@ async fn m02_apply_takes_structure_and_sizes_as_the_command_gives_them() {
 }
 
 #[tokio::test]
-async fn a_summary_needs_none_of_the_rows_that_lead_to_octets() {
+async fn summary_reads_no_cold_or_body_rows() {
     let (cluster, ann, inbox) = with_messages(1).await;
     let (details, _) = ann.details(inbox, &uids(&[1]), true).await.unwrap();
     let summary = details.into_iter().next().unwrap().summary;
@@ -349,11 +349,11 @@ async fn m04_ids_do_not_depend_on_group_or_log_position() {
             parser_version: 1,
             bytes: Vec::new(),
         };
-        let record = replication::piece::encode(b"hi", replication::piece::PiecePlace::Whole)
+        let record = replication::piece::encode(b"hi", replication::piece::PiecePosition::Whole)
             .unwrap()
             .record;
         let command = crate::command::Deliver {
-            spanning: None,
+            cross_group: None,
             received_ms: 0,
             seed: crate::IdSeed([7; 16]),
             source: crate::BodySource::Inline { facts, structure },
@@ -370,7 +370,7 @@ async fn m04_ids_do_not_depend_on_group_or_log_position() {
         };
         let outcomes = replica.apply(command, Some(record)).unwrap().outcomes;
         let listed = replica
-            .ask(crate::query::GetMaildrop { account: ANN, from: 0 })
+            .run_query(crate::query::GetMaildrop { account: ANN, from: 0 })
             .unwrap();
         seen.push((outcomes, listed));
         replica.check(&[ANN]);

@@ -21,7 +21,7 @@ async fn set(account: &Account, mailbox: &str, count: usize) -> Result<(), Store
 }
 
 #[tokio::test]
-async fn an_account_with_all_its_entries_replaces_them_and_gets_room_by_a_delete() {
+async fn at_the_entry_limit_replace_succeeds_and_delete_frees_capacity() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for number in 0..ENTRIES_PER_ACCOUNT / ENTRIES_PER_MAILBOX {
         ann.create(name(&number.to_string())).await.unwrap();
@@ -36,7 +36,7 @@ async fn an_account_with_all_its_entries_replaces_them_and_gets_room_by_a_delete
 }
 
 #[tokio::test]
-async fn an_inbox_that_is_renamed_in_steps_gives_copies_too() {
+async fn stepwise_inbox_rename_copies_metadata() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for _ in 0..=MESSAGES_PER_COPY / MESSAGES_PER_APPEND {
         cluster.fill(&ann, INBOX, MESSAGES_PER_APPEND, 1);

@@ -2,20 +2,20 @@
 
 mod appends;
 mod bodies;
+mod deletion_limits;
 mod deliveries;
 mod determinism;
 mod erasing;
+mod full_accounts;
 mod golden;
 mod histories;
-mod kept_views;
+mod list_cache;
 mod mailboxes;
 mod maildrops;
 mod messages;
 mod metadata;
 mod outbound;
-mod remains;
 mod restore;
-mod room;
 mod shared_lists;
 mod special_uses;
 mod steps;

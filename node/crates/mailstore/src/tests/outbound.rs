@@ -9,12 +9,12 @@ use crate::command::{ClaimOutbound, Enqueued, OutboundChange, RecipientResult, S
 use crate::front::{DeliveryCloser, OutboundQueue, Sweeper};
 use crate::limits::{CLAIM_MS, DELAY_TOLD_AFTER_MS, HELD_ALLOWANCES_MAX, QUEUED_MS};
 use crate::query::OutboundEntry;
-use crate::record::{Hold, Lane, LocalCopy, OutboundSummary, Progress, Purpose, RemoteOutcome};
+use crate::record::{ClaimPurpose, Hold, LocalCopy, OutboundSummary, Progress, RemoteOutcome, SubQueue};
 use crate::testing::{ANN, BOB, Cluster, Fault, N1, N2, ONE, TWO, message, noise, outgoing};
 use crate::{Allowance, Rejection};
 
 const SENT: Verdict = Verdict::Sent {
-    far_side_notifies: false,
+    remote_sends_dsn: false,
 };
 
 struct Site {
@@ -35,15 +35,15 @@ impl Site {
         site
     }
 
-    fn pass(&self, ms: u64) {
-        self.cluster.pass(ONE, Duration::from_millis(ms));
+    fn advance_time(&self, ms: u64) {
+        self.cluster.advance_time(ONE, Duration::from_millis(ms));
     }
 
-    async fn claim_up_to(&self, node: NodeId, lane: Lane, recipients_max: u32) -> Vec<OutboundEntry> {
+    async fn claim_up_to(&self, node: NodeId, lane: SubQueue, recipients_max: u32) -> Vec<OutboundEntry> {
         let claim = ClaimOutbound {
             node,
-            lane,
-            stands_in: false,
+            sub_queue: lane,
+            is_failover: false,
             recipients_max,
         };
         let mut feed = self.queue.follow().await.unwrap();
@@ -52,12 +52,12 @@ impl Site {
         entries
     }
 
-    async fn claim(&self, node: NodeId, lane: Lane) -> Vec<OutboundEntry> {
+    async fn claim(&self, node: NodeId, lane: SubQueue) -> Vec<OutboundEntry> {
         self.claim_up_to(node, lane, 500).await
     }
 
     async fn claim_one(&self) -> OutboundEntry {
-        let [entry] = self.claim(N1, Lane::For(N1)).await.try_into().unwrap();
+        let [entry] = self.claim(N1, SubQueue::For(N1)).await.try_into().unwrap();
         entry
     }
 
@@ -67,7 +67,7 @@ impl Site {
         let result = |((recipient, _), verdict): ((u16, _), &Verdict)| RecipientResult {
             recipient,
             verdict: *verdict,
-            words: RemoteOutcome {
+            outcome: RemoteOutcome {
                 status: StatusCode(4, 0, 0),
                 text: format!("{verdict:?}"),
                 is_reply: true,
@@ -78,9 +78,9 @@ impl Site {
             name: entry.name,
             claim: claim.entry,
             node: Some(claim.node),
-            told: entry.row.recipients.iter().filter_map(|to| to.owed).collect(),
+            completed_dsns: entry.row.recipients.iter().filter_map(|to| to.pending_dsn).collect(),
             results: entry.row.waiting().zip(verdicts).map(result).collect(),
-            pause_ms: 0,
+            retry_delay_ms: 0,
         };
         self.queue.settle(vec![settlement]).await.unwrap();
         self.cluster.check(ONE, &[]);
@@ -111,7 +111,7 @@ impl Site {
     /// Each recipient's progress, and whether a DSN is owed for it.
     async fn states(&self) -> Vec<(Progress, bool)> {
         let recipients = self.all().await.into_iter().flat_map(|entry| entry.row.recipients);
-        recipients.map(|to| (to.progress, to.owed.is_some())).collect()
+        recipients.map(|to| (to.progress, to.pending_dsn.is_some())).collect()
     }
 
     async fn summary(&self) -> OutboundSummary {
@@ -120,7 +120,7 @@ impl Site {
 
     /// After some days not a row and not a blob is left.
     async fn assert_nothing_stays(&self) {
-        self.pass(2 * QUEUED_MS);
+        self.advance_time(2 * QUEUED_MS);
         let sweeper = Sweeper::new(self.cluster.mailstore().clone());
         sweeper.sweep(ONE, self.cluster.now_ms(ONE)).await.unwrap();
         self.cluster.assert_erased(ONE, &[]);
@@ -128,15 +128,15 @@ impl Site {
 }
 
 #[tokio::test]
-async fn a_message_is_one_entry_with_a_row_for_each_host_and_goes_with_the_last() {
+async fn message_has_a_row_per_host_and_is_removed_with_the_last_row() {
     let many: Vec<_> = (0..101).map(|number| format!("{number}@c.org")).collect();
     let mut recipients = vec!["x@a.org", "y@b.org", "z@A.org.", "x@a.org"];
     recipients.extend(many.iter().map(String::as_str));
     let site = Site::with(&recipients).await;
     assert_eq!(site.cluster.groups.total().applied, 1);
     let sizes = |entries: &[OutboundEntry]| Vec::from_iter(entries.iter().map(|entry| entry.row.recipients.len()));
-    let first = site.claim_up_to(N1, Lane::For(N1), 102).await;
-    let rest = site.claim(N1, Lane::For(N1)).await;
+    let first = site.claim_up_to(N1, SubQueue::For(N1), 102).await;
+    let rest = site.claim(N1, SubQueue::For(N1)).await;
     assert_eq!((sizes(&first), sizes(&rest)), (vec![2, 1], vec![100, 1]));
     for entry in first.iter().chain(&rest) {
         assert_eq!(site.cluster.live_blobs(ONE), 1);
@@ -146,53 +146,60 @@ async fn a_message_is_one_entry_with_a_row_for_each_host_and_goes_with_the_last(
 }
 
 #[tokio::test]
-async fn after_a_restore_no_message_and_no_notice_leaves_until_it_is_released() {
+async fn restore_holds_messages_and_dsns_until_released() {
     let site = Site::with(&["x@a.org", "x@b.org", "x@c.org"]).await;
-    let [failed, _, spam] = site.claim(N1, Lane::For(N1)).await.try_into().unwrap();
+    let [failed, _, spam] = site.claim(N1, SubQueue::For(N1)).await.try_into().unwrap();
     site.settle(&failed, &[Verdict::Failed]).await;
     site.queue.change(OutboundChange::Hold, &[spam.name]).await.unwrap();
     let (skipped, accounts) = (1, Vec::new());
     let reopen = crate::command::Reopen { skipped, accounts }.into_payload();
     site.cluster.replica(ONE, |replica| replica.apply_payload(reopen, None));
 
-    site.pass(2 * QUEUED_MS);
+    site.advance_time(2 * QUEUED_MS);
     let all = site.all().await;
     let holds = all.iter().map(|entry| (entry.row.hold, entry.row.listed().count()));
     let held = [Hold::Restored, Hold::Restored, Hold::Administrator];
     assert_eq!(Vec::from_iter(holds), held.map(|hold| (Some(hold), 1)));
-    assert_eq!(site.summary().await.lanes, []);
+    assert_eq!(site.summary().await.sub_queues, []);
     let names = [all[0].name, all[1].name];
     site.queue.change(OutboundChange::Release, &names).await.unwrap();
-    let claimed = site.claim(N2, Lane::AnySender).await;
+    let claimed = site.claim(N2, SubQueue::AnySender).await;
     let purposes = claimed.iter().map(|entry| entry.row.claim.unwrap().purpose);
-    assert_eq!(Vec::from_iter(purposes), [Purpose::Notices, Purpose::Attempt]);
+    assert_eq!(
+        Vec::from_iter(purposes),
+        [ClaimPurpose::DsnsOnly, ClaimPurpose::Attempt]
+    );
 }
 
 #[tokio::test]
-async fn a_row_has_one_claim_until_that_ends() {
+async fn claim_is_exclusive_until_it_ends() {
     let site = Site::with(&["x@a.org"]).await;
     let first = site.claim_one().await;
-    site.pass(CLAIM_MS - 1);
+    site.advance_time(CLAIM_MS - 1);
     assert!(site.renew(&first).await);
-    site.pass(CLAIM_MS - 1);
-    for lane in [Lane::For(N1), Lane::ClaimedBy(N1), Lane::AnySender] {
+    site.advance_time(CLAIM_MS - 1);
+    for lane in [SubQueue::For(N1), SubQueue::ClaimedBy(N1), SubQueue::AnySender] {
         assert_eq!(site.claim(N2, lane).await, []);
     }
-    site.pass(1);
-    assert_eq!(site.claim(N2, Lane::ClaimedBy(N1)).await.len(), 1);
+    site.advance_time(1);
+    assert_eq!(site.claim(N2, SubQueue::ClaimedBy(N1)).await.len(), 1);
     assert!(!site.renew(&first).await);
     site.queue.release_claims(N1).await.unwrap();
-    assert_eq!(site.claim(N1, Lane::For(N1)).await, [], "it gives back only its own");
+    assert_eq!(
+        site.claim(N1, SubQueue::For(N1)).await,
+        [],
+        "it gives back only its own"
+    );
     site.queue.release_claims(N2).await.unwrap();
     site.claim_one().await;
 }
 
 #[tokio::test]
-async fn of_a_lost_claim_only_sent_counts() {
+async fn lost_claim_records_only_sent_results() {
     let site = Site::with(&["x@a.org", "y@a.org", "z@a.org"]).await;
     let lost = site.claim_one().await;
-    site.pass(CLAIM_MS);
-    let [new] = site.claim(N1, Lane::ClaimedBy(N1)).await.try_into().unwrap();
+    site.advance_time(CLAIM_MS);
+    let [new] = site.claim(N1, SubQueue::ClaimedBy(N1)).await.try_into().unwrap();
     site.settle(&lost, &[SENT, Verdict::Deferred, Verdict::Failed]).await;
     let waits = (Progress::Waiting, false);
     assert_eq!(site.states().await, [(Progress::Sent, false), waits, waits]);
@@ -202,16 +209,16 @@ async fn of_a_lost_claim_only_sent_counts() {
 }
 
 #[tokio::test]
-async fn retries_back_off_and_the_sender_hears_once_of_the_delay_and_once_of_the_end() {
+async fn retries_back_off_with_one_delay_dsn_and_one_failure_dsn() {
     let site = Site::with(&["x@a.org"]).await;
     let began_ms = site.cluster.now_ms(ONE);
     let (mut attempts, mut notices) = (Vec::new(), Vec::new());
-    while let Some(lane) = site.summary().await.lanes.first() {
-        site.pass(lane.first_ms - site.cluster.now_ms(ONE));
+    while let Some(lane) = site.summary().await.sub_queues.first() {
+        site.advance_time(lane.first_ms - site.cluster.now_ms(ONE));
         let (entry, minute) = (site.claim_one().await, (lane.first_ms - began_ms) / 60_000);
         let recipient = &entry.row.recipients[0];
-        notices.extend(recipient.owed.map(|number| (number, recipient.progress, minute)));
-        let is_for_attempt = entry.row.claim.unwrap().purpose != Purpose::Notices;
+        notices.extend(recipient.pending_dsn.map(|number| (number, recipient.progress, minute)));
+        let is_for_attempt = entry.row.claim.unwrap().purpose != ClaimPurpose::DsnsOnly;
         attempts.extend(is_for_attempt.then_some(minute));
         site.settle(&entry, &[Verdict::Deferred][..is_for_attempt.into()]).await;
     }
@@ -221,15 +228,15 @@ async fn retries_back_off_and_the_sender_hears_once_of_the_delay_and_once_of_the
 }
 
 #[tokio::test]
-async fn one_attempt_after_our_own_outage_gives_nothing_up() {
+async fn single_attempt_after_a_local_outage_expires_no_recipient() {
     let site = Site::with(&["x@a.org"]).await;
-    site.pass(2 * QUEUED_MS);
+    site.advance_time(2 * QUEUED_MS);
     site.settle(&site.claim_one().await, &[Verdict::Deferred]).await;
     assert_eq!(site.states().await, [(Progress::Delayed, true)]);
 }
 
 #[tokio::test]
-async fn a_row_stays_until_the_notices_that_were_asked_for_are_placed() {
+async fn row_remains_until_the_requested_dsns_are_sent() {
     let (site, mut mail) = (
         Site::new(),
         outgoing(&["a@a.org", "b@a.org", "c@a.org", "d@a.org", "e@a.org"]),
@@ -240,23 +247,21 @@ async fn a_row_stays_until_the_notices_that_were_asked_for_are_placed() {
         to.dsn.notify = Some(notify);
     }
     site.cluster.send_out(&message(0), mail).await;
-    let passed_on = Verdict::Sent {
-        far_side_notifies: true,
-    };
+    let passed_on = Verdict::Sent { remote_sends_dsn: true };
     let verdicts = [SENT, passed_on, Verdict::Failed, Verdict::Failed, SENT];
     site.settle(&site.claim_one().await, &verdicts).await;
     let owed = Vec::from_iter(site.states().await.into_iter().map(|(_, is_owed)| is_owed));
     assert_eq!(owed, [true, false, false, true, false]);
     let entry = site.claim_one().await;
-    assert_eq!(entry.row.claim.unwrap().purpose, Purpose::Notices);
+    assert_eq!(entry.row.claim.unwrap().purpose, ClaimPurpose::DsnsOnly);
     site.settle(&entry, &[]).await;
     site.assert_nothing_stays().await;
 }
 
 #[tokio::test]
-async fn a_notice_that_arises_while_another_is_placed_is_still_owed() {
+async fn dsn_triggered_while_another_is_sent_stays_pending() {
     let site = Site::with(&["x@a.org"]).await;
-    site.pass(DELAY_TOLD_AFTER_MS);
+    site.advance_time(DELAY_TOLD_AFTER_MS);
     site.settle(&site.claim_one().await, &[Verdict::Deferred]).await;
     let telling = site.claim_one().await;
     site.change(OutboundChange::Bounce).await;
@@ -271,10 +276,10 @@ async fn an_administrator_holds_releases_retries_and_removes() {
     assert_eq!(site.change(OutboundChange::Hold).await, [true]);
     assert!(!site.renew(&under_way).await, "the holder has to stop");
     site.settle(&under_way, &[Verdict::Deferred]).await;
-    site.pass(2 * QUEUED_MS);
+    site.advance_time(2 * QUEUED_MS);
     assert_eq!(site.change(OutboundChange::Retry).await, [false]);
     let summary = site.summary().await;
-    assert_eq!((summary.rows, summary.held, summary.lanes.len()), (1, 1, 0));
+    assert_eq!((summary.rows, summary.held, summary.sub_queues.len()), (1, 1, 0));
     site.change(OutboundChange::Release).await;
     site.settle(&site.claim_one().await, &[Verdict::Deferred]).await;
     assert_eq!(
@@ -282,7 +287,7 @@ async fn an_administrator_holds_releases_retries_and_removes() {
         [(Progress::Waiting, false)],
         "its time begins anew"
     );
-    assert_eq!(site.claim(N1, Lane::For(N1)).await, []);
+    assert_eq!(site.claim(N1, SubQueue::For(N1)).await, []);
     site.change(OutboundChange::Retry).await;
     let under_way = site.claim_one().await;
     site.change(OutboundChange::Remove).await;
@@ -291,7 +296,7 @@ async fn an_administrator_holds_releases_retries_and_removes() {
 }
 
 #[tokio::test]
-async fn what_exceeds_an_allowance_is_held() {
+async fn mail_over_the_rate_limit_is_held() {
     let site = Site::new();
     let mail = |cost| {
         let mut mail = outgoing(&["x@a.org"]);
@@ -304,17 +309,17 @@ async fn what_exceeds_an_allowance_is_held() {
         mail
     };
     let send = async |cost| site.cluster.send_out(&message(0), mail(cost)).await;
-    assert_eq!(send(2).await, Enqueued::Leaves);
+    assert_eq!(send(2).await, Enqueued::Queued);
     assert_eq!(send(2).await, Enqueued::Held(Hold::HourlyAllowance));
-    assert_eq!(send(1).await, Enqueued::Leaves);
+    assert_eq!(send(1).await, Enqueued::Queued);
     assert_eq!(send(1).await, Enqueued::Held(Hold::HourlyAllowance));
-    site.pass(3_600_000);
-    assert_eq!(send(2).await, Enqueued::Leaves);
+    site.advance_time(3_600_000);
+    assert_eq!(send(2).await, Enqueued::Queued);
     assert_eq!(
         send(5 * HELD_ALLOWANCES_MAX).await,
         Enqueued::Held(Hold::DailyAllowance)
     );
-    assert_eq!(site.claim(N1, Lane::For(N1)).await.len(), 3);
+    assert_eq!(site.claim(N1, SubQueue::For(N1)).await.len(), 3);
 
     let body = site.cluster.body(&[ONE], &message(1)).await;
     let store = site.cluster.mailstore();
@@ -325,17 +330,17 @@ async fn what_exceeds_an_allowance_is_held() {
     );
 
     site.change(OutboundChange::Release).await;
-    assert_eq!(send(3).await, Enqueued::Leaves);
+    assert_eq!(send(3).await, Enqueued::Queued);
     site.change(OutboundChange::Remove).await;
     site.assert_nothing_stays().await;
 }
 
 #[tokio::test]
-async fn m14_a_message_that_is_sent_again_leaves_once_for_each_recipient() {
+async fn m14_resubmitted_message_is_queued_once_per_recipient() {
     let (site, large) = (Site::new(), noise(600_000));
     let store = site.cluster.mailstore();
     let send = async |recipients: &[&str]| {
-        site.pass(1);
+        site.advance_time(1);
         let (body, delivery) = (
             site.cluster.body(&[ONE], &large).await,
             site.cluster.submission(outgoing(recipients)),
@@ -344,18 +349,18 @@ async fn m14_a_message_that_is_sent_again_leaves_once_for_each_recipient() {
     };
     let (_, first) = send(&["x@a.org"]).await;
     let (again, _) = send(&["x@a.org"]).await;
-    assert_eq!(again.outgoing.unwrap().unwrap(), Enqueued::Repeated(first));
+    assert_eq!(again.outgoing.unwrap().unwrap(), Enqueued::Duplicate(first));
     assert_eq!(site.cluster.live_blobs(ONE), 3, "the second upload is given up");
     let (heard, _) = send(&["x@a.org", "y@b.org"]).await;
     assert_eq!(site.states().await.len(), 2);
     heard.open.close();
-    DeliveryCloser::new(store.clone()).turn().await;
+    DeliveryCloser::new(store.clone()).run_once().await;
     let _ = send(&["x@a.org"]).await;
     assert_eq!(site.states().await.len(), 3, "sent on purpose");
 }
 
 #[tokio::test]
-async fn mail_leaves_only_once_everybody_here_has_it_and_shares_their_body() {
+async fn remote_mail_is_queued_after_local_delivery_and_shares_its_body() {
     let (site, large) = (Site::new(), noise(600_000));
     let store = site.cluster.mailstore();
     store.account(ANN, ONE).ensure(None).await.unwrap();
@@ -383,16 +388,16 @@ async fn mail_leaves_only_once_everybody_here_has_it_and_shares_their_body() {
         .unwrap()
         .unwrap();
     assert_eq!(site.cluster.live_blobs(ONE), 3 + 3 + 2);
-    while !store.erase_some(ANN, ONE).await.unwrap() {}
+    while !store.erase_batch(ANN, ONE).await.unwrap() {}
     assert_eq!(
-        site.claim(N1, Lane::For(N1)).await.len(),
+        site.claim(N1, SubQueue::For(N1)).await.len(),
         2,
         "what was accepted leaves, also after an erasure"
     );
 }
 
 #[tokio::test]
-async fn another_group_queues_for_one_that_is_out_of_reach() {
+async fn enqueue_fails_over_when_the_group_is_unreachable() {
     let site = Site::new();
     site.cluster.groups.set(ONE, Fault::NoLeader);
     site.cluster.send_out(&message(0), outgoing(&["x@a.org"])).await;
@@ -401,13 +406,13 @@ async fn another_group_queues_for_one_that_is_out_of_reach() {
 }
 
 #[tokio::test]
-async fn the_feed_has_depth_and_age_and_pages_go_by_age() {
+async fn feed_reports_depth_and_age_and_pages_are_oldest_first() {
     let site = Site::new();
     let (mut feed, began_ms) = (site.queue.follow().await.unwrap(), site.cluster.now_ms(ONE));
     for number in 0..300 {
         site.cluster.send_out(&message(number), outgoing(&["x@a.org"])).await;
         assert!(feed.changed().await);
-        site.pass(1);
+        site.advance_time(1);
     }
     assert!(
         site.all()
@@ -416,18 +421,21 @@ async fn the_feed_has_depth_and_age_and_pages_go_by_age() {
             .map(|entry| entry.name.queued_ms)
             .eq(began_ms..began_ms + 300)
     );
-    let claimed = site.claim_up_to(N1, Lane::For(N1), 3).await;
+    let claimed = site.claim_up_to(N1, SubQueue::For(N1), 3).await;
     for (sent, oldest) in [(1, 0), (0, 2)] {
         site.settle(&claimed[sent], &[SENT]).await;
         assert!(feed.changed().await);
         assert_eq!(feed.summary().oldest_ms, Some(began_ms + oldest));
     }
     assert_eq!(feed.summary().rows, 298);
-    assert_eq!(feed.summary().lane(Lane::For(N1)).unwrap().first_ms, began_ms + 3);
+    assert_eq!(
+        feed.summary().sub_queue(SubQueue::For(N1)).unwrap().first_ms,
+        began_ms + 3
+    );
 }
 
 #[tokio::test]
-async fn a_copy_that_is_only_queued_for_a_mailbox_counts_as_none() {
+async fn queued_local_delivery_does_not_count_as_a_local_copy() {
     for (is_away, expected) in [(false, LocalCopy::InMailbox), (true, LocalCopy::Missing)] {
         let (site, mut mail) = (Site::new(), crate::testing::forwarded(&["x@a.org"]));
         let store = site.cluster.mailstore();
@@ -453,14 +461,14 @@ async fn with_undeliverable() -> Site {
     site.settle(&site.claim_one().await, &[Verdict::Failed; 2]).await;
     let owing = site.claim_one().await;
     let (name, places) = (owing.name, vec![0, 1]);
-    let failed = crate::command::SomeRecipients { name, places };
-    assert!(site.queue.keep_undeliverable(failed).await.unwrap());
+    let failed = crate::command::RecipientSelection { name, indexes: places };
+    assert!(site.queue.retain_undeliverable(failed).await.unwrap());
     site.settle(&owing, &[]).await;
     site
 }
 
 #[tokio::test]
-async fn undeliverable_mail_stays_through_a_restore_and_goes_with_the_accounts_that_forwarded_it() {
+async fn undeliverable_mail_survives_restore_and_is_erased_with_its_account() {
     let site = with_undeliverable().await;
     let (skipped, accounts) = (1, Vec::new());
     let reopen = crate::command::Reopen { skipped, accounts }.into_payload();
@@ -486,7 +494,7 @@ async fn a_stored_sender_is_found_in_any_group_until_it_expires() {
     let store = site.cluster.mailstore();
     site.cluster.groups.set(TWO, Fault::NoLeader);
     assert_eq!(store.stored_sender(token).await.unwrap(), Some(stored.sender));
-    site.pass(crate::limits::STORED_SENDER_MS);
+    site.advance_time(crate::limits::STORED_SENDER_MS);
     site.assert_nothing_stays().await;
     assert!(store.stored_sender(token).await.is_err(), "the other group may have it");
     site.cluster.groups.heal();

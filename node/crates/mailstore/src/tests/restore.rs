@@ -1,13 +1,12 @@
 //! Restores from a past state (DESIGN D31): mail returns intact, into the right folder, and once. Restored folders expire.
 
-use crate::tables::AccountTable;
 use std::time::Duration;
 
 use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
 use mail_model::{EntryName, GroupId, MailboxId, SystemFlags};
 use replication::PIECE_BYTES;
 
-use super::room::expunge;
+use super::full_accounts::expunge;
 use crate::front::{
     Account, DeletedFilter, Freshness, NewMessage, RestoreError, RestoreFilter, RestoreMode, RestoreSelection,
     RestoreSpace, StoreError,
@@ -16,6 +15,7 @@ use crate::limits::{MAILBOXES_MAX, METADATA_BYTES_MAX, PAGE_ROWS, RESTORED_ROW_B
 use crate::record::EntryValue;
 use crate::rejection::Rejection;
 use crate::state::INBOX;
+use crate::tables::AccountTable;
 use crate::testing::Fault::LostAnswer;
 use crate::testing::{ANN, ARCHIVE, Cluster, DATE, ONE, TRASH, flags, message, name, noise, span, uid};
 
@@ -23,9 +23,9 @@ const DAY: Duration = Duration::from_hours(24);
 const IN_PLACE: RestoreMode = RestoreMode::InPlace { with_copies: false };
 
 /// Shelves with this many free bytes.
-struct Room(u64);
+struct FreeSpace(u64);
 
-impl RestoreSpace for Room {
+impl RestoreSpace for FreeSpace {
     async fn reserve(&mut self, _: GroupId, bytes: u64) -> Result<(), String> {
         self.0 = self.0.checked_sub(bytes).ok_or("no room")?;
         Ok(())
@@ -33,14 +33,14 @@ impl RestoreSpace for Room {
 }
 
 /// Ann's live account and its state in the backup.
-struct Scene {
+struct Fixture {
     cluster: Cluster,
     ann: Account,
     past: Account,
     work: MailboxId,
 }
 
-impl Scene {
+impl Fixture {
     /// Then and now, Work has three messages of which the last is large, and Work/Old is empty.
     async fn new() -> Self {
         let (cluster, ann) = Cluster::with_account(ANN).await;
@@ -66,7 +66,7 @@ impl Scene {
     }
 
     async fn lose_work(&self) {
-        self.cluster.mailstore().keep_deleted(false);
+        self.cluster.mailstore().set_retain_deleted(false);
         self.ann.delete(name("Work/Old")).await.unwrap();
         self.ann.delete(name("Work")).await.unwrap();
         assert_eq!(self.cluster.live_blobs(ONE), 0);
@@ -79,7 +79,7 @@ impl Scene {
     /// Restores Work, and returns how many messages came back.
     async fn restore(&self, mode: &RestoreMode) -> u64 {
         let (selection, mut messages) = (self.select(&of("Work"), mode).await, 0);
-        let mut room = Room(u64::MAX);
+        let mut room = FreeSpace(u64::MAX);
         let restore = self
             .ann
             .restore(&self.past, &selection, &mut room, |step| messages += step.done.messages);
@@ -90,11 +90,11 @@ impl Scene {
 
     /// Restores mail and metadata. Returns how many entries were announced, came back, and were left out.
     async fn restore_entries(&self, filter: &RestoreFilter, mode: &RestoreMode) -> [u64; 3] {
-        let (selection, mut room) = (self.select(filter, mode).await, Room(u64::MAX));
+        let (selection, mut room) = (self.select(filter, mode).await, FreeSpace(u64::MAX));
         self.ann.restore(&self.past, &selection, &mut room, drop).await.unwrap();
         let entries = self.ann.restore_metadata(&self.past, &selection).await.unwrap();
         self.cluster.check(ONE, &[ANN]);
-        [selection.entries, entries.done, entries.left_out]
+        [selection.entries, entries.done, entries.skipped]
     }
 
     /// Sets or removes an entry of a folder, or of the server.
@@ -134,8 +134,8 @@ fn entry(key: &str) -> EntryName {
 fn beside(top: &str) -> RestoreMode {
     RestoreMode::Beside {
         top: top.to_owned(),
-        kept_ms: 86_400_000,
-        is_shown: false,
+        lifetime_ms: 86_400_000,
+        is_visible: false,
     }
 }
 
@@ -149,15 +149,15 @@ async fn seen(account: &Account, folder: &str) -> Vec<(String, Vec<u8>)> {
         let facts = format!("{facts:?} {:?} {:?}", selected.keywords, one.summary.structure);
         all.push((
             facts,
-            account.read(&one, 0..u64::MAX).beginning(usize::MAX).await.unwrap(),
+            account.read(&one, 0..u64::MAX).read_head(usize::MAX).await.unwrap(),
         ));
     }
     all
 }
 
 #[tokio::test]
-async fn a_lost_folder_comes_back_as_it_was_and_once_in_both_modes() {
-    let scene = Scene::new().await;
+async fn lost_folder_is_restored_intact_and_once_in_both_modes() {
+    let scene = Fixture::new().await;
     scene.lose_work().await;
     assert_eq!(
         [scene.restore(&beside("R")).await, scene.restore(&beside("S")).await],
@@ -178,7 +178,7 @@ async fn a_lost_folder_comes_back_as_it_was_and_once_in_both_modes() {
 
 #[tokio::test]
 async fn in_place_follows_a_renamed_folder_and_leaves_moved_mail_where_it_is() {
-    let scene = Scene::new().await;
+    let scene = Fixture::new().await;
     scene.ann.move_messages(scene.work, &[uid(1)], TRASH).await.unwrap();
     expunge(&scene.ann, scene.work, &[uid(2)]).await;
     scene.ann.delete(name("Work/Old")).await.unwrap();
@@ -195,8 +195,8 @@ async fn in_place_follows_a_renamed_folder_and_leaves_moved_mail_where_it_is() {
 }
 
 #[tokio::test]
-async fn a_filter_selects_single_messages_and_names_only_folders_of_the_past() {
-    let scene = Scene::new().await;
+async fn filter_selects_single_messages_and_rejects_unknown_folders() {
+    let scene = Fixture::new().await;
     let second = RestoreFilter {
         subject: Some("NUMBER 2".to_owned()),
         ..RestoreFilter::default()
@@ -212,8 +212,8 @@ async fn a_filter_selects_single_messages_and_names_only_folders_of_the_past() {
 }
 
 #[tokio::test]
-async fn restored_folders_leave_room_for_those_of_the_account() {
-    let mut scene = Scene::new().await;
+async fn restore_leaves_capacity_for_ordinary_folders() {
+    let mut scene = Fixture::new().await;
     for number in 0..MAILBOXES_MAX / 2 / 25 {
         let deep = format!("{number}{}", "/a".repeat(24));
         scene.ann.create(name(&deep)).await.unwrap();
@@ -221,13 +221,13 @@ async fn restored_folders_leave_room_for_those_of_the_account() {
     scene.past = scene.cluster.fork(ONE).mailstore().account(ANN, ONE);
     let (all, mode) = (RestoreFilter::default(), beside("R"));
     let refused = scene.ann.select_to_restore(&scene.past, &all, &mode).await;
-    assert!(matches!(refused, Err(RestoreError::Crowded("folders"))));
+    assert!(matches!(refused, Err(RestoreError::NearLimit("folders"))));
     assert_eq!(scene.restore(&mode).await, 3);
 }
 
 #[tokio::test]
-async fn in_place_no_message_comes_back_marked_as_deleted() {
-    let mut scene = Scene::new().await;
+async fn in_place_restore_clears_the_deleted_flag() {
+    let mut scene = Fixture::new().await;
     let new = NewMessage {
         body: scene.cluster.body(&[ONE], &message(4)).await,
         flags: flags(SystemFlags::DELETED, &[]),
@@ -244,8 +244,8 @@ async fn in_place_no_message_comes_back_marked_as_deleted() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn neither_a_lost_answer_nor_a_second_restore_doubles_a_message() {
-    let scene = Scene::new().await;
+async fn lost_reply_or_second_restore_creates_no_duplicates() {
+    let scene = Fixture::new().await;
     expunge(&scene.ann, scene.work, &span(1, 3)).await;
     let selection = scene.select(&of("Work"), &IN_PLACE).await;
     let lose_next = |step: crate::front::RestoreProgress| {
@@ -255,39 +255,39 @@ async fn neither_a_lost_answer_nor_a_second_restore_doubles_a_message() {
     };
     scene
         .ann
-        .restore(&scene.past, &selection, &mut Room(u64::MAX), lose_next)
+        .restore(&scene.past, &selection, &mut FreeSpace(u64::MAX), lose_next)
         .await
         .unwrap();
     let second = scene
         .ann
-        .restore(&scene.past, &selection, &mut Room(u64::MAX), drop)
+        .restore(&scene.past, &selection, &mut FreeSpace(u64::MAX), drop)
         .await;
     assert_eq!(second.unwrap_err().rejection(), Some(Rejection::OtherRestore));
     assert_eq!(scene.folders().await, "Work:3 Work/Old:0");
 }
 
 #[tokio::test]
-async fn a_message_whose_body_the_backup_lacks_is_named_and_the_others_come_back() {
-    let mut scene = Scene::new().await;
+async fn body_missing_from_backup_is_reported_and_the_rest_is_restored() {
+    let mut scene = Fixture::new().await;
     let backup = scene.cluster.fork(ONE);
     scene.past = backup.mailstore().account(ANN, ONE);
     let (large, _) = scene.past.details(scene.work, &[uid(3)], false).await.unwrap();
     backup.replica(ONE, |replica| replica.blobs.remove(&large[0].body.pieces[1].blob.0));
     scene.lose_work().await;
     let (selection, mut lacking) = (scene.select(&of("Work"), &IN_PLACE).await, Vec::new());
-    let mut room = Room(u64::MAX);
-    let restore = scene
-        .ann
-        .restore(&scene.past, &selection, &mut room, |step| lacking.extend(step.lacking));
+    let mut room = FreeSpace(u64::MAX);
+    let restore = scene.ann.restore(&scene.past, &selection, &mut room, |step| {
+        lacking.extend(step.missing_bodies)
+    });
     restore.await.unwrap();
     assert_eq!(Vec::from_iter(lacking.iter().map(|one| one.summary.uid)), [uid(3)]);
     assert_eq!(scene.folders().await, "Work:2 Work/Old:0");
-    scene.cluster.assert_uploads_end().await;
+    scene.cluster.assert_uploads_expire().await;
 }
 
 #[tokio::test]
-async fn an_unreadable_message_is_found_behind_many_and_comes_back_whole() {
-    let scene = Scene::new().await;
+async fn unreadable_message_is_found_among_many_and_restored_intact() {
+    let scene = Fixture::new().await;
     (0..=PAGE_ROWS / 64).for_each(|_| scene.cluster.fill(&scene.ann, INBOX, 64, 1));
     let (large, _) = scene.ann.details(scene.work, &[uid(3)], false).await.unwrap();
     let blob = large[0].body.pieces[1].blob.0;
@@ -301,24 +301,24 @@ async fn an_unreadable_message_is_found_behind_many_and_comes_back_whole() {
     let selection = scene.select(&of("Work"), &beside("R")).await;
     scene
         .ann
-        .restore(&scene.past, &selection, &mut Room(u64::MAX), drop)
+        .restore(&scene.past, &selection, &mut FreeSpace(u64::MAX), drop)
         .await
         .unwrap();
     assert!(seen(&scene.ann, "R/Work").await == seen(&scene.past, "Work").await);
 }
 
 #[tokio::test]
-async fn restored_folders_take_no_quota_and_end_without_undelete_unless_they_are_renamed() {
-    let scene = Scene::new().await;
+async fn restored_folders_use_no_quota_and_expire_unless_renamed() {
+    let scene = Fixture::new().await;
     scene.lose_work().await;
-    scene.cluster.mailstore().keep_deleted(true);
+    scene.cluster.mailstore().set_retain_deleted(true);
     scene.ann.set_quota(Some(10_000)).await.unwrap();
     scene.restore(&beside("R")).await;
     assert_eq!(scene.ann.quota(Freshness::Latest).await.unwrap().used_bytes, 0);
     scene.cluster.fill(&scene.ann, INBOX, 1, 1);
     scene.ann.rename(name("R/Work/Old"), name("Old")).await.unwrap();
     for left in ["INBOX:1 Old:0 R:0 R/Work:3", "INBOX:1 Old:0"] {
-        scene.cluster.pass(ONE, DAY / 2);
+        scene.cluster.advance_time(ONE, DAY / 2);
         scene.cluster.sweep(ONE).await;
         assert_eq!(scene.folders().await, left);
     }
@@ -326,7 +326,7 @@ async fn restored_folders_take_no_quota_and_end_without_undelete_unless_they_are
 
     scene.restore(&beside("R")).await;
     scene.ann.rename(name("R"), name("Mine")).await.unwrap();
-    scene.cluster.pass(ONE, 2 * DAY);
+    scene.cluster.advance_time(ONE, 2 * DAY);
     scene.cluster.sweep(ONE).await;
     assert_eq!(
         scene.folders().await,
@@ -337,8 +337,8 @@ async fn restored_folders_take_no_quota_and_end_without_undelete_unless_they_are
 }
 
 #[tokio::test]
-async fn a_restore_knows_its_size_and_stops_where_the_room_ends() {
-    let mut scene = Scene::new().await;
+async fn restore_estimates_its_size_and_stops_when_out_of_space() {
+    let mut scene = Fixture::new().await;
     let old = scene.ann.mailbox(name("Work/Old"), Freshness::Latest).await.unwrap();
     scene
         .ann
@@ -358,7 +358,7 @@ async fn a_restore_knows_its_size_and_stops_where_the_room_ends() {
         (3 * RESTORED_ROW_BYTES..6 * RESTORED_ROW_BYTES).contains(&rows),
         "{rows}"
     );
-    let mut room = Room(bytes - 1);
+    let mut room = FreeSpace(bytes - 1);
     let stopped = scene.ann.restore(&scene.past, &selection, &mut room, drop).await;
     assert!(matches!(stopped, Err(StoreError::NoSpace(text)) if text == "no room"));
     assert_eq!(scene.folders().await, "Work:2 Work/Old:0");
@@ -371,8 +371,8 @@ async fn a_restore_knows_its_size_and_stops_where_the_room_ends() {
 }
 
 #[tokio::test]
-async fn metadata_comes_back_with_its_folder_and_replaces_no_entry_of_today() {
-    let mut scene = Scene::new().await;
+async fn metadata_is_restored_without_overwriting_current_entries() {
+    let mut scene = Fixture::new().await;
     scene.ann.create(name("Level/Below")).await.unwrap();
     scene.ann.delete(name("Level")).await.unwrap();
     for owner in [None, Some("INBOX"), Some("Level"), Some("Work/Old")] {
@@ -391,7 +391,7 @@ async fn metadata_comes_back_with_its_folder_and_replaces_no_entry_of_today() {
         ..all.clone()
     };
     let given = RestoreFilter {
-        is_for_another: true,
+        is_for_other_account: true,
         ..all.clone()
     };
     assert_eq!(scene.restore_entries(&search, &IN_PLACE).await, [0, 0, 0]);
@@ -413,8 +413,8 @@ async fn metadata_comes_back_with_its_folder_and_replaces_no_entry_of_today() {
 }
 
 #[tokio::test]
-async fn metadata_of_restored_folders_leaves_room_for_that_of_the_account() {
-    let mut scene = Scene::new().await;
+async fn restored_metadata_leaves_capacity_for_ordinary_entries() {
+    let mut scene = Fixture::new().await;
     let (value, count) = (
         "x".repeat(ENTRY_VALUE_BYTES_MAX),
         METADATA_BYTES_MAX / ENTRY_VALUE_BYTES_MAX as u64 / 2,
@@ -447,7 +447,7 @@ fn is_restored(table: AccountTable) -> bool {
 
 #[tokio::test]
 async fn a_restore_into_an_empty_account_fills_every_restored_table() {
-    let mut scene = Scene::new().await;
+    let mut scene = Fixture::new().await;
     scene.set(Some("Work"), "comment", Some("text")).await;
     let count_rows = |cluster: &Cluster, table: AccountTable| {
         let rows = cluster.replica(ONE, |replica| replica.rows()).into_iter();

@@ -11,7 +11,7 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use replication::{Applied, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError, Token};
 
-use crate::command::{GoOn, StoreMode, Sweep};
+use crate::command::{ResumeAfterRecovery, StoreMode, Sweep};
 use crate::front::{Account, Expunges, Freshness, MailboxView, Mailstore, MessageList, SelectMode, Update, ViewEntry};
 use crate::limits::{PAGE_ROWS, READ_WITHIN, TOMBSTONE_MS};
 use crate::record::KeywordBits;
@@ -19,9 +19,9 @@ use crate::state::INBOX;
 use crate::testing::{ANN, Cluster, Fault, MailReplica, ONE, flags, span};
 
 /// Groups whose query replies are delayed and reordered.
-struct Distant(Arc<dyn GroupClient>, Mutex<StdRng>);
+struct DelayedGroups(Arc<dyn GroupClient>, Mutex<StdRng>);
 
-impl GroupClient for Distant {
+impl GroupClient for DelayedGroups {
     fn query(
         &self,
         group: GroupId,
@@ -73,7 +73,7 @@ impl GroupClient for Distant {
 async fn inbox(messages: usize, seed: u64) -> (Cluster, Account) {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     cluster.fill(&ann, INBOX, messages, 2);
-    let distant = Distant(cluster.groups.clone(), Mutex::new(StdRng::seed_from_u64(seed)));
+    let distant = DelayedGroups(cluster.groups.clone(), Mutex::new(StdRng::seed_from_u64(seed)));
     (cluster, Mailstore::new(Arc::new(distant)).account(ANN, ONE))
 }
 
@@ -135,11 +135,11 @@ impl Client {
         self.check();
         let row = self.view.account().mailbox(INBOX, Freshness::Latest).await.unwrap();
         let updates = self.view.sync(Freshness::Latest, expunges).await.unwrap();
-        assert!(self.view.known() >= row.info.highest_modseq);
+        assert!(self.view.synced_modseq() >= row.info.highest_modseq);
         for update in updates.iter() {
             match update {
                 Update::Expunged(seq) => {
-                    assert_eq!(expunges, Expunges::Tell);
+                    assert_eq!(expunges, Expunges::Report);
                     self.expunged.push(self.messages.remove(seq.get() as usize - 1).0);
                 }
                 Update::Keywords => self.keywords = self.view.keywords().len(),
@@ -182,13 +182,13 @@ impl Client {
     }
 }
 
-async fn change_at_random(cluster: &Cluster, mut dice: StdRng) {
+async fn change_at_random(cluster: &Cluster, mut rng: StdRng) {
     let ann = cluster.mailstore().account(ANN, ONE);
     for step in 0..60 {
         let next = ann.mailbox(INBOX, Freshness::Seen).await.unwrap().info.uid_next as u32;
-        let first = next - dice.random_range(1..10);
-        let uids = span(first, first + dice.random_range(0..4));
-        match dice.random_range(0..10) {
+        let first = next - rng.random_range(1..10);
+        let uids = span(first, first + rng.random_range(0..4));
+        match rng.random_range(0..10) {
             0..3 => cluster.fill(&ann, INBOX, uids.len(), 2),
             3..6 => {
                 let new = flags(SystemFlags::SEEN, &[&format!("k{}", step / 2)]);
@@ -198,36 +198,36 @@ async fn change_at_random(cluster: &Cluster, mut dice: StdRng) {
             _ => {
                 // The first sweep frees bodies, the second one tombstones.
                 for _ in 0..2 {
-                    cluster.pass(ONE, Duration::from_millis(2 * TOMBSTONE_MS));
+                    cluster.advance_time(ONE, Duration::from_millis(2 * TOMBSTONE_MS));
                     cluster.replica(ONE, |replica| replica.apply(Sweep, None).unwrap());
                 }
             }
         }
-        for _ in 0..dice.random_range(0..8) {
+        for _ in 0..rng.random_range(0..8) {
             tokio::task::yield_now().await;
         }
     }
 }
 
-async fn look_at_random(account: &Account, mut dice: StdRng) -> Client {
+async fn sync_at_random(account: &Account, mut rng: StdRng) -> Client {
     let mut client = Client::select(account).await;
     for _ in 0..15 {
-        match dice.random_range(0..5) {
+        match rng.random_range(0..5) {
             0 => client = Client::select(account).await,
             1 | 2 => client.sync(Expunges::HoldBack).await,
-            _ => client.sync(Expunges::Tell).await,
+            _ => client.sync(Expunges::Report).await,
         }
     }
     client
 }
 
 #[tokio::test]
-async fn every_client_follows_a_mailbox_that_changes_while_it_is_read() {
+async fn clients_stay_consistent_under_concurrent_changes() {
     for seed in 0..60 {
         println!("seed {seed}");
         let (cluster, ann) = inbox(10, seed).await;
         let dice = |who: u64| StdRng::seed_from_u64(10 * seed + who);
-        let clients = join_all((1..5).map(|who| look_at_random(&ann, dice(who))));
+        let clients = join_all((1..5).map(|who| sync_at_random(&ann, dice(who))));
         let (mut clients, ()) = tokio::join!(clients, change_at_random(&cluster, dice(0)));
         for client in &mut clients {
             client.sync(Expunges::HoldBack).await;
@@ -239,7 +239,7 @@ async fn every_client_follows_a_mailbox_that_changes_while_it_is_read() {
                     .filter(|known| !client.view.is_held_back(known.0))
                     .eq(&stored)
             );
-            client.sync(Expunges::Tell).await;
+            client.sync(Expunges::Report).await;
             assert_eq!(client.messages, stored);
         }
         for (uid, ..) in &clients[0].messages {
@@ -249,7 +249,7 @@ async fn every_client_follows_a_mailbox_that_changes_while_it_is_read() {
 }
 
 #[tokio::test]
-async fn sessions_take_the_memory_of_one_list_whatever_changes() {
+async fn sessions_share_the_memory_of_one_list_across_changes() {
     const MESSAGES: usize = 2 * PAGE_ROWS;
     const SESSIONS: usize = 8;
     let (cluster, ann) = inbox(MESSAGES, 0).await;
@@ -262,7 +262,7 @@ async fn sessions_take_the_memory_of_one_list_whatever_changes() {
 
     let all = span(1, MESSAGES as u32);
     mark(&ann, &all, SystemFlags::SEEN).await;
-    join_all(clients[1..].iter_mut().map(|client| client.sync(Expunges::Tell))).await;
+    join_all(clients[1..].iter_mut().map(|client| client.sync(Expunges::Report))).await;
     assert!(bytes(&clients[1..]) <= one);
     assert!(bytes(&clients) < one + one / 4, "a silent session keeps only its flags");
 
@@ -273,7 +273,7 @@ async fn sessions_take_the_memory_of_one_list_whatever_changes() {
         bytes(&clients) < one + one / 4,
         "only the chunk with the expunge is not shared"
     );
-    join_all(clients.iter_mut().map(|client| client.sync(Expunges::Tell))).await;
+    join_all(clients.iter_mut().map(|client| client.sync(Expunges::Report))).await;
     assert!(bytes(&clients) <= one);
     assert!(clients[0].messages == stored(&ann).await);
 }
@@ -287,10 +287,10 @@ async fn a_message_whose_expunge_was_lost_shifts_no_sequence_number() {
         let applied = replica.applied;
         behind.replica(ONE, |older| std::mem::swap(replica, older));
         replica.applied = applied;
-        replica.apply(GoOn, None).unwrap();
+        replica.apply(ResumeAfterRecovery, None).unwrap();
     });
     mark(&ann, &span(1, 3), SystemFlags::SEEN).await;
-    client.sync(Expunges::Tell).await;
+    client.sync(Expunges::Report).await;
     let mut stored = stored(&ann).await;
     assert_eq!(Client::select(&ann).await.messages, stored);
     stored.remove(1);
@@ -298,7 +298,7 @@ async fn a_message_whose_expunge_was_lost_shifts_no_sequence_number() {
 }
 
 #[tokio::test]
-async fn sessions_that_wait_for_a_load_share_its_failure_but_not_its_cancellation() {
+async fn waiting_sessions_share_a_load_failure_but_not_a_cancellation() {
     let (cluster, ann) = inbox(3, 0).await;
     // Each SELECT reads the mailbox's row, and stops in the load or in the wait for it.
     let [mut first, mut second, mut third] = [(); 3].map(|()| Box::pin(ann.select(INBOX, SelectMode::ReadOnly)));
@@ -320,12 +320,16 @@ async fn sessions_that_wait_for_a_load_share_its_failure_but_not_its_cancellatio
 }
 
 #[tokio::test]
-async fn a_client_with_a_copy_hears_of_an_expunge_during_the_load() {
+async fn resync_reports_an_expunge_that_happens_during_the_load() {
     let (cluster, ann) = inbox(3, 0).await;
     let elsewhere = cluster.other_node().account(ANN, ONE);
     let second = [Uid::new(2).unwrap()];
     mark(&elsewhere, &second, SystemFlags::DELETED).await;
-    let kept = elsewhere.select(INBOX, SelectMode::ReadOnly).await.unwrap().known();
+    let kept = elsewhere
+        .select(INBOX, SelectMode::ReadOnly)
+        .await
+        .unwrap()
+        .synced_modseq();
     // SELECT has read the mailbox's row, and not yet its messages.
     let mut select = Box::pin(ann.select(INBOX, SelectMode::ReadOnly));
     assert!(select.as_mut().now_or_never().is_none());

@@ -1,7 +1,7 @@
 //! Which mailbox has which special use, and what else follows a RENAME.
 
-use mail_model::SpecialUse::{Archive, Drafts, Junk, Sent, Trash};
-use mail_model::{Level, NAME_BYTES_MAX, SpecialUse};
+use mail_model::SpecialUse::{self, Archive, Drafts, Junk, Sent, Trash};
+use mail_model::{Level, NAME_BYTES_MAX};
 
 use crate::front::{Account, Freshness};
 use crate::rejection::Rejection;
@@ -22,7 +22,7 @@ async fn rename(account: &Account, from: &str, to: &str) {
 }
 
 #[tokio::test]
-async fn without_a_choice_the_best_name_has_the_use() {
+async fn unassigned_special_use_goes_to_the_best_matching_name() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     rename(&ann, "Sent", "Sent 2025").await;
     for (made, expected) in [
@@ -43,7 +43,7 @@ async fn without_a_choice_the_best_name_has_the_use() {
 }
 
 #[tokio::test]
-async fn a_choice_follows_its_mailbox_but_not_below_trash() {
+async fn assigned_special_use_survives_rename_except_below_trash() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     ann.create_with_uses(name("Mail/Mine"), [Sent, Drafts].into())
         .await
@@ -57,25 +57,25 @@ async fn a_choice_follows_its_mailbox_but_not_below_trash() {
         assert_eq!(holder(&ann, Sent).await, expected, "{to}");
     }
     for (chosen, expected) in [(Some("INBOX"), "INBOX"), (Some("INBOX"), "INBOX"), (None, "Sent")] {
-        ann.choose_use(Sent, chosen.map(name)).await.unwrap();
+        ann.assign_special_use(Sent, chosen.map(name)).await.unwrap();
         assert_eq!(holder(&ann, Sent).await, expected);
         assert_eq!(holder(&ann, Drafts).await, "Post/Mine");
     }
-    ann.choose_use(Trash, Some(name("Post"))).await.unwrap();
+    ann.assign_special_use(Trash, Some(name("Post"))).await.unwrap();
     assert_eq!(holder(&ann, Drafts).await, "Drafts");
-    ann.choose_use(Trash, Some(name("Archive"))).await.unwrap();
+    ann.assign_special_use(Trash, Some(name("Archive"))).await.unwrap();
     assert_eq!(holder(&ann, Archive).await, "", "nobody archives into Trash by a name");
     ann.delete(name("Archive")).await.unwrap();
     assert_eq!(holder(&ann, Trash).await, "Trash");
     for (special, unfit) in [(Trash, "INBOX"), (Junk, "INBOX")] {
-        let error = ann.choose_use(special, Some(name(unfit))).await.unwrap_err();
+        let error = ann.assign_special_use(special, Some(name(unfit))).await.unwrap_err();
         assert_eq!(error.rejection(), Some(Rejection::UnfitForUse));
     }
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn the_raise_mends_the_uses_of_an_older_account() {
+async fn raising_the_level_repairs_special_uses_of_older_accounts() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     cluster.set_level(ONE, Level::RISKY_DRAINS);
     rename(&ann, "Archive", "Trash/Archive").await;
@@ -91,7 +91,7 @@ async fn the_raise_mends_the_uses_of_an_older_account() {
 }
 
 #[tokio::test]
-async fn m06_subscriptions_follow_a_rename_with_all_below() {
+async fn m06_rename_moves_the_subscriptions_of_all_descendants() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     ann.create(name("a/hidden/c")).await.unwrap();
     let longest = format!("a/{}", "z".repeat(NAME_BYTES_MAX - 2));

@@ -6,8 +6,8 @@ use mail_model::{Level, MailboxId, SystemFlags};
 use replication::PIECE_BYTES;
 use tokio::time::Instant;
 
-use super::room::expunge;
-use crate::command::{DropDeleted, EraseAccount, Sweep, Undelete};
+use super::full_accounts::expunge;
+use crate::command::{EraseAccount, PurgeDeleted, Sweep, Undelete};
 use crate::front::{Account, DeletedFilter, Expunges, Freshness, NewMessage, SelectMode};
 use crate::limits::{DELETIONS_PER_PAGE, KEPT_BODY_MS, PAGE_ROWS, SWEEP_ROWS, TOMBSTONE_MS};
 use crate::query::{Details, GetDeletedTotal};
@@ -75,18 +75,18 @@ async fn details(ann: &Account, mailbox: MailboxId, number: u32) -> Option<Detai
     ann.details(mailbox, &[uid(number)], false).await.unwrap().0.pop()
 }
 
-fn kept_messages(cluster: &Cluster) -> u64 {
-    let total = cluster.replica(ONE, |replica| replica.ask(GetDeletedTotal { account: ANN }));
+fn retained_messages(cluster: &Cluster) -> u64 {
+    let total = cluster.replica(ONE, |replica| replica.run_query(GetDeletedTotal { account: ANN }));
     total.unwrap().messages
 }
 
 fn sweep_after(cluster: &Cluster, ms: u64) {
-    cluster.pass(ONE, Duration::from_millis(ms));
+    cluster.advance_time(ONE, Duration::from_millis(ms));
     cluster.replica(ONE, |replica| while replica.apply(Sweep, None).unwrap().more {});
 }
 
 #[tokio::test]
-async fn m15_a_message_comes_back_as_it_was_under_a_new_uid_and_a_session_sees_it() {
+async fn m15_undelete_recovers_message_under_a_new_uid_and_sessions_see_it() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let bytes = noise(PIECE_BYTES + 9);
     let new = NewMessage {
@@ -108,7 +108,7 @@ async fn m15_a_message_comes_back_as_it_was_under_a_new_uid_and_a_session_sees_i
     cluster.check(ONE, &[ANN]);
 
     assert_eq!(undelete(&ann, &all()).await, 1);
-    view.sync(Freshness::Latest, Expunges::Tell).await.unwrap();
+    view.sync(Freshness::Latest, Expunges::Report).await.unwrap();
     assert_eq!((view.exists(), view.seq_of(uid(2)).is_some()), (1, true));
     let after = details(&ann, INBOX, 2).await.unwrap();
     let facts = |of: &Details| {
@@ -123,13 +123,13 @@ async fn m15_a_message_comes_back_as_it_was_under_a_new_uid_and_a_session_sees_i
         )
     };
     assert_eq!((facts(&after), &after.cold.pop3), (facts(&before), &None));
-    assert!(ann.read(&after, 0..u64::MAX).beginning(usize::MAX).await.unwrap() == bytes);
-    assert_eq!(kept_messages(&cluster), 0);
+    assert!(ann.read(&after, 0..u64::MAX).read_head(usize::MAX).await.unwrap() == bytes);
+    assert_eq!(retained_messages(&cluster), 0);
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn folders_come_back_with_those_below_them_and_follow_a_rename() {
+async fn undelete_recovers_subfolders_and_follows_renames() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let work = folder(&cluster, &ann, "Work", 2).await;
     let old = folder(&cluster, &ann, "Work/2025", 0).await;
@@ -171,16 +171,16 @@ async fn folders_come_back_with_those_below_them_and_follow_a_rename() {
 }
 
 #[tokio::test]
-async fn nothing_is_offered_that_the_account_still_has() {
+async fn selection_skips_messages_that_the_account_still_has() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     (0..2).for_each(|_| cluster.fill(&ann, INBOX, 1, 1));
     ann.move_messages(INBOX, &[uid(2)], ARCHIVE).await.unwrap();
-    assert_eq!(kept_messages(&cluster), 0, "a MOVE deletes nothing");
+    assert_eq!(retained_messages(&cluster), 0, "a MOVE deletes nothing");
     ann.copy(INBOX, &[uid(1)], TRASH).await.unwrap();
     expunge(&ann, INBOX, &[uid(1)]).await;
     let selection = ann.select_deleted(&all()).await.unwrap();
     assert_eq!(selection.folders, []);
-    assert_eq!(Vec::from_iter(selection.still_there), [("Trash".to_owned(), 1)]);
+    assert_eq!(Vec::from_iter(selection.remaining_copies), [("Trash".to_owned(), 1)]);
     expunge(&ann, TRASH, &[uid(1)]).await;
     assert_eq!(selected(&ann, &all()).await, "INBOX:1");
     assert_eq!([undelete(&ann, &all()).await, undelete(&ann, &all()).await], [1, 0]);
@@ -224,7 +224,7 @@ async fn nothing_is_offered_that_the_account_still_has() {
 }
 
 #[tokio::test]
-async fn time_sender_and_subject_select_and_a_secret_is_forgotten_with_its_copies() {
+async fn filters_match_time_sender_and_subject_and_forget_purges_all_copies() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let secret =
         "From: =?iso-8859-1?q?J=FCrgen?= <j@a.org>\r\nSubject: =?utf-8?q?Schl=C3=BCssel?=\r\n  zum Haus\r\n\r\n";
@@ -234,7 +234,7 @@ async fn time_sender_and_subject_select_and_a_secret_is_forgotten_with_its_copie
     ann.copy(INBOX, &[uid(1)], TRASH).await.unwrap();
     expunge(&ann, INBOX, &[uid(1)]).await;
     expunge(&ann, TRASH, &[uid(1)]).await;
-    cluster.pass(ONE, Duration::from_secs(1));
+    cluster.advance_time(ONE, Duration::from_secs(1));
     ann.move_messages(INBOX, &[uid(2)], ARCHIVE).await.unwrap();
     expunge(&ann, ARCHIVE, &[uid(1)]).await;
     let (now, text) = (Some(cluster.now_ms(ONE)), |text: &str| Some(text.to_owned()));
@@ -287,7 +287,7 @@ async fn time_sender_and_subject_select_and_a_secret_is_forgotten_with_its_copie
 }
 
 #[tokio::test]
-async fn an_undelete_that_is_cut_off_or_repeated_doubles_nothing() {
+async fn interrupted_or_repeated_undelete_creates_no_duplicates() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for text in ["a", "b", "c", "d"] {
         let id = folder(&cluster, &ann, text, 3).await;
@@ -334,7 +334,7 @@ async fn an_undelete_that_is_cut_off_or_repeated_doubles_nothing() {
 }
 
 #[tokio::test]
-async fn many_messages_and_many_deletions_take_pages_and_steps() {
+async fn large_undelete_runs_in_pages_and_steps() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let small = folder(&cluster, &ann, "small", DELETIONS_PER_PAGE + 1).await;
     for number in (1..=DELETIONS_PER_PAGE as u32 + 1).rev() {
@@ -356,12 +356,12 @@ async fn many_messages_and_many_deletions_take_pages_and_steps() {
         page.messages().map(|row| row.unwrap().1.body).is_sorted(),
         "the old order"
     );
-    assert_eq!(kept_messages(&cluster), 0);
+    assert_eq!(retained_messages(&cluster), 0);
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn beyond_the_bound_of_an_account_the_oldest_go_in_bounded_steps() {
+async fn oldest_deleted_mail_over_the_limit_is_purged_in_bounded_steps() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     cluster.fill(&ann, INBOX, 2, PIECE_BYTES);
     cluster.fill(&ann, TRASH, 1_500, 1);
@@ -370,9 +370,9 @@ async fn beyond_the_bound_of_an_account_the_oldest_go_in_bounded_steps() {
     ann.set_quota(Some(1)).await.unwrap();
     ann.delete(name("Trash")).await.unwrap();
     ann.delete(name("Archive")).await.unwrap();
-    assert_eq!(kept_messages(&cluster), 500 + 515, "one entry drops no more");
+    assert_eq!(retained_messages(&cluster), 500 + 515, "one entry drops no more");
     sweep_after(&cluster, 0);
-    assert_eq!(kept_messages(&cluster), 511);
+    assert_eq!(retained_messages(&cluster), 511);
     expunge(&ann, INBOX, &span(1, 2)).await;
     let folders = ann.select_to_forget(&all()).await.unwrap().folders;
     let left = folders
@@ -383,15 +383,15 @@ async fn beyond_the_bound_of_an_account_the_oldest_go_in_bounded_steps() {
 }
 
 #[tokio::test]
-async fn nothing_is_kept_below_level_9_or_against_the_policy() {
+async fn nothing_is_retained_below_level_9_or_if_the_policy_disables_it() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for (level, keeps) in [(Level::SCREENING, true), (Level::UNDELETE, false)] {
         cluster.set_level(ONE, level);
-        cluster.mailstore().keep_deleted(keeps);
+        cluster.mailstore().set_retain_deleted(keeps);
         expunge(&ann, folder(&cluster, &ann, "a", 2).await, &[uid(1)]).await;
         ann.delete(name("a")).await.unwrap();
         sweep_after(&cluster, KEPT_BODY_MS);
-        assert_eq!((kept_messages(&cluster), cluster.live_blobs(ONE)), (0, 0));
+        assert_eq!((retained_messages(&cluster), cluster.live_blobs(ONE)), (0, 0));
     }
 }
 
@@ -400,19 +400,27 @@ async fn with_both_kinds() -> Cluster {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     expunge(&ann, folder(&cluster, &ann, "a", 4).await, &span(1, 2)).await;
     ann.delete(name("a")).await.unwrap();
-    assert_eq!(kept_messages(&cluster), 4);
+    assert_eq!(retained_messages(&cluster), 4);
     cluster
 }
 
 #[tokio::test]
-async fn erasing_an_account_takes_what_is_kept_wherever_its_time_ends_meanwhile() {
+async fn erasure_removes_retained_mail_even_if_it_expires_midway() {
     for ends_at in (0..45).chain([usize::MAX]) {
         let cluster = with_both_kinds().await;
         cluster.replica(ONE, |replica| {
             let (account, rows, kept_ms, enough_bytes) = (ANN, 1, 0, None);
             for step in 0.. {
                 if step == ends_at {
-                    replica.apply(DropDeleted { kept_ms, enough_bytes }, None).unwrap();
+                    replica
+                        .apply(
+                            PurgeDeleted {
+                                retention_ms: kept_ms,
+                                target_bytes: enough_bytes,
+                            },
+                            None,
+                        )
+                        .unwrap();
                 }
                 if replica.apply(EraseAccount { account, rows }, None).unwrap() {
                     break;
@@ -425,13 +433,13 @@ async fn erasing_an_account_takes_what_is_kept_wherever_its_time_ends_meanwhile(
 }
 
 #[tokio::test]
-async fn the_checks_find_damage_in_what_is_kept() {
+async fn checks_detect_damage_in_retained_mail() {
     for (table, finding) in [
         (0x06, "does not have the messages"),
         (0x28, "as deleted, there are"),
         (0x29, "does not have the messages"),
         (0x2A, "as deleted, there are"),
-        (0x2B, "kept for ever"),
+        (0x2B, "never be purged"),
     ] {
         let cluster = with_both_kinds().await;
         cluster.replica(ONE, |replica| {
@@ -442,7 +450,7 @@ async fn the_checks_find_damage_in_what_is_kept() {
         assert!(findings[0].contains(finding), "{table:x}: {findings:?}");
         if table == 0x28 {
             let findings = cluster.mailstore().check_bodies(ONE).await.unwrap().findings;
-            assert!(findings[0].contains("kept for ever") && findings[1].contains("is not there"));
+            assert!(findings[0].contains("never be purged") && findings[1].contains("is missing"));
         }
     }
 }

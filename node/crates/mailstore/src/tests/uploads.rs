@@ -25,7 +25,7 @@ fn blobs(cluster: &Cluster) -> usize {
 }
 
 #[tokio::test]
-async fn an_upload_that_nobody_finishes_is_swept_after_an_idle_hour_of_log_time() {
+async fn unfinished_upload_is_swept_after_an_idle_hour_of_log_time() {
     let (cluster, _) = Cluster::with_account(ANN).await;
     let sweeper = Sweeper::new(cluster.mailstore().clone());
     let mut writer = cluster.mailstore().body_writer([ONE]);
@@ -35,13 +35,13 @@ async fn an_upload_that_nobody_finishes_is_swept_after_an_idle_hour_of_log_time(
         for _ in 0..8 {
             tokio::task::yield_now().await;
         }
-        cluster.pass(ONE, Duration::from_millis(UPLOAD_IDLE_MS / 2 + 1));
+        cluster.advance_time(ONE, Duration::from_millis(UPLOAD_IDLE_MS / 2 + 1));
         sweeper.sweep(ONE, cluster.now_ms(ONE)).await.unwrap();
     }
     drop(writer);
     assert_ne!(blobs(&cluster), 0, "it still grew");
     cluster.check(ONE, &[ANN]);
-    cluster.pass(ONE, Duration::from_millis(UPLOAD_IDLE_MS));
+    cluster.advance_time(ONE, Duration::from_millis(UPLOAD_IDLE_MS));
     sweeper.sweep(ONE, cluster.now_ms(ONE)).await.unwrap();
     assert_eq!(blobs(&cluster), 0);
     let left = cluster.replica(ONE, |replica| {
@@ -52,10 +52,10 @@ async fn an_upload_that_nobody_finishes_is_swept_after_an_idle_hour_of_log_time(
 }
 
 #[tokio::test]
-async fn a_swept_upload_is_a_temporary_failure_and_no_message() {
+async fn swept_upload_fails_temporarily_and_stores_nothing() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let body = cluster.body(&[ONE], &noise(600_000)).await;
-    cluster.pass(ONE, Duration::from_millis(UPLOAD_IDLE_MS));
+    cluster.advance_time(ONE, Duration::from_millis(UPLOAD_IDLE_MS));
     Sweeper::new(cluster.mailstore().clone())
         .sweep(ONE, cluster.now_ms(ONE))
         .await
@@ -78,7 +78,7 @@ async fn an_aborted_upload_leaves_nothing() {
 }
 
 #[tokio::test]
-async fn a_group_that_cannot_take_a_piece_fails_for_itself() {
+async fn failed_piece_upload_affects_only_its_group() {
     let cluster = Cluster::new(&[ONE, TWO]);
     cluster.mailstore().account(ANN, ONE).ensure(None).await.unwrap();
     cluster.groups.plan(TWO, [None, Some(Fault::NotDone)]);
@@ -117,12 +117,13 @@ async fn a_message_over_the_limit_is_refused_while_it_arrives() {
 }
 
 #[tokio::test]
-async fn pieces_may_come_in_any_order_and_each_once() {
+async fn pieces_are_accepted_in_any_order_but_only_once() {
+    use replication::piece::PieceSplitter;
+
     use crate::command::UploadPiece;
     use crate::rejection::Rejection;
-    use replication::piece::PieceCutter;
     let (cluster, _) = Cluster::with_account(ANN).await;
-    let mut cutter = PieceCutter::default();
+    let mut cutter = PieceSplitter::default();
     let mut pieces = cutter.push(&noise(600_000)).unwrap();
     pieces.push(cutter.finish().unwrap());
     let upload = crate::UploadId([5; 16]);

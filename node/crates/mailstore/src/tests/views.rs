@@ -24,8 +24,8 @@ async fn select(account: &Account, mode: SelectMode) -> MailboxView {
     account.select(name("INBOX"), mode).await.unwrap()
 }
 
-async fn told(view: &mut MailboxView) -> Vec<Update> {
-    view.sync(Freshness::Latest, Expunges::Tell)
+async fn sync_updates(view: &mut MailboxView) -> Vec<Update> {
+    view.sync(Freshness::Latest, Expunges::Report)
         .await
         .unwrap()
         .iter()
@@ -46,7 +46,7 @@ async fn delete(account: &Account, view: &MailboxView, numbers: &[u32]) {
 }
 
 #[tokio::test]
-async fn a_session_is_told_what_another_one_did_at_another_node() {
+async fn session_receives_changes_made_on_another_node() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for number in 1..=4 {
         append(&cluster, &ann, number).await;
@@ -64,7 +64,7 @@ async fn a_session_is_told_what_another_one_did_at_another_node() {
     )
     .await
     .unwrap();
-    let updates = told(&mut view).await;
+    let updates = sync_updates(&mut view).await;
     let expected = [
         Update::Expunged(seq(3)),
         Update::Expunged(seq(2)),
@@ -79,12 +79,12 @@ async fn a_session_is_told_what_another_one_did_at_another_node() {
         uids(&[1, 4, 5])
     );
     assert_eq!((view.seq_of(uid(5)), view.seq_of(uid(2))), (Some(seq(3)), None));
-    assert_eq!(told(&mut view).await, []);
+    assert_eq!(sync_updates(&mut view).await, []);
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn m11_no_expunge_is_told_while_sequence_numbers_are_in_use() {
+async fn m11_expunges_are_held_back_while_sequence_numbers_are_in_use() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for number in 1..=3 {
         append(&cluster, &ann, number).await;
@@ -102,7 +102,7 @@ async fn m11_no_expunge_is_told_while_sequence_numbers_are_in_use() {
     // A message that comes and goes meanwhile is never shown.
     append(&cluster, &ann, 5).await;
     delete(&ann, &view, &[5]).await;
-    assert_eq!(told(&mut view).await[0], Update::Expunged(seq(1)));
+    assert_eq!(sync_updates(&mut view).await[0], Update::Expunged(seq(1)));
     assert_eq!(
         view.entries().iter().map(|entry| entry.uid).collect::<Vec<_>>(),
         uids(&[2, 3, 4])
@@ -124,15 +124,15 @@ async fn m08_a_message_is_recent_in_one_session_of_the_cluster() {
     });
     assert_eq!(first.recent() + second.recent(), 2);
     append(&cluster, &ann, 3).await;
-    told(&mut first).await;
-    told(&mut second).await;
+    sync_updates(&mut first).await;
+    sync_updates(&mut second).await;
     assert_eq!(first.recent() + second.recent(), 3);
     assert_eq!(select(&ann, SelectMode::ReadWrite).await.recent(), 0);
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn m08_select_goes_on_when_the_claim_of_recent_fails() {
+async fn m08_select_succeeds_when_the_recent_claim_fails() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     append(&cluster, &ann, 1).await;
     cluster.groups.plan(ONE, [Some(crate::testing::Fault::NotDone)]);
@@ -154,12 +154,12 @@ async fn m08_select_goes_on_when_the_claim_of_recent_fails() {
 }
 
 #[tokio::test]
-async fn a_view_of_a_deleted_mailbox_says_so() {
+async fn sync_of_a_deleted_mailbox_returns_an_error() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     ann.create(name("gone")).await.unwrap();
     let mut view = ann.select(name("gone"), SelectMode::ReadWrite).await.unwrap();
     ann.delete(name("gone")).await.unwrap();
-    let error = view.sync(Freshness::Latest, Expunges::Tell).await.unwrap_err();
+    let error = view.sync(Freshness::Latest, Expunges::Report).await.unwrap_err();
     assert_eq!(error.rejection(), Some(Rejection::NoSuchMailbox));
     cluster.check(ONE, &[ANN]);
 }
@@ -176,7 +176,7 @@ async fn the_feed_names_the_mailboxes_that_changed() {
         panic!("an event")
     };
     assert_eq!((event.account, event.mailboxes), (ANN, vec![view.mailbox()]));
-    let updates = view.sync(Freshness::Seen, Expunges::Tell).await.unwrap();
+    let updates = view.sync(Freshness::Seen, Expunges::Report).await.unwrap();
     assert!(
         updates.iter().any(|update| update == Update::Exists(1)),
         "a read after the event shows its change"
@@ -198,7 +198,7 @@ async fn changes_come_in_pages_without_loss() {
         parser_version: 1,
         bytes: Vec::new(),
     };
-    let record = replication::piece::encode(b"hi", replication::piece::PiecePlace::Whole)
+    let record = replication::piece::encode(b"hi", replication::piece::PiecePosition::Whole)
         .unwrap()
         .record;
     cluster.replica(ONE, |replica| {
@@ -222,30 +222,30 @@ async fn changes_come_in_pages_without_loss() {
         let stored = item(crate::BodySource::Stored { body });
         replica.apply(append(vec![stored; count as usize - 1]), None).unwrap();
     });
-    assert!(told(&mut view).await.contains(&Update::Exists(count)));
+    assert!(sync_updates(&mut view).await.contains(&Update::Exists(count)));
     assert_eq!(select(&ann, SelectMode::ReadOnly).await.entries().len(), count as usize);
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn sessions_to_which_nothing_happens_ask_for_nothing_on_the_disk() {
+async fn idle_sessions_cause_no_disk_reads() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     append(&cluster, &ann, 1).await;
     let mut view = select(&ann, SelectMode::ReadWrite).await;
-    assert_eq!(told(&mut view).await, []);
+    assert_eq!(sync_updates(&mut view).await, []);
     let (account, mailbox) = (ANN, view.mailbox());
-    let since = Position::after(view.known());
+    let since = Position::after(view.synced_modseq());
     cluster.replica(ONE, |replica| {
         let select = GetMailbox {
             account,
             mailbox: name("INBOX").into(),
         };
-        assert!(replica.knows(select));
+        assert!(replica.is_served_from_memory(select));
         let noop = GetChanges {
             account,
             mailbox,
             since,
         };
-        assert!(replica.knows(noop));
+        assert!(replica.is_served_from_memory(noop));
     });
 }

@@ -7,8 +7,8 @@ use mail_model::ReplicaId;
 use super::*;
 use crate::limits::BALANCE_AFTER_FAILURE_MS;
 use crate::{
-    Condition, Decisions, Drain, Forecast, Labels, Pace, Planner, Rebalance, RebalanceState, Room, Situation, Stage,
-    Steer, Wait, is_in_motion, place,
+    BalanceBlocker, Decisions, Drain, Forecast, FreeSpaceClass, Labels, Pace, Planner, PlannerInput, Rebalance,
+    RebalanceCommand, RebalanceState, ShelfCondition, Stage, is_changing, place,
 };
 
 const AFTER: Duration = Duration::from_secs(900);
@@ -19,7 +19,7 @@ const WALL_MS: u64 = 1_800_000_000_000;
 #[derive(Clone, Default)]
 struct Cluster {
     spots: Vec<ShelfSite>,
-    shelves: BTreeMap<ShelfId, Condition>,
+    shelves: BTreeMap<ShelfId, ShelfCondition>,
     groups: Groups,
     rebalance: Rebalance,
     next_replica: u64,
@@ -35,7 +35,7 @@ impl Cluster {
     fn grown() -> Self {
         let mut cluster = Self::default();
         (0..3).for_each(|_| cluster.add_node(&[1, 1], None));
-        cluster.found(32);
+        cluster.bootstrap(32);
         cluster.add_node(&[1, 1], None);
         cluster
     }
@@ -60,11 +60,11 @@ impl Cluster {
                 labels,
                 weight,
             });
-            self.shelves.insert(shelf, Condition::default());
+            self.shelves.insert(shelf, ShelfCondition::default());
         }
     }
 
-    fn found(&mut self, groups: u32) {
+    fn bootstrap(&mut self, groups: u32) {
         let mut next = ReplicaId(1);
         let plans = place(&self.spots, groups, 3, &mut next);
         self.groups = plans
@@ -79,7 +79,7 @@ impl Cluster {
         // Bootstrap tries every shelf as the first, so pass it only one shelf per node.
         let all = self.spots.clone();
         self.spots.dedup_by_key(|spot| spot.node);
-        self.found(0);
+        self.bootstrap(0);
         self.spots = all;
         let model = self.groups[&GroupId::SYSTEM][0];
         for group in (1..=groups).map(GroupId) {
@@ -107,13 +107,13 @@ impl Cluster {
         &self.spots[u128::from_be_bytes(shelf.0) as usize]
     }
 
-    fn shelf(&mut self, number: usize) -> &mut Condition {
+    fn shelf(&mut self, number: usize) -> &mut ShelfCondition {
         self.shelves.get_mut(&ShelfId(id(number))).unwrap()
     }
 
-    fn situation(&self) -> Situation<'_> {
-        Situation {
-            spots: &self.spots,
+    fn situation(&self) -> PlannerInput<'_> {
+        PlannerInput {
+            sites: &self.spots,
             groups: &self.groups,
             shelves: self.shelves.clone(),
         }
@@ -123,18 +123,22 @@ impl Cluster {
         self.situation().forecast(&BTreeSet::new(), WALL_MS)
     }
 
-    fn steer(&mut self, steer: Steer) {
-        self.rebalance = self.rebalance.steered(steer, WALL_MS);
+    fn steer(&mut self, steer: RebalanceCommand) {
+        self.rebalance = self.rebalance.after_command(steer, WALL_MS);
     }
 
     /// Runs the planner and applies its decisions.
-    fn turn(&mut self, planner: &mut Planner, now: Duration) -> Vec<Move> {
-        planner.follow(self.rebalance, now);
-        let Decisions { moves, steer, .. } = planner.plan(&self.situation(), now, WALL_MS);
+    fn run_planner(&mut self, planner: &mut Planner, now: Duration) -> Vec<Move> {
+        planner.set_rebalance(self.rebalance, now);
+        let Decisions {
+            moves,
+            rebalance_command: steer,
+            ..
+        } = planner.plan(&self.situation(), now, WALL_MS);
         steer.into_iter().for_each(|steer| self.steer(steer));
         for &Move { from, to, .. } in &moves {
             let rows = &self.groups[&from.group];
-            assert!(!is_in_motion(rows, from.group) && rows.iter().all(|row| row.retired || row.place.shelf != to));
+            assert!(!is_changing(rows, from.group) && rows.iter().all(|row| row.retired || row.place.shelf != to));
             let (place, succeeds) = (self.spot(to).place(), Some(from.replica));
             self.add_row(Assignment {
                 place,
@@ -147,12 +151,12 @@ impl Cluster {
         moves
     }
 
-    fn turn_of_a_new_leader(&mut self) -> Vec<Move> {
-        self.turn(&mut Planner::new(AFTER, START), START)
+    fn run_new_planner(&mut self) -> Vec<Move> {
+        self.run_planner(&mut Planner::new(AFTER, START), START)
     }
 
     /// Completes a group's move and checks that the group is no less safe.
-    fn arrive(&mut self, group: GroupId) {
+    fn complete_move(&mut self, group: GroupId) {
         let before = self.worst_losses(group);
         let rows = self.groups.get_mut(&group).unwrap();
         let arrived = rows.last_mut().unwrap();
@@ -187,24 +191,24 @@ impl Cluster {
 
     /// Runs a rebalance to completion. Moves finish in any order, and the leader changes after each.
     fn run(&mut self, pace: Pace) -> Vec<Move> {
-        self.steer(Steer::Start(Some(pace)));
+        self.steer(RebalanceCommand::Start(Some(pace)));
         let (mut all, mut moving) = (Vec::new(), Vec::new());
         loop {
-            let moves = self.turn_of_a_new_leader();
+            let moves = self.run_new_planner();
             moving.extend(moves.iter().map(|found| found.from.group));
             all.extend(moves);
             assert!(all.len() < 1_000, "replicas move without end");
-            assert_eq!(self.rebalance.is_open(), !moving.is_empty());
+            assert_eq!(self.rebalance.is_active(), !moving.is_empty());
             if moving.is_empty() {
                 return all;
             }
             let at = self.roll(moving.len());
-            self.arrive(moving.swap_remove(at));
+            self.complete_move(moving.swap_remove(at));
         }
     }
 
     /// Plans all moves, prints how long that took, and carries them out at once.
-    fn jump(&mut self, what: &str) -> Forecast {
+    fn apply_all_moves(&mut self, what: &str) -> Forecast {
         let since = Instant::now();
         let forecast = self.forecast();
         let (groups, took) = (self.groups.len() - 1, since.elapsed());
@@ -260,7 +264,7 @@ fn fewest_moves(forecast: &Forecast) -> usize {
 }
 
 #[test]
-fn any_rebalance_is_safe_ends_never_goes_back_and_is_near_the_fewest_moves() {
+fn rebalance_is_safe_terminates_never_reverts_and_is_near_optimal() {
     let (mut all_moves, mut all_fewest) = (0, 0);
     for seed in 0..300 {
         println!("seed {seed}");
@@ -272,14 +276,14 @@ fn any_rebalance_is_safe_ends_never_goes_back_and_is_near_the_fewest_moves() {
         let (founders, groups) = (4 + cluster.roll(4), 8 + cluster.roll(40) as u32);
         for node in 0..founders + 1 + cluster.roll(3) {
             if node == founders {
-                cluster.found(groups);
+                cluster.bootstrap(groups);
                 cluster.run(Pace::Fast);
             }
             let weights = Vec::from_iter((0..=cluster.roll(4)).map(|_| 1 + cluster.roll(heaviest) as u32));
             cluster.add_node(&weights, node.checked_rem(racks));
         }
         let full = cluster.roll(cluster.spots.len());
-        cluster.shelf(full).room = Room::NoReplicas;
+        cluster.shelf(full).free_space = FreeSpaceClass::NoReplicas;
         let forecast = cluster.forecast();
         let moves = cluster.run([Pace::Slow, Pace::Normal, Pace::Fast][seed as usize % 3]);
         // The shelves that each replica has left, by its present place.
@@ -310,19 +314,19 @@ fn a_hundred_nodes_of_24_shelves_become_even() {
         let mut cluster = Cluster::default();
         (0..90).for_each(|node| cluster.add_node(&[1; 24], Some(node % 10)));
         cluster.scatter(groups);
-        let forecast = cluster.jump("90 nodes filled at random");
+        let forecast = cluster.apply_all_moves("90 nodes filled at random");
         cluster.assert_even(&forecast);
         (0..10).for_each(|rack| cluster.add_node(&[1; 24], Some(rack)));
-        let forecast = cluster.jump("10 nodes added");
+        let forecast = cluster.apply_all_moves("10 nodes added");
         cluster.assert_even(&forecast);
         let ((fewest, most), share) = (cluster.leaders(), groups as usize / 100);
         println!("{groups} groups: each node leads {fewest} to {most}");
         assert!(fewest + 7 >= share && most <= share + 7);
         cluster.spots.iter_mut().step_by(3).for_each(|spot| spot.weight = 2);
-        let forecast = cluster.jump("a third of the shelves doubled in weight");
+        let forecast = cluster.apply_all_moves("a third of the shelves doubled in weight");
         cluster.assert_even(&forecast);
         (0..24).for_each(|shelf| cluster.shelf(shelf).drain = Some(Drain::Safely));
-        let forecast = cluster.jump("a node drained");
+        let forecast = cluster.apply_all_moves("a node drained");
         cluster.assert_even(&forecast);
     }
 }
@@ -332,14 +336,14 @@ fn a_hundred_nodes_in_three_unequal_racks_become_even_within_each_rack() {
     let mut cluster = Cluster::default();
     (0..100).for_each(|node| cluster.add_node(&[1; 24], Some((node % 5).min(2))));
     cluster.scatter(10_000);
-    for (shelf, (_, after)) in cluster.jump("racks of 20, 20 and 60 nodes").loads {
+    for (shelf, (_, after)) in cluster.apply_all_moves("racks of 20, 20 and 60 nodes").loads {
         let is_large = cluster.spot(shelf).labels.rack.as_deref() == Some("2");
         assert!(if is_large { 6..=7 } else { 20..=21 }.contains(&after), "{after}");
     }
 }
 
 #[test]
-fn each_pace_makes_the_moves_of_the_forecast_so_many_at_once() {
+fn each_pace_runs_the_forecast_moves_at_its_concurrency() {
     let ends =
         |moves: Vec<Move>| Vec::from_iter(moves.iter().map(|found| (found.from.group, found.from.place, found.to)));
     for (pace, at_once) in [(Pace::Slow, 1), (Pace::Normal, 2), (Pace::Fast, 8)] {
@@ -348,9 +352,9 @@ fn each_pace_makes_the_moves_of_the_forecast_so_many_at_once() {
         cluster.assert_even(&forecast);
         assert_eq!(forecast.moves.len(), 24);
         assert_eq!(ends(cluster.clone().run(pace)), ends(forecast.moves));
-        cluster.steer(Steer::Start(Some(pace)));
-        assert_eq!(cluster.turn_of_a_new_leader().len(), at_once);
-        assert_eq!(cluster.turn_of_a_new_leader(), []);
+        cluster.steer(RebalanceCommand::Start(Some(pace)));
+        assert_eq!(cluster.run_new_planner().len(), at_once);
+        assert_eq!(cluster.run_new_planner(), []);
     }
 }
 
@@ -364,61 +368,67 @@ fn a_node_keeps_its_replica_of_the_directory() {
 }
 
 #[test]
-fn by_itself_the_cluster_waits_once_and_then_moves_one_replica_after_the_other() {
+fn automatic_rebalance_waits_once_then_moves_replicas_serially() {
     let (mut cluster, mut planner) = (Cluster::grown(), Planner::new(AFTER, START));
-    assert_eq!(cluster.turn(&mut planner, AFTER / 2), []);
+    assert_eq!(cluster.run_planner(&mut planner, AFTER / 2), []);
     for _ in 0..24 {
-        let moves = [(); 2].map(|()| cluster.turn(&mut planner, AFTER)).concat();
+        let moves = [(); 2].map(|()| cluster.run_planner(&mut planner, AFTER)).concat();
         assert_eq!((moves.len(), cluster.rebalance.state), (1, RebalanceState::Running));
-        cluster.arrive(moves[0].from.group);
+        cluster.complete_move(moves[0].from.group);
     }
-    assert_eq!(cluster.turn(&mut planner, AFTER), []);
+    assert_eq!(cluster.run_planner(&mut planner, AFTER), []);
     assert_eq!(cluster.rebalance.state, RebalanceState::Idle);
 }
 
 #[test]
-fn a_pause_holds_until_it_is_ended_and_a_stop_for_a_while() {
+fn pause_lasts_until_resumed_and_stop_expires() {
     let (mut cluster, mut planner) = (Cluster::grown(), Planner::new(AFTER, START));
-    cluster.steer(Steer::Start(Some(Pace::Fast)));
-    cluster.steer(Steer::Pause);
-    assert_eq!(cluster.turn(&mut planner, 9 * AFTER), []);
+    cluster.steer(RebalanceCommand::Start(Some(Pace::Fast)));
+    cluster.steer(RebalanceCommand::Pause);
+    assert_eq!(cluster.run_planner(&mut planner, 9 * AFTER), []);
     let mut drained = cluster.clone();
     drained.shelf(0).drain = Some(Drain::Safely);
-    assert_eq!(drained.turn_of_a_new_leader()[0].why, Why::Drained);
-    cluster.steer(Steer::Stop);
-    assert_eq!(cluster.turn(&mut planner, 10 * AFTER), []);
-    assert_eq!(cluster.turn(&mut planner, 11 * AFTER).len(), 1);
+    assert_eq!(drained.run_new_planner()[0].reason, MoveReason::Drained);
+    cluster.steer(RebalanceCommand::Stop);
+    assert_eq!(cluster.run_planner(&mut planner, 10 * AFTER), []);
+    assert_eq!(cluster.run_planner(&mut planner, 11 * AFTER).len(), 1);
 }
 
 #[test]
-fn a_rebalance_waits_in_trouble_and_says_why() {
+fn rebalance_waits_while_unhealthy_and_reports_the_reason() {
     let waits = |trouble: &dyn Fn(&mut Cluster)| {
         let mut cluster = Cluster::grown();
-        cluster.steer(Steer::Start(Some(Pace::Fast)));
+        cluster.steer(RebalanceCommand::Start(Some(Pace::Fast)));
         trouble(&mut cluster);
-        let moves = [(); 2].map(|()| cluster.turn_of_a_new_leader()).concat();
+        let moves = [(); 2].map(|()| cluster.run_new_planner()).concat();
         let wait = cluster.forecast().wait;
         assert_eq!(
-            moves.iter().any(|found| found.why == Why::Spread),
+            moves.iter().any(|found| found.reason == MoveReason::Spread),
             wait.is_none(),
             "{wait:?}"
         );
-        assert!(cluster.rebalance.is_open());
+        assert!(cluster.rebalance.is_active());
         wait
     };
     let (old, new, group) = (ShelfId(id(0)), ShelfId(id(6)), GroupId(1));
-    assert_eq!(waits(&|it| it.shelf(0).is_away = true), Some(Wait::Away(old)));
+    assert_eq!(waits(&|it| it.shelf(0).is_away = true), Some(BalanceBlocker::Away(old)));
     assert_eq!(waits(&|it| it.shelf(6).is_away = true), None);
-    assert_eq!(waits(&|it| it.shelf(6).is_unfit = true), Some(Wait::Probation(new)));
+    assert_eq!(
+        waits(&|it| it.shelf(6).is_unfit = true),
+        Some(BalanceBlocker::Probation(new))
+    );
     assert_eq!(
         waits(&|it| it.shelf(0).drain = Some(Drain::Safely)),
-        Some(Wait::Drain(old))
+        Some(BalanceBlocker::Drain(old))
     );
     assert_eq!(
         waits(&|it| it.groups.get_mut(&group).unwrap()[0].retired = true),
-        Some(Wait::Repair(group))
+        Some(BalanceBlocker::Repair(group))
     );
-    for (ago_ms, wait) in [(0, Some(Wait::FailedMove(new))), (BALANCE_AFTER_FAILURE_MS, None)] {
+    for (ago_ms, wait) in [
+        (0, Some(BalanceBlocker::FailedMove(new))),
+        (BALANCE_AFTER_FAILURE_MS, None),
+    ] {
         let fail = |it: &mut Cluster| {
             let before = it.groups[&group][0];
             it.add_row(Assignment {
@@ -437,10 +447,10 @@ fn a_rebalance_waits_in_trouble_and_says_why() {
 #[test]
 fn a_new_leader_does_not_refill_a_shelf_that_was_full() {
     let (mut cluster, mut follower) = (Cluster::grown(), Planner::new(AFTER, START));
-    cluster.shelf(6).room = Room::NoLeaders;
-    let filled = follower.note_room(&cluster.shelves, START);
-    cluster.shelf(6).room = Room::Enough;
+    cluster.shelf(6).free_space = FreeSpaceClass::NoLeaders;
+    let filled = follower.record_free_space(&cluster.shelves, START);
+    cluster.shelf(6).free_space = FreeSpaceClass::Enough;
     let forecast = cluster.situation().forecast(&filled, WALL_MS);
     assert_eq!(forecast.loads[&ShelfId(id(6))], (0, 0));
-    assert_eq!(cluster.turn(&mut follower, AFTER)[0].to, ShelfId(id(7)));
+    assert_eq!(cluster.run_planner(&mut follower, AFTER)[0].to, ShelfId(id(7)));
 }

@@ -2,8 +2,8 @@
 //!
 //! These types are stored and sent, so their CBOR indices never change.
 
-mod gone;
 mod plan;
+mod retired_ids;
 mod step;
 #[cfg(test)]
 mod tests;
@@ -13,11 +13,11 @@ use std::collections::BTreeSet;
 use mail_model::GroupId;
 use minicbor::{Decode, Encode};
 
-pub use self::gone::Gone;
 pub use self::plan::SeatPlanner;
+pub use self::retired_ids::RetiredReplicaIds;
 pub use self::step::{SeatStep, Seating};
 use crate::assignment::{Assignment, Groups, Members};
-use crate::succession::holders;
+use crate::succession::seat_holders;
 
 /// The counts that an administrator has requested. `None` leaves a count unchanged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
@@ -82,7 +82,7 @@ pub struct VoteChange {
     pub number: u64,
     /// The change is cancelled: no leader may start the joint configuration any more.
     #[n(1)]
-    pub is_called_off: bool,
+    pub is_cancelled: bool,
 }
 
 /// The data that a group's leader needs to execute a [`VoteChange`].
@@ -97,8 +97,8 @@ pub struct WantedVotes {
 /// The change of votes that is under way in a group.
 #[must_use]
 pub fn wanted_votes(rows: &[Assignment], group: GroupId) -> Option<WantedVotes> {
-    let change = holders(rows, group).find_map(|row| row.vote_change)?;
-    let members = holders(rows, group).map(|row| (row.replica, (row.place, row.will_vote())));
+    let change = seat_holders(rows, group).find_map(|row| row.vote_change)?;
+    let members = seat_holders(rows, group).map(|row| (row.replica, (row.place, row.will_vote())));
     Some(WantedVotes {
         change,
         members: members.collect(),
@@ -108,7 +108,7 @@ pub fn wanted_votes(rows: &[Assignment], group: GroupId) -> Option<WantedVotes> 
 /// The number of voting seats in a group, including those of lost replicas.
 #[must_use]
 pub fn voter_count(rows: &[Assignment], group: GroupId) -> usize {
-    holders(rows, group).filter(|row| row.votes).count()
+    seat_holders(rows, group).filter(|row| row.votes).count()
 }
 
 /// The number of mail groups, forming ones included.

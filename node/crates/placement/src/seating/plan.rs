@@ -11,32 +11,32 @@ use mail_model::{GroupId, NodeId, ShelfId};
 
 use super::{SeatStep, Seats, mail_group_count, voter_count};
 use crate::assignment::{Assignment, Groups, Stage};
+use crate::free_space::FreeSpaceClass;
 use crate::limits::{
     ARRIVAL_STOPPED_MAX, ARRIVING_PER_SHELF_MAX, FORMING_GROUPS_MAX, LOSSES_WITHIN_MS, RESTED_FOR, SEAT_STEPS_AT_ONCE,
 };
-use crate::room::Room;
-use crate::situation::{Condition, Situation};
-use crate::spots::{Shared, ShelfSite, price};
-use crate::succession::{holders, is_in_motion, is_whole};
+use crate::sites::{SharedDomains, ShelfSite, price};
+use crate::situation::{PlannerInput, ShelfCondition};
+use crate::succession::{is_changing, is_complete_group, seat_holders};
 
 /// Plans seat changes on the leader of the system group. Times are as for [`crate::Planner`].
 #[derive(Default)]
 pub struct SeatPlanner {
     forming_since: BTreeMap<GroupId, Duration>,
-    long_away: BTreeSet<ShelfId>,
-    rest: Option<Rest>,
+    long_unavailable: BTreeSet<ShelfId>,
+    idle: Option<IdleState>,
 }
 
 /// Recorded after an empty plan. The planner skips planning for a while, unless the cluster changes.
-struct Rest {
+struct IdleState {
     until: Duration,
-    shelves: BTreeMap<ShelfId, Condition>,
+    shelves: BTreeMap<ShelfId, ShelfCondition>,
     seats: Seats,
     groups: Groups,
 }
 
-impl Rest {
-    fn goes_on(&self, situation: &Situation<'_>, seats: &Seats, now: Duration) -> bool {
+impl IdleState {
+    fn is_still_valid(&self, situation: &PlannerInput<'_>, seats: &Seats, now: Duration) -> bool {
         now < self.until
             && self.seats == *seats
             && self.shelves == situation.shelves
@@ -46,38 +46,38 @@ impl Rest {
 
 impl SeatPlanner {
     /// Records the result of [`crate::Planner::long_unavailable_shelves`].
-    pub fn note_long_away(&mut self, shelves: BTreeSet<ShelfId>) {
-        if self.long_away != shelves {
-            (self.long_away, self.rest) = (shelves, None);
+    pub fn set_long_unavailable(&mut self, shelves: BTreeSet<ShelfId>) {
+        if self.long_unavailable != shelves {
+            (self.long_unavailable, self.idle) = (shelves, None);
         }
     }
 
     /// The steps to take now, in this order. `next_group` is the number of the next new group.
     pub fn plan(
         &mut self,
-        situation: &Situation<'_>,
+        situation: &PlannerInput<'_>,
         seats: &Seats,
         next_group: GroupId,
         now: Duration,
         wall_ms: u64,
     ) -> Vec<(GroupId, SeatStep)> {
         if self
-            .rest
+            .idle
             .as_ref()
-            .is_some_and(|rest| rest.goes_on(situation, seats, now))
+            .is_some_and(|rest| rest.is_still_valid(situation, seats, now))
         {
             return Vec::new();
         }
         self.forming_since.retain(|group, _| seats.forming.contains(group));
-        let (mut shelves, mut steps) = (Shelves::of(situation, &self.long_away), Vec::new());
+        let (mut shelves, mut steps) = (Shelves::of(situation, &self.long_unavailable), Vec::new());
         for (&group, rows) in situation.groups {
             let goal = seats.goal.voters(group);
             let next = if seats.forming.contains(&group) {
-                let is_late = now >= *self.forming_since.entry(group).or_insert(now) + ARRIVAL_STOPPED_MAX;
-                shelves.form(group, rows, goal.unwrap_or(1), is_late)
+                let has_timed_out = now >= *self.forming_since.entry(group).or_insert(now) + ARRIVAL_STOPPED_MAX;
+                shelves.plan_forming_group(group, rows, goal.unwrap_or(1), has_timed_out)
             } else if steps.len() >= SEAT_STEPS_AT_ONCE {
                 continue;
-            } else if may_forget(group, rows, wall_ms) {
+            } else if can_delete_retired_rows(group, rows, wall_ms) {
                 vec![SeatStep::Forget]
             } else {
                 let goal = goal.unwrap_or_else(|| voter_count(rows, group));
@@ -90,12 +90,12 @@ impl SeatPlanner {
             .groups
             .unwrap_or(0)
             .saturating_sub(mail_group_count(situation.groups));
-        let at_once = FORMING_GROUPS_MAX.saturating_sub(seats.forming.len());
-        for group in (next_group.0..u32::MAX).take(missing.min(at_once)) {
-            let found = shelves.found(seats.goal.replicas.unwrap_or(1));
+        let free_slots = FORMING_GROUPS_MAX.saturating_sub(seats.forming.len());
+        for group in (next_group.0..u32::MAX).take(missing.min(free_slots)) {
+            let found = shelves.plan_bootstrap(seats.goal.replicas.unwrap_or(1));
             steps.extend(found.map(|step| (GroupId(group), step)));
         }
-        self.rest = (steps.is_empty() && seats.forming.is_empty()).then(|| Rest {
+        self.idle = (steps.is_empty() && seats.forming.is_empty()).then(|| IdleState {
             until: now + RESTED_FOR,
             shelves: situation.shelves.clone(),
             seats: seats.clone(),
@@ -105,16 +105,16 @@ impl SeatPlanner {
     }
 }
 
-impl Situation<'_> {
+impl PlannerInput<'_> {
     /// The groups once the directory has dropped the learners that it does not need, for a forecast of a drain.
     #[must_use]
     pub fn without_surplus_learners(&self) -> Groups {
         let mut groups = self.groups.clone();
         if let Some(rows) = groups.get_mut(&GroupId::SYSTEM) {
-            let seated = holders(rows, GroupId::SYSTEM).chain(rows.iter().filter(|row| row.is_on_new_seat()));
+            let seated = seat_holders(rows, GroupId::SYSTEM).chain(rows.iter().filter(|row| row.is_on_new_seat()));
             let (voters, learners): (Vec<&Assignment>, Vec<_>) = seated.partition(|row| row.votes);
             let nodes = Vec::from_iter(voters.iter().map(|row| row.place.node));
-            let steps = Shelves::of(self, &BTreeSet::new()).one_on_each_node(&nodes, learners);
+            let steps = Shelves::of(self, &BTreeSet::new()).plan_one_seat_per_node(&nodes, learners);
             rows.retain(|row| !steps.contains(&SeatStep::Drop(row.replica)));
         }
         groups
@@ -122,17 +122,17 @@ impl Situation<'_> {
 }
 
 /// The move planner counts recent losses by their rows, so those rows are retained for a while.
-fn may_forget(group: GroupId, rows: &[Assignment], wall_ms: u64) -> bool {
+fn can_delete_retired_rows(group: GroupId, rows: &[Assignment], wall_ms: u64) -> bool {
     let mut losses = rows.iter().filter_map(|row| row.lost_ms);
     rows.iter().any(|row| row.retired)
         && losses.all(|ms| ms.abs_diff(wall_ms) >= LOSSES_WITHIN_MS)
-        && is_whole(rows, group)
+        && is_complete_group(rows, group)
 }
 
 /// A shelf, with replica counts that include this plan's changes so far.
 struct Shelf<'a> {
-    spot: &'a ShelfSite,
-    condition: Condition,
+    site: &'a ShelfSite,
+    condition: ShelfCondition,
     /// Its replicas move to other shelves because it is drained or has long been unavailable.
     is_vacated: bool,
     replicas: u64,
@@ -142,10 +142,10 @@ struct Shelf<'a> {
 impl Shelf<'_> {
     /// Its load by weight, with `more` replicas.
     fn price(&self, more: u64) -> u64 {
-        price(self.replicas + more, self.spot.weight.into())
+        price(self.replicas + more, self.site.weight.into())
     }
 
-    fn is_well(&self) -> bool {
+    fn is_healthy(&self) -> bool {
         !self.condition.is_away && !self.condition.is_unfit
     }
 }
@@ -153,13 +153,13 @@ impl Shelf<'_> {
 struct Shelves<'a>(BTreeMap<ShelfId, Shelf<'a>>);
 
 impl<'a> Shelves<'a> {
-    fn of(situation: &Situation<'a>, long_away: &BTreeSet<ShelfId>) -> Self {
+    fn of(situation: &PlannerInput<'a>, long_away: &BTreeSet<ShelfId>) -> Self {
         let shelf = |spot: &'a ShelfSite| {
             let condition = *situation.shelves.get(&spot.shelf)?;
             Some((
                 spot.shelf,
                 Shelf {
-                    spot,
+                    site: spot,
                     condition,
                     is_vacated: condition.drain.is_some() || condition.is_away && long_away.contains(&spot.shelf),
                     replicas: 0,
@@ -167,15 +167,15 @@ impl<'a> Shelves<'a> {
                 },
             ))
         };
-        let mut shelves = Self(situation.spots.iter().filter_map(shelf).collect());
+        let mut shelves = Self(situation.sites.iter().filter_map(shelf).collect());
         let rows = situation.groups.values().flatten();
         for row in rows.filter(|row| !row.retired && (!row.votes || row.will_vote())) {
-            shelves.count(row.place.shelf, row.stage);
+            shelves.add_replica(row.place.shelf, row.stage);
         }
         shelves
     }
 
-    fn count(&mut self, shelf: ShelfId, stage: Stage) {
+    fn add_replica(&mut self, shelf: ShelfId, stage: Stage) {
         if let Some(shelf) = self.0.get_mut(&shelf) {
             shelf.replicas += 1;
             shelf.arriving += usize::from(stage != Stage::Member);
@@ -183,21 +183,24 @@ impl<'a> Shelves<'a> {
     }
 
     /// The shelf of a replica that runs.
-    fn running(&self, row: &Assignment) -> Option<&Shelf<'a>> {
+    fn shelf_if_running(&self, row: &Assignment) -> Option<&Shelf<'a>> {
         self.0
             .get(&row.place.shelf)
             .filter(|shelf| !row.retired && !shelf.condition.is_away)
     }
 
-    fn spots<'r>(&self, rows: impl Iterator<Item = &'r Assignment>) -> Vec<&'a ShelfSite> {
-        rows.filter_map(|row| Some(self.0.get(&row.place.shelf)?.spot))
+    fn sites<'r>(&self, rows: impl Iterator<Item = &'r Assignment>) -> Vec<&'a ShelfSite> {
+        rows.filter_map(|row| Some(self.0.get(&row.place.shelf)?.site))
             .collect()
     }
 
     /// Whether all these replicas run, and one of them is fit to lead.
     fn can_vote(&self, voters: &[&Assignment]) -> bool {
-        voters.iter().all(|row| self.running(row).is_some())
-            && voters.iter().filter_map(|row| self.running(row)).any(Shelf::is_well)
+        voters.iter().all(|row| self.shelf_if_running(row).is_some())
+            && voters
+                .iter()
+                .filter_map(|row| self.shelf_if_running(row))
+                .any(Shelf::is_healthy)
     }
 
     /// The safest shelves for `count` more voters. Among equals, one that has a learner already comes first.
@@ -207,35 +210,41 @@ impl<'a> Shelves<'a> {
         learners: &[&Assignment],
         count: usize,
     ) -> Option<Vec<&'a ShelfSite>> {
-        let has_learner = |shelf: &Shelf<'_>| learners.iter().any(|row| row.place.shelf == shelf.spot.shelf);
+        let has_learner = |shelf: &Shelf<'_>| learners.iter().any(|row| row.place.shelf == shelf.site.shelf);
         let before = voters.len();
         for _ in 0..count {
             let free = self.0.values().filter(|shelf| {
-                let has_room = shelf.condition.room == Room::Enough || has_learner(shelf);
-                has_room && shelf.condition.drain.is_none() && voters.iter().all(|spot| spot.shelf != shelf.spot.shelf)
+                let has_room = shelf.condition.free_space == FreeSpaceClass::Enough || has_learner(shelf);
+                has_room && shelf.condition.drain.is_none() && voters.iter().all(|spot| spot.shelf != shelf.site.shelf)
             });
             let best = free.min_by_key(|shelf| {
-                let shared = Shared::of(shelf.spot, voters.iter().copied());
-                (shared, !has_learner(shelf), !shelf.is_well(), shelf.price(1))
+                let shared = SharedDomains::of(shelf.site, voters.iter().copied());
+                (shared, !has_learner(shelf), !shelf.is_healthy(), shelf.price(1))
             })?;
-            voters.push(best.spot);
+            voters.push(best.site);
         }
         Some(voters.split_off(before))
     }
 
     /// Bootstraps a group only if all its replicas can be placed now.
-    fn found(&mut self, voters: usize) -> Option<SeatStep> {
+    fn plan_bootstrap(&mut self, voters: usize) -> Option<SeatStep> {
         let chosen = self.choose(Vec::new(), &[], voters)?;
-        let are_well = chosen.iter().all(|spot| self.0[&spot.shelf].is_well());
-        let founder = chosen.first().filter(|_| are_well)?;
-        self.count(founder.shelf, Stage::Planned);
-        Some(SeatStep::Found(founder.place()))
+        let all_healthy = chosen.iter().all(|spot| self.0[&spot.shelf].is_healthy());
+        let first_site = chosen.first().filter(|_| all_healthy)?;
+        self.add_replica(first_site.shelf, Stage::Planned);
+        Some(SeatStep::Found(first_site.place()))
     }
 
-    fn form(&mut self, group: GroupId, rows: &[Assignment], goal: usize, is_late: bool) -> Vec<SeatStep> {
-        if is_late || rows.iter().any(|row| row.retired) {
+    fn plan_forming_group(
+        &mut self,
+        group: GroupId,
+        rows: &[Assignment],
+        goal: usize,
+        has_timed_out: bool,
+    ) -> Vec<SeatStep> {
+        if has_timed_out || rows.iter().any(|row| row.retired) {
             vec![SeatStep::Discard]
-        } else if is_whole(rows, group) && voter_count(rows, group) >= goal {
+        } else if is_complete_group(rows, group) && voter_count(rows, group) >= goal {
             vec![SeatStep::Open]
         } else {
             // Its replicas are empty, and need not queue behind large ones.
@@ -244,69 +253,78 @@ impl<'a> Shelves<'a> {
     }
 
     fn resize(&mut self, group: GroupId, rows: &[Assignment], goal: usize, arriving_max: usize) -> Vec<SeatStep> {
-        let (voters, mut learners): (Vec<&Assignment>, Vec<_>) = holders(rows, group).partition(|row| row.votes);
+        let (voters, mut learners): (Vec<&Assignment>, Vec<_>) = seat_holders(rows, group).partition(|row| row.votes);
         if let Some(change) = rows.iter().find_map(|row| row.vote_change) {
-            let after: Vec<_> = holders(rows, group).filter(|row| row.will_vote()).collect();
+            let after: Vec<_> = seat_holders(rows, group).filter(|row| row.will_vote()).collect();
             let is_wanted = after.len().cmp(&voters.len()) == goal.cmp(&voters.len());
-            let stays = change.is_called_off || is_wanted && self.can_vote(&after);
+            let stays = change.is_cancelled || is_wanted && self.can_vote(&after);
             return Vec::from_iter((!stays).then_some(SeatStep::CallOff(change.number)));
         }
         let is_successor = |row: &Assignment| !row.retired && row.stage != Stage::Member && row.succeeds.is_some();
         // Unavailable voters may never return. A learner may then be the group's only copy.
-        let running = voters.iter().filter_map(|row| self.running(row)).count();
+        let running = voters.iter().filter_map(|row| self.shelf_if_running(row)).count();
         if rows.iter().any(is_successor) || running * 2 <= voters.len() {
             return Vec::new();
         }
         learners.extend(rows.iter().filter(|row| row.is_on_new_seat()));
-        let is_resting = !is_in_motion(rows, group);
-        if goal < voters.len() && is_resting {
+        let is_stable = !is_changing(rows, group);
+        if goal < voters.len() && is_stable {
             return Vec::from_iter(self.shrink(voters));
         }
-        let good: Vec<_> = learners.iter().copied().filter(|row| !row.retired).collect();
+        let live_learners: Vec<_> = learners.iter().copied().filter(|row| !row.retired).collect();
         let grows = goal > voters.len() && voters.iter().all(|row| !row.retired);
-        let Some(chosen) = self.choose(self.spots(voters.iter().copied()), &good, if grows { 2 } else { 0 }) else {
+        let Some(chosen) = self.choose(
+            self.sites(voters.iter().copied()),
+            &live_learners,
+            if grows { 2 } else { 0 },
+        ) else {
             return Vec::new();
         };
         let is_chosen = |row: &&Assignment| !row.retired && chosen.iter().any(|spot| spot.shelf == row.place.shelf);
-        let (coming, others): (Vec<_>, Vec<_>) = learners.into_iter().partition(is_chosen);
-        let after = [&voters[..], &coming[..]].concat();
+        let (to_promote, others): (Vec<_>, Vec<_>) = learners.into_iter().partition(is_chosen);
+        let after = [&voters[..], &to_promote[..]].concat();
         let mut steps = match group {
             GroupId::SYSTEM => {
                 let nodes = voters
                     .iter()
                     .map(|row| row.place.node)
                     .chain(chosen.iter().map(|spot| spot.node));
-                self.one_on_each_node(&Vec::from_iter(nodes), others)
+                self.plan_one_seat_per_node(&Vec::from_iter(nodes), others)
             }
             _ => others.iter().map(|row| SeatStep::Drop(row.replica)).collect(),
         };
-        match coming[..] {
-            [one, other] if is_resting && steps.is_empty() && self.can_vote(&after) => {
+        match to_promote[..] {
+            [one, other] if is_stable && steps.is_empty() && self.can_vote(&after) => {
                 steps.push(SeatStep::Mark([one.replica, other.replica]));
             }
-            _ => steps.extend(self.add(chosen, &coming, arriving_max)),
+            _ => steps.extend(self.add_seats(chosen, &to_promote, arriving_max)),
         }
         steps
     }
 
     /// Adds the seats that are missing on the `chosen` shelves: all of them or none.
-    fn add(&mut self, mut chosen: Vec<&ShelfSite>, there: &[&Assignment], arriving_max: usize) -> Vec<SeatStep> {
-        chosen.retain(|spot| there.iter().all(|row| row.place.shelf != spot.shelf));
+    fn add_seats(
+        &mut self,
+        mut chosen: Vec<&ShelfSite>,
+        existing: &[&Assignment],
+        arriving_max: usize,
+    ) -> Vec<SeatStep> {
+        chosen.retain(|spot| existing.iter().all(|row| row.place.shelf != spot.shelf));
         let mut shelves = chosen.iter().map(|spot| &self.0[&spot.shelf]);
-        if !shelves.all(|shelf| shelf.is_well() && shelf.arriving < arriving_max) {
+        if !shelves.all(|shelf| shelf.is_healthy() && shelf.arriving < arriving_max) {
             return Vec::new();
         }
         for spot in &chosen {
-            self.count(spot.shelf, Stage::Planned);
+            self.add_replica(spot.shelf, Stage::Planned);
         }
         chosen.iter().map(|spot| SeatStep::Add(spot.place())).collect()
     }
 
     /// Gives the system group one seat per node that is not vacated. `voters` has the node of each voter. If a node is left
     /// without a replica, the move planner moves one there that is lost, vacated or shares a node with another.
-    fn one_on_each_node(&mut self, voters: &[NodeId], mut learners: Vec<&Assignment>) -> Vec<SeatStep> {
+    fn plan_one_seat_per_node(&mut self, voters: &[NodeId], mut learners: Vec<&Assignment>) -> Vec<SeatStep> {
         let staying = || self.0.values().filter(|shelf| !shelf.is_vacated);
-        let mut unserved: BTreeSet<NodeId> = staying().map(|shelf| shelf.spot.node).collect();
+        let mut unserved: BTreeSet<NodeId> = staying().map(|shelf| shelf.site.node).collect();
         let wanted = unserved.len().saturating_sub(voters.len());
         unserved.retain(|node| !voters.contains(node));
         learners.sort_by_key(|row| row.retired);
@@ -316,12 +334,12 @@ impl<'a> Shelves<'a> {
             let surplus = useful.iter().chain(&idle).skip(wanted);
             return surplus.map(|row| SeatStep::Drop(row.replica)).collect();
         }
-        let open = staying().filter(|shelf| shelf.is_well() && shelf.condition.room == Room::Enough);
+        let open = staying().filter(|shelf| shelf.is_healthy() && shelf.condition.free_space == FreeSpaceClass::Enough);
         let best = open
-            .filter(|shelf| unserved.contains(&shelf.spot.node))
+            .filter(|shelf| unserved.contains(&shelf.site.node))
             .min_by_key(|shelf| shelf.price(1));
         // The directory is small, and a node needs it soon.
-        self.add(Vec::from_iter(best.map(|shelf| shelf.spot)), &[], usize::MAX)
+        self.add_seats(Vec::from_iter(best.map(|shelf| shelf.site)), &[], usize::MAX)
     }
 
     /// Marks the two most dispensable voters for demotion.
@@ -329,14 +347,14 @@ impl<'a> Shelves<'a> {
         let mut take_worst = || {
             let worst = (0..voters.len()).max_by_key(|at| {
                 let others = voters.iter().copied().filter(|row| row.replica != voters[*at].replica);
-                let others = self.spots(others.filter(|row| self.running(row).is_some()));
-                let rank = self.running(voters[*at]).map(|shelf| {
-                    let shared = Shared::of(shelf.spot, others.into_iter());
+                let others = self.sites(others.filter(|row| self.shelf_if_running(row).is_some()));
+                let rank = self.shelf_if_running(voters[*at]).map(|shelf| {
+                    let shared = SharedDomains::of(shelf.site, others.into_iter());
                     (
                         shelf.condition.drain.is_some(),
                         shared,
-                        !shelf.is_well(),
-                        shelf.condition.room,
+                        !shelf.is_healthy(),
+                        shelf.condition.free_space,
                         shelf.price(0),
                     )
                 });

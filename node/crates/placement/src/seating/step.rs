@@ -11,7 +11,7 @@ use minicbor::{Decode, Encode};
 
 use super::{Seats, VoteChange, voter_count};
 use crate::assignment::{Assignment, ReplicaPlace, Stage};
-use crate::succession::{holders, is_in_motion, is_whole};
+use crate::succession::{is_changing, is_complete_group, seat_holders};
 
 /// One step for one group.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -64,8 +64,12 @@ fn ensure(holds: bool, otherwise: &'static str) -> Result<(), &'static str> {
 }
 
 /// Whether a majority of a group's voters is not lost. Otherwise a learner may be the only copy.
-fn has_good_majority(rows: &[Assignment], group: GroupId) -> bool {
-    holders(rows, group).filter(|row| row.votes && !row.retired).count() * 2 > voter_count(rows, group)
+fn has_intact_majority(rows: &[Assignment], group: GroupId) -> bool {
+    seat_holders(rows, group)
+        .filter(|row| row.votes && !row.retired)
+        .count()
+        * 2
+        > voter_count(rows, group)
 }
 
 impl Seating<'_> {
@@ -73,17 +77,17 @@ impl Seating<'_> {
     ///
     /// # Errors
     /// Returns why the step is not allowed. The state is then unchanged.
-    pub fn take(&mut self, step: &SeatStep) -> Result<(), &'static str> {
+    pub fn apply(&mut self, step: &SeatStep) -> Result<(), &'static str> {
         let group = self.group;
         match step {
             SeatStep::Found(place) => {
                 ensure(self.rows.is_empty(), "it is founded already")?;
                 self.seats.forming.insert(group);
-                self.plan(*place, true);
+                self.add_planned_replica(*place, true);
             }
             SeatStep::Open => {
                 let has_all = Some(voter_count(self.rows, group)) >= self.seats.goal.voters(group);
-                ensure(has_all && is_whole(self.rows, group), "it lacks replicas")?;
+                ensure(has_all && is_complete_group(self.rows, group), "it lacks replicas")?;
                 self.seats.forming.remove(&group);
             }
             SeatStep::Discard => {
@@ -98,26 +102,26 @@ impl Seating<'_> {
                     .iter()
                     .all(|row| row.retired || row.place.shelf != place.shelf);
                 ensure(is_free, "it has a replica on that shelf already")?;
-                self.plan(*place, false);
+                self.add_planned_replica(*place, false);
             }
             SeatStep::Drop(replica) => self.drop_seat(*replica)?,
             SeatStep::Mark(pair) => self.mark(*pair)?,
             SeatStep::CallOff(number) => {
                 self.change_numbered(*number)?;
                 let marks = self.rows.iter_mut().filter_map(|row| row.vote_change.as_mut());
-                marks.for_each(|mark| mark.is_called_off = true);
+                marks.for_each(|mark| mark.is_cancelled = true);
             }
-            SeatStep::End(number, voters) => self.end(*number, voters)?,
+            SeatStep::End(number, voters) => self.end_vote_change(*number, voters)?,
             SeatStep::Forget => {
                 // All at once: a retired replica whose successor had no row would hold its seat again.
-                ensure(is_whole(self.rows, group), "it lacks replicas")?;
+                ensure(is_complete_group(self.rows, group), "it lacks replicas")?;
                 self.rows.retain(|row| !row.retired);
             }
         }
         Ok(())
     }
 
-    fn plan(&mut self, place: ReplicaPlace, votes: bool) {
+    fn add_planned_replica(&mut self, place: ReplicaPlace, votes: bool) {
         self.rows.push(Assignment {
             replica: *self.next_replica,
             group: self.group,
@@ -146,11 +150,14 @@ impl Seating<'_> {
         let is_learner = |row: &Assignment| row.replica == replica && !row.votes;
         let new = self.rows.iter().filter(|row| row.is_on_new_seat());
         ensure(
-            holders(self.rows, self.group).chain(new).any(is_learner),
+            seat_holders(self.rows, self.group).chain(new).any(is_learner),
             "that replica is no learner",
         )?;
         ensure(self.change().is_none(), "its voters are changing")?;
-        ensure(has_good_majority(self.rows, self.group), "most of its voters are lost")?;
+        ensure(
+            has_intact_majority(self.rows, self.group),
+            "most of its voters are lost",
+        )?;
         // Also remove the seat's earlier holders and their successors.
         let mut next = Some(replica);
         while let Some(id) = next {
@@ -166,30 +173,30 @@ impl Seating<'_> {
 
     fn mark(&mut self, pair: [ReplicaId; 2]) -> Result<(), &'static str> {
         let (group, now) = (self.group, voter_count(self.rows, self.group));
-        ensure(!is_in_motion(self.rows, group), "another change is under way")?;
+        ensure(!is_changing(self.rows, group), "another change is under way")?;
         let goal = self.seats.goal.voters(group).unwrap_or(now);
         ensure(goal.abs_diff(now) >= 2, "it has the voters that it should have")?;
         let is_named = |row: &Assignment| pair.contains(&row.replica);
-        let fitting = holders(self.rows, group).filter(|row| is_named(row) && row.votes == (goal < now));
+        let fitting = seat_holders(self.rows, group).filter(|row| is_named(row) && row.votes == (goal < now));
         ensure(fitting.count() == 2, "these two do not bring it nearer to the goal")?;
-        let is_good = holders(self.rows, group).all(|row| row.votes == is_named(row) || !row.retired);
+        let is_good = seat_holders(self.rows, group).all(|row| row.votes == is_named(row) || !row.retired);
         ensure(is_good, "one of the new voters is lost")?;
         let change = VoteChange {
             number: self.number,
-            is_called_off: false,
+            is_cancelled: false,
         };
         let named = self.rows.iter_mut().filter(|row| is_named(row));
         named.for_each(|row| row.vote_change = Some(change));
         Ok(())
     }
 
-    fn end(&mut self, number: u64, voters: &BTreeSet<ReplicaId>) -> Result<(), &'static str> {
+    fn end_vote_change(&mut self, number: u64, voters: &BTreeSet<ReplicaId>) -> Result<(), &'static str> {
         let change = self.change_numbered(number)?;
         let marked: Vec<_> = self.rows.iter_mut().filter(|row| row.vote_change.is_some()).collect();
         // If the group has continued from one of the two alone, the other counts as a lost voter.
         let votes = marked.iter().any(|row| voters.contains(&row.replica));
         let is_done = marked.iter().all(|row| row.votes != votes);
-        ensure(is_done || change.is_called_off, "a leader may still begin that change")?;
+        ensure(is_done || change.is_cancelled, "a leader may still begin that change")?;
         for row in marked {
             (row.votes, row.vote_change) = (votes, None);
         }

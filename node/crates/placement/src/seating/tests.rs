@@ -7,7 +7,7 @@ use mail_model::{ReplicaId, ShelfId};
 use super::*;
 use crate::limits::{ARRIVAL_STOPPED_MAX, ARRIVING_PER_SHELF_MAX, LOSSES_WITHIN_MS};
 use crate::testing::{World, away, shelf_id};
-use crate::{Condition, Drain, LocalStep, OnShelf, Stage, local_steps, may_retire};
+use crate::{Drain, LocalStep, ShelfCondition, Stage, StoredReplica, local_steps, may_retire};
 
 const MAIL: GroupId = GroupId(1);
 
@@ -15,7 +15,7 @@ struct Cluster {
     world: World,
     seats: Seats,
     planner: SeatPlanner,
-    odd: Vec<(ShelfId, Condition)>,
+    odd: Vec<(ShelfId, ShelfCondition)>,
     next_replica: ReplicaId,
     next_group: GroupId,
     number: u64,
@@ -35,11 +35,11 @@ impl Cluster {
             number: 0,
             now_ms: 0,
         };
-        cluster.want(voters).settle();
+        cluster.set_goal(voters).settle();
         cluster
     }
 
-    fn want(&mut self, voters: usize) -> &mut Self {
+    fn set_goal(&mut self, voters: usize) -> &mut Self {
         (self.seats.goal.replicas, self.seats.goal.directory) = (Some(voters), Some(voters));
         self
     }
@@ -48,7 +48,7 @@ impl Cluster {
         self.world.groups.get_mut(&group).unwrap()
     }
 
-    fn take(&mut self, group: GroupId, step: &SeatStep) -> Result<(), &'static str> {
+    fn apply_step(&mut self, group: GroupId, step: &SeatStep) -> Result<(), &'static str> {
         self.number += 1;
         self.next_group = self.next_group.max(GroupId(group.0 + 1));
         let mut seating = Seating {
@@ -58,7 +58,7 @@ impl Cluster {
             next_replica: &mut self.next_replica,
             number: self.number,
         };
-        let outcome = seating.take(step);
+        let outcome = seating.apply(step);
         self.world.groups.retain(|_, rows| !rows.is_empty());
         outcome
     }
@@ -70,24 +70,24 @@ impl Cluster {
             .planner
             .plan(&situation, &self.seats, self.next_group, now, self.now_ms);
         for (group, step) in &steps {
-            assert_eq!(self.take(*group, step), Ok(()), "{step:?}");
+            assert_eq!(self.apply_step(*group, step), Ok(()), "{step:?}");
         }
         steps
     }
 
     /// Simulates the group leaders.
-    fn follow(&mut self) {
+    fn run_leaders(&mut self) {
         for (group, rows) in self.world.groups.clone() {
             if let Some(WantedVotes { change, .. }) = wanted_votes(&rows, group) {
                 let voters = rows.iter().filter(|row| {
-                    if change.is_called_off {
+                    if change.is_cancelled {
                         row.votes
                     } else {
                         row.will_vote()
                     }
                 });
                 let end = SeatStep::End(change.number, voters.map(|row| row.replica).collect());
-                self.take(group, &end).unwrap();
+                self.apply_step(group, &end).unwrap();
             }
             self.rows(group).iter_mut().for_each(|row| row.stage = Stage::Member);
             assert_eq!(voter_count(self.rows(group), group) % 2, 1);
@@ -96,7 +96,7 @@ impl Cluster {
 
     fn settle(&mut self) {
         for _ in 0..100 {
-            self.follow();
+            self.run_leaders();
             if self.plan().is_empty() {
                 return;
             }
@@ -112,8 +112,8 @@ impl Cluster {
     /// A cluster in which [`MAIL`] has one voter and two marked learners, in this order.
     fn marked() -> (Self, Vec<Assignment>, u64) {
         let mut cluster = Self::of(&[1, 1, 1], 1);
-        cluster.want(3).plan();
-        cluster.follow();
+        cluster.set_goal(3).plan();
+        cluster.run_leaders();
         cluster.plan();
         let rows = cluster.rows(MAIL).clone();
         let number = rows[2].vote_change.unwrap().number;
@@ -125,7 +125,7 @@ impl Cluster {
 fn groups_grow_and_shrink_evenly_and_each_node_keeps_the_directory() {
     let mut cluster = Cluster::of(&[2; 5], 3);
     for voters in [1, 3, 5, 3, 1, 5, 1] {
-        cluster.want(voters).settle();
+        cluster.set_goal(voters).settle();
         assert!((1..=16).all(|group| cluster.size(GroupId(group)) == (voters, voters)));
         assert_eq!(
             (cluster.size(GroupId::SYSTEM), cluster.world.shared_nodes()),
@@ -134,9 +134,9 @@ fn groups_grow_and_shrink_evenly_and_each_node_keeps_the_directory() {
         let loads = Vec::from_iter(
             cluster
                 .world
-                .spots
+                .sites
                 .iter()
-                .map(|spot| cluster.world.on(spot.shelf).len()),
+                .map(|spot| cluster.world.groups_on(spot.shelf).len()),
         );
         assert!(
             loads.iter().max().unwrap() - loads.iter().min().unwrap() <= 2,
@@ -146,17 +146,17 @@ fn groups_grow_and_shrink_evenly_and_each_node_keeps_the_directory() {
 }
 
 #[test]
-fn few_replicas_arrive_at_a_shelf_at_once_and_a_new_goal_takes_them_back() {
+fn incoming_replicas_are_limited_and_dropped_if_the_goal_changes() {
     let mut cluster = Cluster::of(&[1, 1, 1], 1);
-    cluster.want(3).plan();
+    cluster.set_goal(3).plan();
     cluster.plan();
     let arriving = |node| {
         let on_shelf = cluster.world.rows().filter(|row| row.place.shelf == shelf_id(node, 0));
         on_shelf.filter(|row| row.is_on_new_seat()).count()
     };
     assert_eq!((0..3).map(arriving).max(), Some(ARRIVING_PER_SHELF_MAX));
-    cluster.want(1).plan();
-    cluster.follow();
+    cluster.set_goal(1).plan();
+    cluster.run_leaders();
     assert_eq!(
         [MAIL, GroupId::SYSTEM].map(|group| cluster.size(group)),
         [(1, 1), (1, 3)]
@@ -168,7 +168,7 @@ fn growth_waits_for_a_node_that_is_away() {
     let mut cluster = Cluster::of(&[2, 2, 1], 1);
     cluster.odd = vec![(shelf_id(2, 0), away())];
     cluster.seats.goal.groups = Some(17);
-    cluster.want(3).settle();
+    cluster.set_goal(3).settle();
     assert!((0..=16).all(|group| cluster.size(GroupId(group)).0 == 1));
     assert_eq!((cluster.world.shared_nodes(), cluster.next_group), (0, GroupId(17)));
 }
@@ -177,16 +177,16 @@ fn growth_waits_for_a_node_that_is_away() {
 fn dead_replicas_lose_their_seats_first() {
     let mut cluster = Cluster::of(&[1; 5], 5);
     cluster.odd = vec![(shelf_id(0, 0), away()), (shelf_id(3, 0), away())];
-    cluster.want(3).settle();
+    cluster.set_goal(3).settle();
     let mut voters = cluster.world.rows().filter(|row| row.votes);
     assert!(voters.all(|row| cluster.odd.iter().all(|(shelf, _)| row.place.shelf != *shelf)));
 }
 
 #[test]
-fn the_directory_has_as_many_seats_as_there_are_nodes_that_stay() {
-    let drained = Condition {
+fn directory_has_one_seat_per_remaining_node() {
+    let drained = ShelfCondition {
         drain: Some(Drain::Safely),
-        ..Condition::default()
+        ..ShelfCondition::default()
     };
     for node in 0..4 {
         let mut cluster = Cluster::of(&[1; 4], 3);
@@ -212,49 +212,52 @@ fn marked_replicas_count_as_voters_and_as_learners() {
         [false, true, false]
     );
     assert_eq!(
-        cluster.take(MAIL, &SeatStep::Drop(rows[1].replica)),
+        cluster.apply_step(MAIL, &SeatStep::Drop(rows[1].replica)),
         Err("its voters are changing")
     );
 }
 
 #[test]
-fn a_change_is_called_off_before_it_ends_without_effect_and_the_group_says_how_it_ended() {
+fn vote_change_ends_without_effect_only_after_cancellation() {
     for voters in [1, 3] {
         let (mut cluster, rows, number) = Cluster::marked();
         let end = |number, voters| SeatStep::End(number, rows.iter().take(voters).map(|row| row.replica).collect());
         assert_eq!(
-            cluster.take(MAIL, &end(number, 1)),
+            cluster.apply_step(MAIL, &end(number, 1)),
             Err("a leader may still begin that change")
         );
-        assert_eq!(cluster.take(MAIL, &end(number - 1, 3)), Err("that change is over"));
+        assert_eq!(
+            cluster.apply_step(MAIL, &end(number - 1, 3)),
+            Err("that change is over")
+        );
         cluster.rows(MAIL)[2].retired = true;
         assert!(cluster.plan().contains(&(MAIL, SeatStep::CallOff(number))));
-        cluster.take(MAIL, &end(number, voters)).unwrap();
+        cluster.apply_step(MAIL, &end(number, voters)).unwrap();
         assert_eq!(cluster.size(MAIL).0, voters);
     }
 }
 
 #[test]
-fn a_planner_with_old_rows_takes_no_vote_and_no_last_replica() {
+fn stale_planner_cannot_drop_a_voter_or_the_last_replica() {
     let mut cluster = Cluster::of(&[1, 1, 1], 3);
     let pair = [1, 2].map(|at| cluster.rows(MAIL)[at].replica);
     assert_eq!(
-        cluster.take(MAIL, &SeatStep::Drop(pair[0])),
+        cluster.apply_step(MAIL, &SeatStep::Drop(pair[0])),
         Err("that replica is no learner")
     );
-    assert!(cluster.take(MAIL, &SeatStep::Mark(pair)).is_err());
-    assert!(cluster.want(5).take(MAIL, &SeatStep::Mark(pair)).is_err());
-    cluster.want(1).take(MAIL, &SeatStep::Mark(pair)).unwrap();
-    cluster.follow();
+    assert!(cluster.apply_step(MAIL, &SeatStep::Mark(pair)).is_err());
+    assert!(cluster.set_goal(5).apply_step(MAIL, &SeatStep::Mark(pair)).is_err());
+    cluster.set_goal(1).apply_step(MAIL, &SeatStep::Mark(pair)).unwrap();
+    cluster.run_leaders();
     cluster.rows(MAIL)[0].retired = true;
     assert_eq!(
-        cluster.take(MAIL, &SeatStep::Drop(pair[0])),
+        cluster.apply_step(MAIL, &SeatStep::Drop(pair[0])),
         Err("most of its voters are lost")
     );
 }
 
 #[test]
-fn earlier_holders_go_with_their_seat_or_when_their_loss_is_no_longer_recent() {
+fn retired_rows_are_deleted_with_their_seat_or_after_the_loss_window() {
     for voters in [1, 3] {
         let mut cluster = Cluster::of(&[1, 1, 1], 3);
         for at in 0..3 {
@@ -267,7 +270,7 @@ fn earlier_holders_go_with_their_seat_or_when_their_loss_is_no_longer_recent() {
             });
             (rows[at].retired, rows[at].lost_ms) = (true, Some(0));
         }
-        cluster.want(voters).settle();
+        cluster.set_goal(voters).settle();
         assert_eq!(cluster.size(MAIL), (voters, 2 * voters));
         cluster.now_ms = LOSSES_WITHIN_MS;
         cluster.settle();
@@ -276,13 +279,13 @@ fn earlier_holders_go_with_their_seat_or_when_their_loss_is_no_longer_recent() {
 }
 
 #[test]
-fn a_founder_that_may_have_run_is_never_made_again_and_its_group_is_discarded() {
+fn lost_first_replica_is_not_recreated_and_its_group_is_discarded() {
     let (mut cluster, group) = (Cluster::of(&[1, 1, 1], 3), GroupId(17));
     cluster.seats.goal.groups = Some(18);
     cluster.plan();
     let founder = cluster.rows(group)[0];
     let replica = founder.replica;
-    let there = [OnShelf {
+    let there = [StoredReplica {
         replica,
         group,
         retired: false,
@@ -303,10 +306,10 @@ fn a_founder_that_may_have_run_is_never_made_again_and_its_group_is_discarded() 
 #[test]
 fn learners_stay_while_the_only_voter_is_away() {
     let mut cluster = Cluster::of(&[1, 1, 1], 1);
-    cluster.want(3).plan();
-    cluster.follow();
+    cluster.set_goal(3).plan();
+    cluster.run_leaders();
     cluster.odd = vec![(cluster.rows(MAIL)[0].place.shelf, away())];
-    cluster.want(1).settle();
+    cluster.set_goal(1).settle();
     assert_eq!(cluster.size(MAIL), (1, 3));
     cluster.odd.clear();
     cluster.settle();
@@ -314,13 +317,13 @@ fn learners_stay_while_the_only_voter_is_away() {
 }
 
 #[test]
-fn a_learner_of_the_directory_makes_way_for_a_voter_that_is_long_away() {
+fn directory_learner_is_dropped_to_replace_a_long_unavailable_voter() {
     let mut cluster = Cluster::of(&[1; 4], 3);
     let dead = cluster.rows(GroupId::SYSTEM)[0].place.shelf;
     cluster.odd = vec![(dead, away())];
     cluster.settle();
     assert_eq!(cluster.size(GroupId::SYSTEM), (3, 4));
-    cluster.planner.note_long_away([dead].into());
+    cluster.planner.set_long_unavailable([dead].into());
     cluster.settle();
     assert_eq!(cluster.size(GroupId::SYSTEM), (3, 3));
 }

@@ -4,18 +4,18 @@
 //!
 //! Must not know: the backup's destination and format.
 
-mod frozen;
+mod backup_reader;
 mod replay;
 mod seed;
-mod tap;
+mod state_snapshot;
 
 use mail_model::{EntryId, LogIndex, LogPosition};
 use shelf::{ShelfError, StateView};
 
-pub use self::frozen::Frozen;
-pub use self::replay::{Loading, Replay, ReplayError};
-pub use self::seed::{Rebootstrap, Seeding};
-pub use self::tap::{Committed, Tap, TapError};
+pub use self::backup_reader::{BackupReadError, BackupReader, CommittedEntries};
+pub use self::replay::{BaseLoader, Replay, ReplayError};
+pub use self::seed::{Rebootstrap, Seeder};
+pub use self::state_snapshot::StateSnapshot;
 use crate::limits::TERMS_SKIPPED;
 use crate::raft::machine::Machine;
 use crate::raft::state_rows;

@@ -9,10 +9,10 @@ use mail_model::{Level, LevelMark, LogIndex, LogPosition};
 use openraft::EntryPayload;
 use shelf::{LogEntry, ReplicaStore, ShelfError};
 
-use super::{Frozen, entry_id, position_of};
+use super::{StateSnapshot, entry_id, position_of};
 use crate::api::{QueryReply, StateMachine};
 use crate::raft::durably;
-use crate::raft::level::taken_up_by;
+use crate::raft::level::highest_level_in;
 use crate::raft::machine::Machine;
 use crate::record::Record;
 use crate::types::{Entry, RequestOutcome};
@@ -25,7 +25,7 @@ const TAG: &[u8] = b"base";
 pub enum ReplayError {
     /// The rows or entries do not match the expected positions.
     #[error("the backup is inconsistent: {0}")]
-    Unfit(String),
+    Inconsistent(String),
     /// An entry activates a level that this version does not support.
     #[error("the rest of the backup needs {0}")]
     Newer(LevelMark),
@@ -35,9 +35,9 @@ pub enum ReplayError {
 }
 
 /// A new replica that is loading the rows of a base.
-pub struct Loading(ReplicaStore);
+pub struct BaseLoader(ReplicaStore);
 
-impl Loading {
+impl BaseLoader {
     /// Starts loading into an empty replica.
     #[must_use]
     pub fn new(store: ReplicaStore) -> Self {
@@ -59,8 +59,8 @@ impl Loading {
     /// [`ReplayError::Inconsistent`], or a shelf error.
     pub async fn finish(self, base: LogPosition, app: Arc<dyn StateMachine>) -> Result<Replay, ReplayError> {
         let (shelf, store) = (self.0.shelf(), self.0.clone());
-        let gathered = shelf.run_io(move || store.stage(TAG)?.complete()).await?;
-        durably(&self.0, |done| gathered.install(base.entry.index, done)).await?;
+        let staged = shelf.run_io(move || store.stage(TAG)?.complete()).await?;
+        durably(&self.0, |done| staged.install(base.entry.index, done)).await?;
         let store = self.0.clone();
         let open = move || {
             let machine = Machine::open(store, app, Arc::default())?;
@@ -69,7 +69,10 @@ impl Loading {
         };
         match shelf.run_io(open).await? {
             (machine, Some(position)) if position == base => Ok(Replay { machine, position }),
-            _ => Err(ReplayError::Unfit(format!("the rows are not the state at entry {}", base.entry))),
+            _ => Err(ReplayError::Inconsistent(format!(
+                "the rows are not the state at entry {}",
+                base.entry
+            ))),
         }
     }
 }
@@ -103,10 +106,10 @@ impl Replay {
         upto: LogIndex,
         until_ms: u64,
     ) -> Result<(), ReplayError> {
-        let unfit = |error: crate::record::RecordError| ReplayError::Unfit(error.to_string());
+        let inconsistent = |error: crate::record::RecordError| ReplayError::Inconsistent(error.to_string());
         let (mut position, mut stored, mut decoded) = (self.position, Vec::new(), Vec::new());
         for (head, blob) in entries {
-            let entry = Entry::from_record(&head).map_err(unfit)?;
+            let entry = Entry::from_record(&head).map_err(inconsistent)?;
             let (id, last) = (entry_id(entry.log_id), position.entry);
             let time_ms = match &entry.payload {
                 EntryPayload::Normal(command) => command.log_time_ms.max(position.time_ms),
@@ -119,15 +122,15 @@ impl Replay {
                 break;
             }
             if id.index.0 != last.index.0 + 1 || id < last {
-                return Err(ReplayError::Unfit(format!("entry {id} does not follow {last}")));
+                return Err(ReplayError::Inconsistent(format!("entry {id} does not follow {last}")));
             }
             position = LogPosition { entry: id, time_ms };
             stored.push(LogEntry::new(id.index, head, blob));
             decoded.push(entry);
         }
-        if let Some(mark) = taken_up_by(&decoded)
-            .map_err(unfit)?
-            .filter(|mark| mark.level > Level::KNOWN)
+        if let Some(mark) = highest_level_in(&decoded)
+            .map_err(inconsistent)?
+            .filter(|mark| mark.level > Level::MAX_SUPPORTED)
         {
             return Err(ReplayError::Newer(mark));
         }
@@ -173,8 +176,8 @@ impl Replay {
     ///
     /// # Errors
     /// Shelf errors.
-    pub async fn freeze(&self) -> Result<Frozen, ReplayError> {
-        let frozen = Frozen::of(&self.machine).await?;
-        frozen.ok_or_else(|| ReplayError::Unfit("the state is empty".to_owned()))
+    pub async fn snapshot(&self) -> Result<StateSnapshot, ReplayError> {
+        let frozen = StateSnapshot::capture(&self.machine).await?;
+        frozen.ok_or_else(|| ReplayError::Inconsistent("the state is empty".to_owned()))
     }
 }

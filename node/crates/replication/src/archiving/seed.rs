@@ -13,10 +13,10 @@ use openraft::EntryPayload;
 use placement::GroupPlan;
 use shelf::{LogEntry, ReplicaStore, ShelfError, Staging};
 
-use super::{Frozen, Replay, ReplayError, entry_id};
+use super::{Replay, ReplayError, StateSnapshot, entry_id};
 use crate::limits::{APPLY_ENTRIES_MAX, TERMS_SKIPPED};
 use crate::raft::{durably, sessions};
-use crate::record::{Record, seal};
+use crate::record::{Record, encode_record};
 use crate::types::{
     CommandKind, Entry, Incarnation, LeaderId, LogCommand, LogId, Membership, Payload, RequestId, RequestOutcome, Vote,
 };
@@ -41,7 +41,8 @@ impl Rebootstrap {
         let GroupPlan { voters, learners, .. } = self.members;
         let ids: BTreeSet<_> = voters.iter().map(|(id, _)| *id).collect();
         let places: BTreeMap<_, _> = voters.into_iter().chain(learners).collect();
-        let members = Membership::new(vec![ids], places).map_err(|error| ReplayError::Unfit(error.to_string()))?;
+        let members =
+            Membership::new(vec![ids], places).map_err(|error| ReplayError::Inconsistent(error.to_string()))?;
         let command = |kind, counter, payload| {
             let request = RequestId {
                 node: NodeId::default(),
@@ -55,12 +56,12 @@ impl Rebootstrap {
             EntryPayload::Normal(LogCommand {
                 log_time_ms: self.time_ms,
                 payload,
-                ..LogCommand::bare(kind, request)
+                ..LogCommand::without_payload(kind, request)
             })
         };
         let mut payloads = vec![
             EntryPayload::Membership(members),
-            command(CommandKind::Level, 1, seal(&self.level, &[])),
+            command(CommandKind::Level, 1, encode_record(&self.level, &[])),
             command(CommandKind::OpenSession, 1, Bytes::new()),
         ];
         let commands = (1..).zip(self.commands);
@@ -74,9 +75,9 @@ impl Replay {
     ///
     /// # Errors
     /// [`ReplayError::Inconsistent`] if there is no voter, or a shelf error.
-    pub async fn refound(&mut self, first: Rebootstrap) -> Result<Vec<Bytes>, ReplayError> {
+    pub async fn rebootstrap(&mut self, first: Rebootstrap) -> Result<Vec<Bytes>, ReplayError> {
         let Some(&(node_id, _)) = first.members.voters.first() else {
-            return Err(ReplayError::Unfit("the group's plan has no voter".to_owned()));
+            return Err(ReplayError::Inconsistent("the group's plan has no voter".to_owned()));
         };
         let past = self.position();
         let (term, time_ms) = (past.entry.term + TERMS_SKIPPED, past.time_ms.max(first.time_ms));
@@ -87,11 +88,11 @@ impl Replay {
             payload,
         });
         let (entries, mut replies) = (Vec::from_iter(entries), Vec::new());
-        for some in entries.chunks(APPLY_ENTRIES_MAX) {
+        for batch in entries.chunks(APPLY_ENTRIES_MAX) {
             let stored = |entry: &Entry| LogEntry::new(LogIndex(entry.log_id.index), entry.to_record(), None);
-            let entry = entry_id(some[some.len() - 1].log_id);
+            let entry = entry_id(batch[batch.len() - 1].log_id);
             let reached = LogPosition { entry, time_ms };
-            let outcomes = self.advance(some.iter().map(stored).collect(), some.to_vec(), reached);
+            let outcomes = self.advance(batch.iter().map(stored).collect(), batch.to_vec(), reached);
             replies.extend(outcomes.await?.into_iter().filter_map(|outcome| match outcome {
                 RequestOutcome::Reply { reply, .. } => Some(reply),
                 _ => None,
@@ -102,12 +103,12 @@ impl Replay {
 }
 
 /// New replicas of one group that have received its rows and are receiving its blobs.
-pub struct Seeding {
+pub struct Seeder {
     stores: Vec<ReplicaStore>,
     last: LogId,
 }
 
-impl Seeding {
+impl Seeder {
     /// Whether a replica that has never run is complete.
     #[must_use]
     pub fn is_done(store: &ReplicaStore) -> bool {
@@ -118,12 +119,12 @@ impl Seeding {
     ///
     /// # Errors
     /// Shelf errors.
-    pub async fn begin(state: &mut Frozen, stores: Vec<ReplicaStore>) -> Result<Self, ShelfError> {
+    pub async fn begin(state: &mut StateSnapshot, stores: Vec<ReplicaStore>) -> Result<Self, ShelfError> {
         for store in &stores {
-            let (of_call, level) = (store.clone(), state.level.clone());
+            let (task_store, level) = (store.clone(), state.level.clone());
             let prepare = move || {
-                of_call.shelf().raise_level(&level)?;
-                of_call.forget_staged()
+                task_store.shelf().raise_level(&level)?;
+                task_store.discard_staged()
             };
             store.shelf().run_io(prepare).await?;
         }
@@ -137,8 +138,8 @@ impl Seeding {
         let seeding = Self { stores, last };
         while let Some(mut rows) = state.next_rows().await? {
             // The nodes of these sessions will never retry a request.
-            rows.retain(|(key, _)| !sessions::has_key(key));
-            seeding.gather(move |staging| staging.put_state(rows)).await?;
+            rows.retain(|(key, _)| !sessions::is_session_key(key));
+            seeding.stage_on_all(move |staging| staging.put_state(rows)).await?;
         }
         Ok(seeding)
     }
@@ -148,7 +149,7 @@ impl Seeding {
     /// # Errors
     /// Shelf errors.
     pub async fn add_blobs(&self, blobs: Vec<(LogIndex, Bytes)>) -> Result<(), ShelfError> {
-        self.gather(move |staging| staging.put_blobs(blobs)).await
+        self.stage_on_all(move |staging| staging.put_blobs(blobs)).await
     }
 
     /// Durably installs the staged data as the replicas' state.
@@ -162,9 +163,9 @@ impl Seeding {
             committed: true,
         };
         for store in &self.stores {
-            let of_call = store.clone();
-            let gathered = store.shelf().run_io(move || of_call.stage(TAG)?.complete()).await?;
-            durably(store, |done| gathered.install(upto, done)).await?;
+            let task_store = store.clone();
+            let staged = store.shelf().run_io(move || task_store.stage(TAG)?.complete()).await?;
+            durably(store, |done| staged.install(upto, done)).await?;
             durably(store, |done| store.purge(upto, self.last.to_record(), done)).await?;
             durably(store, |done| store.save_vote(vote.to_record(), done)).await?;
         }
@@ -172,13 +173,13 @@ impl Seeding {
     }
 
     /// Runs one step on all shelves concurrently.
-    async fn gather(
+    async fn stage_on_all(
         &self,
         step: impl FnOnce(&Staging<'_>) -> Result<(), ShelfError> + Clone + Send + 'static,
     ) -> Result<(), ShelfError> {
         let steps = self.stores.iter().map(|store| {
-            let (of_call, step) = (store.clone(), step.clone());
-            store.shelf().run_io(move || step(&of_call.stage(TAG)?))
+            let (task_store, step) = (store.clone(), step.clone());
+            store.shelf().run_io(move || step(&task_store.stage(TAG)?))
         });
         futures::future::try_join_all(steps).await.map(drop)
     }

@@ -18,18 +18,18 @@ use crate::types::GroupTypes;
 
 /// Transfers locally led groups to their preferred leaders, one at a time. Exits when the last handle is dropped.
 pub(super) async fn balance<C: GroupTypes>(groups: Weak<Groups<C>>) {
-    let (calm, next) = (Duration::from_millis(CALM_MS), Duration::from_millis(SPREAD_EVERY_MS));
-    let (mut known, mut since) = (None, C::now());
+    let (settle_time, next) = (Duration::from_millis(CALM_MS), Duration::from_millis(SPREAD_EVERY_MS));
+    let (mut last_health, mut since) = (None, C::now());
     loop {
         let Some(groups) = groups.upgrade() else { return };
         let health = groups.peers.health().clone();
-        if known.as_ref() != Some(&health) {
-            (known, since) = (Some(health), C::now());
+        if last_health.as_ref() != Some(&health) {
+            (last_health, since) = (Some(health), C::now());
         }
         // Scanning every group is costly and usually finds nothing.
-        let has_moved = since.elapsed() >= calm && groups.balance_one().await;
+        let has_moved = since.elapsed() >= settle_time && groups.balance_one().await;
         drop(groups);
-        C::sleep(if has_moved { next } else { calm }).await;
+        C::sleep(if has_moved { next } else { settle_time }).await;
     }
 }
 
@@ -47,7 +47,7 @@ impl<C: GroupTypes> Groups<C> {
                 .map(|(id, place, _)| (place, id));
             let wanted = leader_of(replica.group(), voters.collect(), &unfit);
             if let Some(wanted) = wanted.filter(|wanted| *wanted != replica.id())
-                && replica.hand_over_to(wanted, self.requests.nothing()).await
+                && replica.hand_over_to(wanted, self.requests.noop_command()).await
             {
                 tracing::debug!(group = %replica.group(), leader = %wanted, "transferring leadership for balance");
                 return true;

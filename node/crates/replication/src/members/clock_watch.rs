@@ -17,18 +17,18 @@ use crate::types::{GroupTypes, InstantOf};
 
 /// State retained between clock checks.
 pub(super) struct ClockWatch<C: GroupTypes> {
-    before: ClockStatus,
+    last_status: ClockStatus,
     /// When each group last had a healthy leader, or when this clock became skewed.
-    led: HashMap<GroupId, InstantOf<C>>,
-    handed_over: HashMap<GroupId, InstantOf<C>>,
+    last_led_at: HashMap<GroupId, InstantOf<C>>,
+    last_transfer_at: HashMap<GroupId, InstantOf<C>>,
 }
 
 impl<C: GroupTypes> Default for ClockWatch<C> {
     fn default() -> Self {
         Self {
-            before: ClockStatus::default(),
-            led: HashMap::new(),
-            handed_over: HashMap::new(),
+            last_status: ClockStatus::default(),
+            last_led_at: HashMap::new(),
+            last_transfer_at: HashMap::new(),
         }
     }
 }
@@ -37,8 +37,8 @@ impl<C: GroupTypes> Groups<C> {
     /// Checks the clock once, and gives up leadership if it is skewed.
     pub(super) fn check_clock(&self, watch: &mut ClockWatch<C>) {
         let status = self.peers.timeline().status();
-        tell(watch.before, status);
-        let was_off = std::mem::replace(&mut watch.before, status).is_off;
+        log_status_change(watch.last_status, status);
+        let was_off = std::mem::replace(&mut watch.last_status, status).is_off;
         if !status.is_off {
             if was_off {
                 self.replicas
@@ -46,14 +46,14 @@ impl<C: GroupTypes> Groups<C> {
                     .iter()
                     .for_each(|replica| replica.set_campaigns(true));
             }
-            watch.led.clear();
+            watch.last_led_at.clear();
             return;
         }
         let health = self.peers.health().clone();
         for replica in self.replicas.all() {
             let group = replica.group();
             let is_led = replica.leader().is_some_and(|(_, place)| !health.is_bad(place));
-            let led = watch.led.entry(group).or_insert_with(C::now);
+            let led = watch.last_led_at.entry(group).or_insert_with(C::now);
             if is_led {
                 *led = C::now();
             }
@@ -63,8 +63,12 @@ impl<C: GroupTypes> Groups<C> {
                 continue;
             }
             let retry = Duration::from_millis(HAND_OVER_RETRY_MS);
-            if watch.handed_over.get(&group).is_none_or(|at| at.elapsed() >= retry) {
-                watch.handed_over.insert(group, C::now());
+            if watch
+                .last_transfer_at
+                .get(&group)
+                .is_none_or(|at| at.elapsed() >= retry)
+            {
+                watch.last_transfer_at.insert(group, C::now());
                 let unfit = self.peers.unfit_to_lead();
                 drop(C::spawn(async move { replica.hand_over(unfit).await }));
             }
@@ -73,7 +77,7 @@ impl<C: GroupTypes> Groups<C> {
 }
 
 /// Logs changes of the clock status.
-fn tell(before: ClockStatus, now: ClockStatus) {
+fn log_status_change(before: ClockStatus, now: ClockStatus) {
     match (before.is_off, now.is_off) {
         (false, true) => tracing::error!(
             ahead_ms = now.ahead_ms,

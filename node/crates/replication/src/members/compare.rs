@@ -26,7 +26,7 @@ pub struct Comparison {
     /// The digests of the replicas that answered.
     pub digests: BTreeMap<ReplicaId, Digest>,
     /// Replicas that are still computing their digest. The next comparison resumes with them.
-    pub under_way: BTreeSet<ReplicaId>,
+    pub in_progress: BTreeSet<ReplicaId>,
     /// All members, whether or not they answered.
     pub members: Members,
 }
@@ -35,7 +35,7 @@ impl Comparison {
     /// Whether no digest is still being computed.
     #[must_use]
     pub fn is_finished(&self) -> bool {
-        self.under_way.is_empty()
+        self.in_progress.is_empty()
     }
 
     /// Whether all digests are of the same level. Otherwise they say nothing about the rows.
@@ -57,7 +57,7 @@ impl Comparison {
     /// The replicas that differ from the majority of voters. Returns `None` if no majority agrees or the digests are not
     /// comparable. Learners do not count towards the majority, because they copied their state from another replica.
     #[must_use]
-    pub fn odd_ones(&self) -> Option<Vec<(ReplicaId, ReplicaPlace)>> {
+    pub fn divergent_replicas(&self) -> Option<Vec<(ReplicaId, ReplicaPlace)>> {
         if !self.is_comparable() {
             return None;
         }
@@ -69,9 +69,9 @@ impl Comparison {
         let (most, _) = counts
             .into_iter()
             .find(|(_, count)| count * 2 > voters.clone().count())?;
-        let is_odd = |id: &ReplicaId| self.digests.get(id).is_some_and(|digest| *digest != most);
-        let odd = self.members.iter().filter(|(id, _)| is_odd(id));
-        Some(odd.map(|(id, (place, _))| (*id, *place)).collect())
+        let is_divergent = |id: &ReplicaId| self.digests.get(id).is_some_and(|digest| *digest != most);
+        let divergent = self.members.iter().filter(|(id, _)| is_divergent(id));
+        Some(divergent.map(|(id, (place, _))| (*id, *place)).collect())
     }
 }
 
@@ -96,24 +96,24 @@ impl<C: GroupTypes> Groups<C> {
     pub(super) async fn compare_members(&self, leader: &Replica<C>) -> Result<Comparison, String> {
         let roster = leader.members();
         let members = members_in(&roster);
-        let begun = leader.comparing().clone();
-        let index = match begun.filter(|(_, those)| members_in(those) == members) {
+        let running = leader.comparing().clone();
+        let index = match running.filter(|(_, those)| members_in(those) == members) {
             Some((index, _)) => index,
             None => {
-                let check = self.requests.command(leader.group(), CommandKind::Check);
+                let check = self.requests.internal_command(leader.group(), CommandKind::Check);
                 leader.append_check(check).await?
             }
         };
-        let asked = members.iter();
-        let asked =
-            asked.map(|(id, (place, _))| async move { Some((*id, self.ask_digest(*id, *place, index).await?)) });
-        let answers: Vec<_> = join_all(asked).await.into_iter().flatten().collect();
+        let requests = members.iter();
+        let requests =
+            requests.map(|(id, (place, _))| async move { Some((*id, self.request_digest(*id, *place, index).await?)) });
+        let answers: Vec<_> = join_all(requests).await.into_iter().flatten().collect();
         let digests = answers.iter().filter_map(|(id, digest)| Some((*id, (*digest)?)));
         let under_way = answers.iter().filter(|(_, digest)| digest.is_none()).map(|(id, _)| *id);
         let compared = Comparison {
             index,
             digests: digests.collect(),
-            under_way: under_way.collect(),
+            in_progress: under_way.collect(),
             members,
         };
         *leader.comparing() = (!compared.is_finished()).then_some((index, roster));
@@ -121,16 +121,16 @@ impl<C: GroupTypes> Groups<C> {
     }
 
     /// Returns `None` if the replica does not answer, and `Some(None)` if it is still computing.
-    async fn ask_digest(&self, of: ReplicaId, place: ReplicaPlace, index: LogIndex) -> Option<Option<Digest>> {
+    async fn request_digest(&self, of: ReplicaId, place: ReplicaPlace, index: LogIndex) -> Option<Option<Digest>> {
         if self.peers.health().is_bad(place) {
             return None;
         }
         let frame = rpc::write_request(&RequestRow::Digest { of, index }, &[]);
-        let within = Duration::from_millis(DIGEST_MS + ATTEMPT_MS);
-        let reply = self.peers.call_place(place, Class::Log, frame, within).await;
+        let timeout = Duration::from_millis(DIGEST_MS + ATTEMPT_MS);
+        let reply = self.peers.call_place(place, Class::Log, frame, timeout).await;
         match rpc::read_reply(&reply.ok()?) {
             Ok((ReplyRow::Digest { digest: hash, level }, _)) => Some(Some(Digest { level, hash })),
-            Ok((ReplyRow::DigestUnderWay, _)) => Some(None),
+            Ok((ReplyRow::DigestInProgress, _)) => Some(None),
             _ => None,
         }
     }
@@ -161,13 +161,13 @@ mod tests {
             digests: digests
                 .filter_map(|(replica, byte)| Some((replica, digest((*byte)?))))
                 .collect(),
-            under_way: BTreeSet::new(),
+            in_progress: BTreeSet::new(),
             members: (1..=4).map(|id| (ReplicaId(id), (place, id <= 3))).collect(),
         }
     }
 
     #[test]
-    fn nobody_is_odd_whose_state_is_of_another_level() {
+    fn digests_of_different_levels_are_not_divergent() {
         let mut compared = comparison(&[Some(7), Some(7), Some(9)]);
         assert!(compared.is_comparable());
         for other in [ReplicaId(3), ReplicaId(2)] {
@@ -176,14 +176,14 @@ mod tests {
                 .entry(other)
                 .and_modify(|digest| digest.level = Level(1));
             assert!(!compared.is_comparable() && !compared.is_equal());
-            assert_eq!(compared.odd_ones(), None);
+            assert_eq!(compared.divergent_replicas(), None);
         }
     }
 
     #[test]
-    fn the_odd_ones_are_those_that_a_majority_of_the_voters_speaks_against() {
+    fn replicas_that_differ_from_the_voter_majority_are_divergent() {
         let odd_ones = |digests: &[Option<u8>]| {
-            let odd_ones = comparison(digests).odd_ones()?;
+            let odd_ones = comparison(digests).divergent_replicas()?;
             Some(odd_ones.into_iter().map(|(id, _)| id.0).collect::<Vec<_>>())
         };
         assert_eq!(odd_ones(&[Some(7), Some(7), Some(7)]), Some(Vec::new()));

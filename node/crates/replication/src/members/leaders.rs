@@ -25,7 +25,7 @@ use crate::types::{GroupTypes, InstantOf, LeaderId, LogId, ReplicaPlace, Vote};
 
 /// Chooses the next leader among the voters that answered and whose log is long enough to win a majority of `voters`. Prefers a
 /// fit voter, then the longest log, then the lowest id. Returns `None` if there is no candidate.
-fn choose(voters: &[(ReplicaId, Votes)], answers: &[(ReplicaId, Option<LogId>, bool)]) -> Option<ReplicaId> {
+fn choose_leader(voters: &[(ReplicaId, Votes)], answers: &[(ReplicaId, Option<LogId>, bool)]) -> Option<ReplicaId> {
     let would_win = |of: &Option<LogId>| {
         let votes_for_it = |id| answers.iter().any(|(voter, last, _)| voter == id && last <= of);
         is_majority(voters.iter().map(|(id, votes)| (*votes, votes_for_it(id))))
@@ -38,18 +38,18 @@ fn choose(voters: &[(ReplicaId, Votes)], answers: &[(ReplicaId, Option<LogId>, b
 }
 
 /// Starts failover for groups whose leader has failed or is on a node with a wrong clock.
-pub(super) async fn mend<C: GroupTypes>(groups: Weak<Groups<C>>) {
+pub(super) async fn run_failover<C: GroupTypes>(groups: Weak<Groups<C>>) {
     let retry = Duration::from_millis(HAND_OVER_RETRY_MS);
     // When this node starts failover for each group, unless it has a healthy leader by then.
     let mut due: HashMap<GroupId, InstantOf<C>> = HashMap::new();
     let mut clock = ClockWatch::default();
     loop {
         let Some(groups) = groups.upgrade() else { return };
-        let known = groups.peers.health().clone();
+        let last_health = groups.peers.health().clone();
         groups.check_clock(&mut clock);
-        let orphans = groups.orphans();
-        due.retain(|group, _| orphans.contains_key(group));
-        for (group, rank) in orphans {
+        let leaderless = groups.groups_needing_failover();
+        due.retain(|group, _| leaderless.contains_key(group));
+        for (group, rank) in leaderless {
             let due = due.entry(group).or_insert_with(|| C::now() + retry * rank);
             if *due > C::now() {
                 continue;
@@ -58,8 +58,8 @@ pub(super) async fn mend<C: GroupTypes>(groups: Weak<Groups<C>>) {
             let groups = groups.clone();
             drop(C::spawn(async move { groups.fail_over(group).await }));
         }
-        let news = groups.peers.wait_for_change(&known);
-        let _ = C::timeout(Duration::from_millis(LIVENESS_MS), news).await;
+        let health_changed = groups.peers.wait_for_change(&last_health);
+        let _ = C::timeout(Duration::from_millis(LIVENESS_MS), health_changed).await;
     }
 }
 
@@ -67,11 +67,11 @@ impl<C: GroupTypes> Groups<C> {
     /// The groups that need a new leader according to a local replica: the leader has failed, or is unfit while a fit voter
     /// exists, or the last election had no winner. Each maps to the number of retry intervals that this node waits, so that the
     /// nodes of lower eligible voters go first.
-    fn orphans(&self) -> BTreeMap<GroupId, u32> {
+    fn groups_needing_failover(&self) -> BTreeMap<GroupId, u32> {
         let health = self.peers.health().clone();
-        let mut orphans = BTreeMap::new();
-        if health.is_all_in_order() {
-            return orphans;
+        let mut ranks = BTreeMap::new();
+        if health.is_all_healthy() {
+            return ranks;
         }
         let unfit = self.peers.unfit_to_lead();
         for replica in self.replicas.all() {
@@ -87,18 +87,18 @@ impl<C: GroupTypes> Groups<C> {
                 false => !health.is_bad(place),
             };
             let members = replica.members().into_iter();
-            let mut able: Vec<ReplicaId> = members
+            let mut eligible: Vec<ReplicaId> = members
                 .filter(|(_, place, votes)| votes.any() && may_lead(*place))
                 .map(|(id, ..)| id)
                 .collect();
-            able.sort_unstable();
-            if let Some(rank) = able.iter().position(|id| *id == replica.id()) {
+            eligible.sort_unstable();
+            if let Some(rank) = eligible.iter().position(|id| *id == replica.id()) {
                 // Allow time for an election that may still succeed.
                 let rank = u32::try_from(rank).unwrap_or(u32::MAX) + u32::from(!leads && !is_bad);
-                orphans.entry(replica.group()).or_insert(rank);
+                ranks.entry(replica.group()).or_insert(rank);
             }
         }
-        orphans
+        ranks
     }
 
     async fn fail_over(&self, group: GroupId) {
@@ -106,19 +106,19 @@ impl<C: GroupTypes> Groups<C> {
         let Some(replica) = self.replicas.of_group(group).into_iter().next() else {
             return;
         };
-        let judged = replica.vote_held();
+        let current_vote = replica.current_vote();
         let voters = replica.members().into_iter().filter(|(_, _, votes)| votes.any());
         let voters: Vec<_> = voters.collect();
-        let in_order = voters.iter().filter(|(_, place, _)| !health.is_bad(*place));
-        let asked = join_all(in_order.map(|(id, place, _)| self.ask_log_end(*id, *place))).await;
-        let asked: Vec<_> = asked.into_iter().flatten().collect();
+        let healthy = voters.iter().filter(|(_, place, _)| !health.is_bad(*place));
+        let replies = join_all(healthy.map(|(id, place, _)| self.request_log_end(*id, *place))).await;
+        let replies: Vec<_> = replies.into_iter().flatten().collect();
         let unfit = self.peers.unfit_to_lead();
-        let ends: Vec<_> = asked
+        let ends: Vec<_> = replies
             .iter()
             .map(|(id, place, last, _)| (*id, *last, !unfit(*place)))
             .collect();
         let votes: Vec<_> = voters.iter().map(|(id, _, votes)| (*id, *votes)).collect();
-        let Some(leader) = choose(&votes, &ends) else {
+        let Some(leader) = choose_leader(&votes, &ends) else {
             tracing::warn!(%group, "failover failed: the leader is unhealthy and too few voters answer");
             return;
         };
@@ -129,38 +129,45 @@ impl<C: GroupTypes> Groups<C> {
         }
         tracing::info!(%group, %leader, "the leader is unhealthy, asking another replica to lead");
         // A voter that missed the last election still follows the previous leader, which may itself have voted since.
-        let is_over = |leader: LeaderId| {
-            let own = asked.iter().find(|(id, ..)| *id == leader.node_id);
+        let is_deposed = |leader: LeaderId| {
+            let own = replies.iter().find(|(id, ..)| *id == leader.node_id);
             let is_bad = |place: &ReplicaPlace| health.is_bad(*place);
-            leader == judged.leader_id
+            leader == current_vote.leader_id
                 || own.is_some_and(|(_, _, _, vote)| vote.leader_id != leader)
                 || voters
                     .iter()
                     .any(|(id, place, _)| *id == leader.node_id && is_bad(place))
         };
-        let asked = asked.iter().filter(|(_, _, _, vote)| is_over(vote.leader_id)).copied();
+        let replies = replies
+            .iter()
+            .filter(|(_, _, _, vote)| is_deposed(vote.leader_id))
+            .copied();
         // Contact the new leader last, after the others have released the old one.
-        let (next, others): (Vec<_>, Vec<_>) = asked.partition(|(id, ..)| *id == leader);
+        let (next, others): (Vec<_>, Vec<_>) = replies.partition(|(id, ..)| *id == leader);
         for wave in [others, next] {
             let transfers = wave.into_iter();
             join_all(transfers.map(|(to, place, _, vote)| self.send_transfer(to, place, vote, leader))).await;
         }
     }
 
-    async fn ask_log_end(
+    async fn request_log_end(
         &self,
         id: ReplicaId,
         place: ReplicaPlace,
     ) -> Option<(ReplicaId, ReplicaPlace, Option<LogId>, Vote)> {
-        let (last, vote, is_doubtful) = self.ask_copy_end(id, place).await?;
+        let (last, vote, is_doubtful) = self.request_any_log_end(id, place).await?;
         (!is_doubtful).then_some((id, place, last, vote))
     }
 
     /// Like `request_log_end`, but includes doubtful replicas and reports whether the replica is one.
-    pub(super) async fn ask_copy_end(&self, id: ReplicaId, place: ReplicaPlace) -> Option<(Option<LogId>, Vote, bool)> {
+    pub(super) async fn request_any_log_end(
+        &self,
+        id: ReplicaId,
+        place: ReplicaPlace,
+    ) -> Option<(Option<LogId>, Vote, bool)> {
         let frame = rpc::write_request(&RequestRow::LogEnd { of: id }, &[]);
-        let within = Duration::from_millis(HAND_OVER_RETRY_MS);
-        let reply = self.peers.call(place.node, Class::Vote, frame, within).await.ok()?;
+        let timeout = Duration::from_millis(HAND_OVER_RETRY_MS);
+        let reply = self.peers.call(place.node, Class::Vote, frame, timeout).await.ok()?;
         let (
             ReplyRow::LogEnd {
                 last,
@@ -175,16 +182,16 @@ impl<C: GroupTypes> Groups<C> {
         Some((last.map(Into::into), vote.into(), is_doubtful))
     }
 
-    async fn send_transfer(&self, to: ReplicaId, place: ReplicaPlace, held: Vote, leader: ReplicaId) {
+    async fn send_transfer(&self, to: ReplicaId, place: ReplicaPlace, held_vote: Vote, leader: ReplicaId) {
         let row = RequestRow::Transfer {
             to,
-            from: VoteRow::from(&held),
+            from: VoteRow::from(&held_vote),
             leader,
         };
-        let within = Duration::from_millis(HAND_OVER_RETRY_MS);
+        let timeout = Duration::from_millis(HAND_OVER_RETRY_MS);
         // A voter that does not answer follows the old leader until its election timeout. The others may form a majority.
         let frame = rpc::write_request(&row, &[]);
-        let _ = self.peers.call(place.node, Class::Vote, frame, within).await;
+        let _ = self.peers.call(place.node, Class::Vote, frame, timeout).await;
     }
 }
 
@@ -206,56 +213,62 @@ mod tests {
     }
 
     #[test]
-    fn the_longest_log_leads_next_and_only_with_a_majority() {
+    fn failover_picks_the_longest_log_and_needs_a_majority() {
         let (one, two, three) = (ReplicaId(1), ReplicaId(2), ReplicaId(3));
         let (fit, of_three, of_five) = (true, voters(3), voters(5));
-        assert_eq!(choose(&of_three, &[(one, at(1, 9), fit)]), None);
+        assert_eq!(choose_leader(&of_three, &[(one, at(1, 9), fit)]), None);
         assert_eq!(
-            choose(&of_three, &[(one, at(1, 9), fit), (two, at(2, 3), fit)]),
+            choose_leader(&of_three, &[(one, at(1, 9), fit), (two, at(2, 3), fit)]),
             Some(two)
         );
         assert_eq!(
-            choose(&of_three, &[(three, at(2, 3), fit), (two, at(2, 3), fit)]),
+            choose_leader(&of_three, &[(three, at(2, 3), fit), (two, at(2, 3), fit)]),
             Some(two)
         );
-        assert_eq!(choose(&of_five, &[(one, at(1, 1), fit), (two, at(1, 2), fit)]), None);
+        assert_eq!(
+            choose_leader(&of_five, &[(one, at(1, 1), fit), (two, at(1, 2), fit)]),
+            None
+        );
         // Joint change from voters one and three to all three: no leader can win without both.
         let mut growing = of_three;
         growing[1].1 = Votes { old: false, new: true };
-        assert_eq!(choose(&growing, &[(one, at(1, 9), fit), (two, at(1, 9), fit)]), None);
         assert_eq!(
-            choose(&growing, &[(one, at(1, 9), fit), (three, at(1, 8), fit)]),
+            choose_leader(&growing, &[(one, at(1, 9), fit), (two, at(1, 9), fit)]),
+            None
+        );
+        assert_eq!(
+            choose_leader(&growing, &[(one, at(1, 9), fit), (three, at(1, 8), fit)]),
             Some(one)
         );
     }
 
     #[test]
-    fn a_wrong_clock_leads_only_what_nobody_else_can() {
+    fn voter_with_a_wrong_clock_is_chosen_only_as_last_resort() {
         let (one, two, three) = (ReplicaId(1), ReplicaId(2), voters(3));
         assert_eq!(
-            choose(&three, &[(one, at(2, 3), false), (two, at(2, 3), true)]),
+            choose_leader(&three, &[(one, at(2, 3), false), (two, at(2, 3), true)]),
             Some(two)
         );
         assert_eq!(
-            choose(&three, &[(one, at(2, 3), false), (two, at(2, 2), true)]),
+            choose_leader(&three, &[(one, at(2, 3), false), (two, at(2, 2), true)]),
             Some(one)
         );
     }
 
     #[test]
-    fn of_those_that_would_win_a_fit_one_leads_next() {
+    fn failover_prefers_a_fit_voter_among_those_that_can_win() {
         let (one, two, three) = (ReplicaId(1), ReplicaId(2), ReplicaId(3));
         // The unfit leader is ahead, as usual for a leader, but the others form a majority.
         let answers = [(one, at(2, 9), false), (two, at(2, 7), true), (three, at(2, 8), true)];
-        assert_eq!(choose(&voters(3), &answers), Some(three));
+        assert_eq!(choose_leader(&voters(3), &answers), Some(three));
         // With two voters its vote is needed, so the other must catch up first.
         let two_of_them = voters(2);
         assert_eq!(
-            choose(&two_of_them, &[(one, at(2, 9), false), (two, at(2, 8), true)]),
+            choose_leader(&two_of_them, &[(one, at(2, 9), false), (two, at(2, 8), true)]),
             Some(one)
         );
         assert_eq!(
-            choose(&two_of_them, &[(one, at(2, 9), false), (two, at(2, 9), true)]),
+            choose_leader(&two_of_them, &[(one, at(2, 9), false), (two, at(2, 9), true)]),
             Some(two)
         );
     }

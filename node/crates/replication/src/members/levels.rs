@@ -10,8 +10,8 @@ use mail_model::{GroupId, Level, LevelMark, ReplicaId, is_majority};
 
 use super::Groups;
 use crate::limits::ATTEMPT_MS;
-use crate::record::seal;
-use crate::replicas::{Proposed, Replica};
+use crate::record::encode_record;
+use crate::replicas::{ProposalResult, Replica};
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{CommandKind, GroupTypes, LogCommand, ReplicaPlace};
@@ -22,39 +22,39 @@ impl<C: GroupTypes> Groups<C> {
     ///
     /// # Errors
     /// The reason for the failure. The group keeps its level, and a later retry may succeed.
-    pub(crate) async fn take_up_level(&self, group: GroupId, allowed: Level) -> Result<Option<Level>, String> {
+    pub(crate) async fn raise_level(&self, group: GroupId, allowed: Level) -> Result<Option<Level>, String> {
         let Some(leader) = self.replicas.leader_of(group) else {
             return Ok(None);
         };
-        let now = leader.machine().level();
-        if now >= allowed {
-            return Ok(Some(now));
+        let current = leader.machine().level();
+        if current >= allowed {
+            return Ok(Some(current));
         }
-        let mark = LevelMark::of(now.next());
-        self.admit_everywhere(&leader, &mark).await?;
+        let mark = LevelMark::of(current.next());
+        self.record_level_on_members(&leader, &mark).await?;
         let command = LogCommand {
-            payload: seal(&mark, &[]),
-            ..self.requests.command(group, CommandKind::Level)
+            payload: encode_record(&mark, &[]),
+            ..self.requests.internal_command(group, CommandKind::Level)
         };
         match leader.propose(command).await {
-            Proposed::Applied(..) => Ok(Some(leader.machine().level())),
-            Proposed::NotLeader(_) => Ok(None),
-            Proposed::Busy(reason) | Proposed::Unsettled(reason) => Err(reason),
+            ProposalResult::Applied(..) => Ok(Some(leader.machine().level())),
+            ProposalResult::NotLeader(_) => Ok(None),
+            ProposalResult::Busy(reason) | ProposalResult::Unsettled(reason) => Err(reason),
         }
     }
 
     /// Records on every member's shelf that it may hold data of this level. Otherwise an older version could start on such a
     /// shelf, and the group could lack a majority that accepts the level's entry.
-    async fn admit_everywhere(&self, leader: &Replica<C>, mark: &LevelMark) -> Result<(), String> {
+    async fn record_level_on_members(&self, leader: &Replica<C>, mark: &LevelMark) -> Result<(), String> {
         let shelf = leader.machine().store().shelf();
         let admitted = self.replicas.levels.admit(shelf, mark).await;
         admitted.map_err(|error| error.to_string())?;
         let members = leader.members();
-        let asked = members
+        let requests = members
             .iter()
-            .map(|(id, place, _)| self.ask_to_admit(*id, *place, mark));
+            .map(|(id, place, _)| self.request_level_admission(*id, *place, mark));
         let mut answers = Vec::with_capacity(members.len());
-        for ((id, place, votes), answer) in members.iter().zip(join_all(asked).await) {
+        for ((id, place, votes), answer) in members.iter().zip(join_all(requests).await) {
             match answer {
                 Some(ReplyRow::Newer { upto }) => {
                     return Err(format!("node {} of replica {id} knows levels up to {upto}", place.node));
@@ -69,14 +69,14 @@ impl<C: GroupTypes> Groups<C> {
     }
 
     /// Returns `None` if the replica does not answer.
-    async fn ask_to_admit(&self, of: ReplicaId, place: ReplicaPlace, mark: &LevelMark) -> Option<ReplyRow> {
+    async fn request_level_admission(&self, of: ReplicaId, place: ReplicaPlace, mark: &LevelMark) -> Option<ReplyRow> {
         if self.peers.health().is_bad(place) {
             return None;
         }
         let mark = mark.clone();
         let frame = rpc::write_request(&RequestRow::Admit { of, mark }, &[]);
-        let within = Duration::from_millis(ATTEMPT_MS);
-        let reply = self.peers.call(place.node, Class::Log, frame, within).await.ok()?;
+        let timeout = Duration::from_millis(ATTEMPT_MS);
+        let reply = self.peers.call(place.node, Class::Log, frame, timeout).await.ok()?;
         rpc::read_reply(&reply).ok().map(|(row, _)| row)
     }
 }

@@ -53,8 +53,8 @@ impl<C: GroupTypes> Groups<C> {
     }
 
     /// Starts the failover and leader balancing tasks. They exit when this value is dropped.
-    pub(crate) fn watch(self: &Arc<Self>) {
-        drop(C::spawn(leaders::mend(Arc::downgrade(self))));
+    pub(crate) fn spawn_tasks(self: &Arc<Self>) {
+        drop(C::spawn(leaders::run_failover(Arc::downgrade(self))));
         drop(C::spawn(balance::balance(Arc::downgrade(self))));
     }
 }

@@ -29,7 +29,7 @@ use crate::types::{
 };
 
 /// The node id for the session of the first command after a recovery.
-const NOBODY: NodeId = NodeId([0; 16]);
+const RECOVERY_NODE_ID: NodeId = NodeId([0; 16]);
 
 /// A replica from which its group can be recovered.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,7 +66,7 @@ pub enum RecoveryError {
 }
 
 /// A replica that answers.
-struct Copy {
+struct RespondingReplica {
     replica: ReplicaId,
     last: Option<LogId>,
     is_doubtful: bool,
@@ -103,18 +103,18 @@ impl<C: GroupTypes> Groups<C> {
     /// Returns the `members` that answer, and whether their non-doubtful voters form a majority. A majority of the planned
     /// members also counts, because a replica that missed a move knows only the old members. A plan with fewer voters is ignored,
     /// since it results from retiring some.
-    async fn ask_copies(&self, group: GroupId, members: &Roster) -> (Vec<Copy>, bool) {
-        let asked = members.iter().map(|(replica, place, _)| async move {
-            let (last, _, is_doubtful) = self.ask_copy_end(*replica, *place).await?;
-            Some(Copy {
+    async fn poll_replicas(&self, group: GroupId, members: &Roster) -> (Vec<RespondingReplica>, bool) {
+        let requests = members.iter().map(|(replica, place, _)| async move {
+            let (last, _, is_doubtful) = self.request_any_log_end(*replica, *place).await?;
+            Some(RespondingReplica {
                 replica: *replica,
                 last,
                 is_doubtful,
             })
         });
-        let answers: Vec<Copy> = join_all(asked).await.into_iter().flatten().collect();
-        let is_sound = |id| answers.iter().any(|copy| copy.replica == id && !copy.is_doubtful);
-        let are_majority = |of: &Roster| is_majority(of.iter().map(|(id, _, votes)| (*votes, is_sound(*id))));
+        let answers: Vec<RespondingReplica> = join_all(requests).await.into_iter().flatten().collect();
+        let is_trusted = |id| answers.iter().any(|copy| copy.replica == id && !copy.is_doubtful);
+        let are_majority = |of: &Roster| is_majority(of.iter().map(|(id, _, votes)| (*votes, is_trusted(*id))));
         let seats = |of: &Roster| of.iter().filter(|(_, _, votes)| votes.new).count();
         let planned = self.replicas.plans.members(group);
         let has_majority = are_majority(members) || seats(&planned) >= seats(members) && are_majority(&planned);
@@ -124,7 +124,7 @@ impl<C: GroupTypes> Groups<C> {
     /// Whether a majority answers in a group with a local replica. Doubtful replicas do not count.
     pub(crate) async fn has_majority(&self, group: GroupId) -> bool {
         match self.members_on_disk(group).await {
-            Ok(members) => self.ask_copies(group, &members).await.1,
+            Ok(members) => self.poll_replicas(group, &members).await.1,
             Err(_) => false,
         }
     }
@@ -134,33 +134,33 @@ impl<C: GroupTypes> Groups<C> {
     ///
     /// # Errors
     /// A majority answers, or that replica is on another node.
-    pub(crate) async fn survivor(&self, group: GroupId) -> Result<Survivor, RecoveryError> {
+    pub(crate) async fn find_survivor(&self, group: GroupId) -> Result<Survivor, RecoveryError> {
         let members = self.members_on_disk(group).await?;
-        let mut left = Vec::new();
+        let mut remaining = Vec::new();
         for _ in 0..MAJORITY_LOOKS {
-            let (answers, has_majority) = self.ask_copies(group, &members).await;
+            let (answers, has_majority) = self.poll_replicas(group, &members).await;
             if has_majority {
                 return Err(RecoveryError::HasMajority(group));
             }
-            left = answers;
+            remaining = answers;
             C::sleep(Duration::from_millis(MAJORITY_LOOK_MS)).await;
         }
-        left.retain(|copy| !self.replicas.retired.has(copy.replica));
+        remaining.retain(|copy| !self.replicas.retired.contains(copy.replica));
         // On a tie, prefer the replica that is not doubtful.
-        let most = left
+        let best = remaining
             .into_iter()
             .max_by_key(|copy| (copy.last, !copy.is_doubtful, copy.replica));
-        let most = most.ok_or(RecoveryError::NotHere(group))?;
-        let here = self.replicas.copy(most.replica);
-        let here = here.ok_or(RecoveryError::NotHere(group))?;
-        let (place, shelf) = (here.place, here.store.shelf().clone());
-        let written_ms = shelf.run_io(move || here.machine()?.log_time()).await?;
-        let others = members.iter().filter(|(id, ..)| *id != most.replica);
+        let best = best.ok_or(RecoveryError::NotHere(group))?;
+        let local = self.replicas.start_spec(best.replica);
+        let local = local.ok_or(RecoveryError::NotHere(group))?;
+        let (place, shelf) = (local.place, local.store.shelf().clone());
+        let written_ms = shelf.run_io(move || local.machine()?.log_time()).await?;
+        let others = members.iter().filter(|(id, ..)| *id != best.replica);
         Ok(Survivor {
-            replica: most.replica,
+            replica: best.replica,
             group,
             place,
-            is_doubtful: most.is_doubtful,
+            is_doubtful: best.is_doubtful,
             written_ms,
             others: others.map(|(_, place, _)| *place).collect(),
         })
@@ -171,15 +171,15 @@ impl<C: GroupTypes> Groups<C> {
     /// # Errors
     /// Its shelf fails, or it does not restart.
     pub(crate) async fn recover_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
-        let copy = self.replicas.copy(survivor.replica);
+        let copy = self.replicas.start_spec(survivor.replica);
         let copy = copy.ok_or(RecoveryError::NotHere(survivor.group))?;
-        self.replicas.end(survivor.replica).await;
+        self.replicas.remove(survivor.replica).await;
         let first = copy.app.first_after_recovery(survivor.replica);
         let first = first.map(|payload| (payload, self.peers.timeline().stamp_ms()));
-        let written = stand_alone(&copy.store, copy.place, first).await;
+        let written = append_sole_membership(&copy.store, copy.place, first).await;
         // If the write failed, restore the replica's previous status.
         match survivor.is_doubtful && written.is_err() {
-            true => self.replicas.doubtful.keep(copy),
+            true => self.replicas.doubtful.insert(copy),
             false => self.replicas.run(copy).await?,
         }
         Ok(written?)
@@ -188,10 +188,18 @@ impl<C: GroupTypes> Groups<C> {
 
 /// Durably appends a single-member membership to a replica's log, as the leader of a new term would. The command `first` follows,
 /// with its log time.
-async fn stand_alone(store: &ReplicaStore, place: ReplicaPlace, first: Option<(Bytes, u64)>) -> Result<(), ShelfError> {
-    let of_call = store.clone();
+async fn append_sole_membership(
+    store: &ReplicaStore,
+    place: ReplicaPlace,
+    first: Option<(Bytes, u64)>,
+) -> Result<(), ShelfError> {
+    let task_store = store.clone();
     // Any staged snapshot belongs to the history that ends here.
-    let held = move || of_call.forget_staged().and_then(|()| state_rows::held(&of_call));
+    let held = move || {
+        task_store
+            .discard_staged()
+            .and_then(|()| state_rows::durable_position(&task_store))
+    };
     let held = store.shelf().run_io(held).await?;
     let terms = [
         held.vote.map(|vote| vote.term),
@@ -210,7 +218,7 @@ async fn stand_alone(store: &ReplicaStore, place: ReplicaPlace, first: Option<(B
 
     let alone = Membership::new(vec![BTreeSet::from([node_id])], BTreeMap::from([(node_id, place)]));
     let membership = EntryPayload::Membership(alone.expect("it has a place"));
-    let commands = first.map(|(payload, log_time_ms)| commands(leader_id.term, payload, log_time_ms));
+    let commands = first.map(|(payload, log_time_ms)| session_commands(leader_id.term, payload, log_time_ms));
     let commands = commands.into_iter().flatten().map(EntryPayload::Normal);
     let next = held.last.map_or(0, |last| last.index + 1);
     let entries = (next..).zip(std::iter::once(membership).chain(commands));
@@ -226,9 +234,9 @@ async fn stand_alone(store: &ReplicaStore, place: ReplicaPlace, first: Option<(B
 }
 
 /// An internal command, preceded by the one that opens its session. Terms only grow, so each recovery gets a newer session.
-fn commands(term: u64, payload: Bytes, log_time_ms: u64) -> [LogCommand; 2] {
+fn session_commands(term: u64, payload: Bytes, log_time_ms: u64) -> [LogCommand; 2] {
     let request = RequestId {
-        node: NOBODY,
+        node: RECOVERY_NODE_ID,
         incarnation: Incarnation {
             started_ms: term,
             random: 0,
@@ -238,7 +246,7 @@ fn commands(term: u64, payload: Bytes, log_time_ms: u64) -> [LogCommand; 2] {
     };
     let opened = LogCommand {
         log_time_ms,
-        ..LogCommand::bare(CommandKind::OpenSession, request)
+        ..LogCommand::without_payload(CommandKind::OpenSession, request)
     };
     let command = LogCommand {
         kind: CommandKind::App,

@@ -25,9 +25,9 @@ use crate::types::{GroupTypes, Membership, ReplicaPlace, StoredMembership};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MemberProgress {
     /// Another node leads the group and is responsible.
-    Elsewhere,
+    NotLeader,
     /// A step was taken, or the leader is waiting.
-    UnderWay,
+    InProgress,
     /// The members match the target.
     Done,
     /// The change of votes with this number is over, and these replicas vote.
@@ -39,7 +39,7 @@ pub enum MemberProgress {
 pub enum MemberChangeError {
     /// The group did not accept it. A later retry may succeed.
     #[error("group {group} did not change its members: {reason}")]
-    NotTaken {
+    NotAccepted {
         /// The group.
         group: GroupId,
         /// The cause.
@@ -47,7 +47,7 @@ pub enum MemberChangeError {
     },
     /// Replicas have different states at the same entry, so none of them is promoted.
     #[error("the replicas of group {group} differ at entry {}: {:?}", .comparison.index, .comparison.digests)]
-    Differ {
+    Diverged {
         /// The group.
         group: GroupId,
         /// Each replica's digest.
@@ -59,11 +59,11 @@ pub enum MemberChangeError {
 #[derive(Debug, PartialEq, Eq)]
 enum Step {
     /// Add these as learners.
-    TakeIn(BTreeMap<ReplicaId, ReplicaPlace>),
+    AddLearners(BTreeMap<ReplicaId, ReplicaPlace>),
     /// Make exactly these the voters.
-    Vote(BTreeSet<ReplicaId>),
+    SetVoters(BTreeSet<ReplicaId>),
     /// Remove these members.
-    LetGo(BTreeSet<ReplicaId>),
+    RemoveMembers(BTreeSet<ReplicaId>),
     /// No step yet. An incoming replica was retired, and a later target will name the seat's holder.
     Wait,
     Nothing,
@@ -71,42 +71,42 @@ enum Step {
 
 /// Adjusts the target members for losses. For each lost target member, a lost current member keeps its seat until a successor can
 /// take it. A loss therefore never changes the quorum size.
-fn possible(now: &Membership, wanted: &Members, is_lost: impl Fn(&ReplicaId) -> bool) -> Members {
+fn target_after_losses(current: &Membership, wanted: &Members, is_lost: impl Fn(&ReplicaId) -> bool) -> Members {
     let (lost, mut members): (Members, Members) = wanted.clone().into_iter().partition(|(id, _)| is_lost(id));
-    let voters: BTreeSet<_> = now.voter_ids().collect();
-    let seated = now.nodes().filter(|(id, _)| is_lost(id));
+    let voters: BTreeSet<_> = current.voter_ids().collect();
+    let seated = current.nodes().filter(|(id, _)| is_lost(id));
     let mut seated: Vec<_> = seated.map(|(id, place)| (*id, (*place, voters.contains(id)))).collect();
     seated.sort_by_key(|(id, _)| !lost.contains_key(id));
     members.extend(seated.into_iter().take(lost.len()));
     members
 }
 
-fn next_step(now: &Membership, wanted: &Members) -> Step {
-    let present: BTreeSet<ReplicaId> = now.nodes().map(|(id, _)| *id).collect();
+fn next_step(current: &Membership, wanted: &Members) -> Step {
+    let present: BTreeSet<ReplicaId> = current.nodes().map(|(id, _)| *id).collect();
     let missing = wanted.iter().filter(|(id, _)| !present.contains(id));
     let missing: BTreeMap<_, _> = missing.map(|(id, (place, _))| (*id, *place)).collect();
     if !missing.is_empty() {
-        return Step::TakeIn(missing);
+        return Step::AddLearners(missing);
     }
     let votes = wanted.iter().filter(|(_, (_, votes))| *votes);
     let voters: BTreeSet<_> = votes.map(|(id, _)| *id).collect();
-    let configs = now.get_joint_config();
+    let configs = current.get_joint_config();
     if configs.last().is_some_and(|config| voters.len() < config.len()) {
         return Step::Wait;
     }
     if !matches!(configs.as_slice(), [only] if *only == voters) {
-        return Step::Vote(voters);
+        return Step::SetVoters(voters);
     }
     let extra: BTreeSet<_> = present.into_iter().filter(|id| !wanted.contains_key(id)).collect();
     if extra.is_empty() {
         Step::Nothing
     } else {
-        Step::LetGo(extra)
+        Step::RemoveMembers(extra)
     }
 }
 
 /// The members whose logs are close to that of their leader.
-fn near(leader: &ReplicaStatus) -> BTreeSet<ReplicaId> {
+fn caught_up_members(leader: &ReplicaStatus) -> BTreeSet<ReplicaId> {
     let is_near = |index: u64| index > 0 && index + BEHIND_MAX >= leader.last_index;
     leader
         .matched
@@ -128,7 +128,7 @@ pub(super) async fn commit<C: GroupTypes>(
     let changed = leader.change_members(change, retain, *based_on.log_id());
     let outcome = C::timeout(Duration::from_millis(MEMBERS_MS), changed).await;
     let outcome = outcome.unwrap_or_else(|_| Err("the change is not committed yet".to_owned()));
-    outcome.map_err(|reason| MemberChangeError::NotTaken { group, reason })
+    outcome.map_err(|reason| MemberChangeError::NotAccepted { group, reason })
 }
 
 impl<C: GroupTypes> Groups<C> {
@@ -141,78 +141,83 @@ impl<C: GroupTypes> Groups<C> {
     ) -> Result<MemberProgress, MemberChangeError> {
         self.changing_votes().remove(&group);
         let Some(leader) = self.replicas.leader_of(group) else {
-            return Ok(MemberProgress::Elsewhere);
+            return Ok(MemberProgress::NotLeader);
         };
         let based_on = leader.membership();
-        let now = based_on.membership();
-        let change = match next_step(now, &possible(now, wanted, |id| self.replicas.retired.has(*id))) {
+        let current = based_on.membership();
+        let change = match next_step(
+            current,
+            &target_after_losses(current, wanted, |id| self.replicas.retired.contains(*id)),
+        ) {
             Step::Nothing => {
                 let is_committed = based_on
                     .log_id()
                     .is_none_or(|id| leader.has_applied(LogIndex(id.index)));
                 // A leader that has removed itself transfers leadership a moment later. `Done` would get it stopped before that.
-                let is_member = now.get_node(&leader.id()).is_some();
+                let is_member = current.get_node(&leader.id()).is_some();
                 return Ok(if is_committed && is_member {
                     MemberProgress::Done
                 } else {
-                    MemberProgress::UnderWay
+                    MemberProgress::InProgress
                 });
             }
-            Step::Wait => return Ok(MemberProgress::UnderWay),
-            Step::TakeIn(nodes) => openraft::ChangeMembers::AddNodes(nodes),
-            Step::LetGo(nodes) => openraft::ChangeMembers::RemoveNodes(nodes),
-            Step::Vote(voters) => {
+            Step::Wait => return Ok(MemberProgress::InProgress),
+            Step::AddLearners(nodes) => openraft::ChangeMembers::AddNodes(nodes),
+            Step::RemoveMembers(nodes) => openraft::ChangeMembers::RemoveNodes(nodes),
+            Step::SetVoters(voters) => {
                 let voting: BTreeSet<_> = based_on.membership().voter_ids().collect();
                 let new: Vec<_> = voters.difference(&voting).copied().collect();
-                if !new.is_empty() && !self.are_complete(&leader, &new).await? {
-                    return Ok(MemberProgress::UnderWay);
+                if !new.is_empty() && !self.are_in_sync(&leader, &new).await? {
+                    return Ok(MemberProgress::InProgress);
                 }
                 // A joint change is finished without the directory.
-                if now.get_joint_config().last() != Some(&voters) && !is_current.await {
-                    return Ok(MemberProgress::UnderWay);
+                if current.get_joint_config().last() != Some(&voters) && !is_current.await {
+                    return Ok(MemberProgress::InProgress);
                 }
                 openraft::ChangeMembers::ReplaceAllVoters(voters)
             }
         };
         commit(&leader, change, false, &based_on).await?;
-        Ok(MemberProgress::UnderWay)
+        Ok(MemberProgress::InProgress)
     }
 
     /// See [`crate::Replicator::caught_up_members`].
-    pub(crate) fn caught_up(&self, group: GroupId) -> BTreeSet<ReplicaId> {
+    pub(crate) fn caught_up_members(&self, group: GroupId) -> BTreeSet<ReplicaId> {
         let leader = self.replicas.leader_of(group);
-        leader.map(|leader| near(&leader.status())).unwrap_or_default()
+        leader
+            .map(|leader| caught_up_members(&leader.status()))
+            .unwrap_or_default()
     }
 
     /// Whether the replicas have all committed entries and the same state.
-    pub(super) async fn are_complete(&self, leader: &Replica<C>, new: &[ReplicaId]) -> Result<bool, MemberChangeError> {
+    pub(super) async fn are_in_sync(&self, leader: &Replica<C>, new: &[ReplicaId]) -> Result<bool, MemberChangeError> {
         let status = leader.status();
-        let near = near(&status);
-        let is_near = |id| near.contains(id);
+        let near = caught_up_members(&status);
+        let is_caught_up = |id| near.contains(id);
         // A comparison makes every replica read its whole state, so skip it if a new member cannot answer.
         let health = self.peers.health().clone();
         let is_away = |(id, place, _): &(ReplicaId, ReplicaPlace, Votes)| new.contains(id) && health.is_bad(*place);
-        if !new.iter().all(is_near) || status.members.iter().any(is_away) {
+        if !new.iter().all(is_caught_up) || status.members.iter().any(is_away) {
             return Ok(false);
         }
         let group = leader.group();
         let comparison = self.compare_members(leader).await;
-        let comparison = comparison.map_err(|reason| MemberChangeError::NotTaken { group, reason })?;
+        let comparison = comparison.map_err(|reason| MemberChangeError::NotAccepted { group, reason })?;
         if !comparison.is_finished() {
             return Ok(false);
         }
         if !comparison.is_comparable() {
             let reason = "its replicas are at different levels, and cannot be compared".to_owned();
-            return Err(MemberChangeError::NotTaken { group, reason });
+            return Err(MemberChangeError::NotAccepted { group, reason });
         }
         if !comparison.is_equal() {
-            return Err(MemberChangeError::Differ { group, comparison });
+            return Err(MemberChangeError::Diverged { group, comparison });
         }
         let answered = |id: &ReplicaId| comparison.digests.contains_key(id);
         match answered(&leader.id()) && new.iter().all(answered) {
             true => Ok(true),
             // An error prevents an immediate retry, which would make all replicas read their whole state again.
-            false => Err(MemberChangeError::NotTaken {
+            false => Err(MemberChangeError::NotAccepted {
                 group,
                 reason: "a new member did not report its digest".to_owned(),
             }),
@@ -253,11 +258,11 @@ mod tests {
     }
 
     #[test]
-    fn a_successor_is_taken_in_before_it_votes_and_the_lost_one_goes_with_that() {
+    fn successor_joins_as_learner_then_replaces_the_lost_voter() {
         let wanted = wanted(&[1, 2, 4], &[]);
-        let taken_in = Step::TakeIn([(ReplicaId(4), place(4))].into());
+        let taken_in = Step::AddLearners([(ReplicaId(4), place(4))].into());
         assert_eq!(next_step(&membership(&[&[1, 2, 3]], &[1, 2, 3]), &wanted), taken_in);
-        let votes = Step::Vote(ids(&[1, 2, 4]));
+        let votes = Step::SetVoters(ids(&[1, 2, 4]));
         assert_eq!(next_step(&membership(&[&[1, 2, 3]], &[1, 2, 3, 4]), &wanted), votes);
         // Left behind by a leader that died between the two halves of a change.
         assert_eq!(
@@ -271,42 +276,45 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_replica_keeps_its_seat_until_it_is_taken() {
+    fn lost_replica_keeps_its_seat_until_a_successor_takes_it() {
         let step = |now: &[u64], wanted_now: &[u64], lost: &[u64]| {
             let now = membership(&[now], now);
             next_step(
                 &now,
-                &possible(&now, &wanted(wanted_now, &[]), |id| lost.contains(&id.0)),
+                &target_after_losses(&now, &wanted(wanted_now, &[]), |id| lost.contains(&id.0)),
             )
         };
         assert_eq!(step(&[1, 2, 3], &[1, 2, 3], &[3]), Step::Nothing);
         // 4 replaced 3 and was lost before its promotion was recorded.
         assert_eq!(step(&[1, 2, 4], &[1, 2, 3], &[3, 4]), Step::Nothing);
-        let taken_in = Step::TakeIn([(ReplicaId(5), place(5))].into());
+        let taken_in = Step::AddLearners([(ReplicaId(5), place(5))].into());
         assert_eq!(step(&[1, 2, 4], &[1, 2, 5], &[3, 4]), taken_in);
         // Two of five, replaced one after the other.
         assert_eq!(
             step(&[1, 2, 3, 4, 5], &[1, 2, 3, 6, 5], &[4, 5]),
-            Step::TakeIn([(ReplicaId(6), place(6))].into())
+            Step::AddLearners([(ReplicaId(6), place(6))].into())
         );
         let now = membership(&[&[1, 2, 3, 4, 5]], &[1, 2, 3, 4, 5, 6]);
-        let wanted_now = possible(&now, &wanted(&[1, 2, 3, 6, 5], &[]), |id| [4, 5].contains(&id.0));
-        assert_eq!(next_step(&now, &wanted_now), Step::Vote(ids(&[1, 2, 3, 5, 6])));
+        let wanted_now = target_after_losses(&now, &wanted(&[1, 2, 3, 6, 5], &[]), |id| [4, 5].contains(&id.0));
+        assert_eq!(next_step(&now, &wanted_now), Step::SetVoters(ids(&[1, 2, 3, 5, 6])));
         // 4 was retired before it took the seat of 3, so 3 still holds it.
         let now = membership(&[&[1, 2, 3]], &[1, 2, 3, 4]);
-        let wanted_now = possible(&now, &wanted(&[1, 2, 4], &[]), |id| id.0 == 4);
+        let wanted_now = target_after_losses(&now, &wanted(&[1, 2, 4], &[]), |id| id.0 == 4);
         assert_eq!(next_step(&now, &wanted_now), Step::Wait);
         // An administrator recovers the group from 1 alone.
         assert_eq!(step(&[1], &[1, 2, 3], &[2, 3]), Step::Nothing);
     }
 
     #[test]
-    fn learners_come_and_go_without_votes() {
+    fn learners_are_added_and_removed_without_changing_voters() {
         let now = membership(&[&[1, 2, 3]], &[1, 2, 3, 5]);
         assert_eq!(next_step(&now, &wanted(&[1, 2, 3], &[5])), Step::Nothing);
-        let taken_in = Step::TakeIn([(ReplicaId(6), place(6))].into());
+        let taken_in = Step::AddLearners([(ReplicaId(6), place(6))].into());
         assert_eq!(next_step(&now, &wanted(&[1, 2, 3], &[6])), taken_in);
         let now = membership(&[&[1, 2, 3]], &[1, 2, 3, 5, 6]);
-        assert_eq!(next_step(&now, &wanted(&[1, 2, 3], &[6])), Step::LetGo(ids(&[5])));
+        assert_eq!(
+            next_step(&now, &wanted(&[1, 2, 3], &[6])),
+            Step::RemoveMembers(ids(&[5]))
+        );
     }
 }

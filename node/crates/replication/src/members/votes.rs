@@ -19,16 +19,16 @@ impl<C: GroupTypes> Groups<C> {
         is_current: impl Future<Output = bool>,
     ) -> Result<MemberProgress, MemberChangeError> {
         let Some(leader) = self.replicas.leader_of(group) else {
-            return Ok(MemberProgress::Elsewhere);
+            return Ok(MemberProgress::NotLeader);
         };
         self.changing_votes().insert(group);
         let based_on = leader.membership();
-        let now = based_on.membership();
+        let current = based_on.membership();
         let places = wanted.members.iter().filter(|(_, (_, votes))| *votes);
         let places: BTreeMap<_, _> = places.map(|(id, (place, _))| (*id, *place)).collect();
         let target: BTreeSet<ReplicaId> = places.keys().copied().collect();
-        let (voters, begins) = match now.get_joint_config().as_slice() {
-            [voters] if *voters == target || wanted.change.is_called_off => {
+        let (voters, is_starting) = match current.get_joint_config().as_slice() {
+            [voters] if *voters == target || wanted.change.is_cancelled => {
                 // A no-op entry proves that this replica still leads, and invalidates other leaders' pending decisions.
                 commit(&leader, ChangeMembers::AddNodes(BTreeMap::new()), true, &based_on).await?;
                 return Ok(MemberProgress::Voting(wanted.change.number, voters.clone()));
@@ -38,18 +38,18 @@ impl<C: GroupTypes> Groups<C> {
         };
         if !voters.contains(&leader.id()) {
             // openraft would let this replica keep leading as a learner.
-            let stays = |place| voters.iter().any(|id| now.get_node(id) == Some(&place));
+            let stays = |place| voters.iter().any(|id| current.get_node(id) == Some(&place));
             let is_unfit = self.peers.unfit_to_lead();
             leader
-                .hand_over(|place| !stays(place) || begins && is_unfit(place))
+                .hand_over(|place| !stays(place) || is_starting && is_unfit(place))
                 .await;
-            return Ok(MemberProgress::UnderWay);
+            return Ok(MemberProgress::InProgress);
         }
-        let is_present = voters.iter().all(|id| now.get_node(id).is_some());
-        if begins {
+        let is_present = voters.iter().all(|id| current.get_node(id).is_some());
+        if is_starting {
             let all: Vec<_> = voters.iter().copied().collect();
-            if is_present && !self.are_complete(&leader, &all).await? || !is_current.await {
-                return Ok(MemberProgress::UnderWay);
+            if is_present && !self.are_in_sync(&leader, &all).await? || !is_current.await {
+                return Ok(MemberProgress::InProgress);
             }
         }
         let change = match is_present {
@@ -57,6 +57,6 @@ impl<C: GroupTypes> Groups<C> {
             false => ChangeMembers::AddNodes(places),
         };
         commit(&leader, change, true, &based_on).await?;
-        Ok(MemberProgress::UnderWay)
+        Ok(MemberProgress::InProgress)
     }
 }

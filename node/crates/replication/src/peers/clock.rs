@@ -36,7 +36,7 @@ impl Clock for SystemClock {
 
 /// Both clocks at one instant.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Instants {
+pub(crate) struct ClockReading {
     /// Milliseconds since an epoch that is fixed while the node runs.
     pub(crate) mono_ms: u64,
     /// Milliseconds since 1970, if the clock is right.
@@ -72,7 +72,7 @@ struct Jump {
 
 /// Tracks this node's timeline and compares it with those of the other nodes.
 #[derive(Debug)]
-pub(crate) struct ClockJudge {
+pub(crate) struct ClockMonitor {
     /// The number of other nodes.
     pub(super) others: usize,
     /// The timeline minus the monotonic clock.
@@ -85,7 +85,7 @@ fn signed(ms: u64) -> i64 {
     i64::try_from(ms).unwrap_or(i64::MAX)
 }
 
-impl ClockJudge {
+impl ClockMonitor {
     pub(crate) fn new(others: usize) -> Self {
         Self {
             others,
@@ -96,7 +96,7 @@ impl ClockJudge {
     }
 
     /// Records that another node's timeline read `their_ms` when the local monotonic clock read `mono_ms`.
-    pub(crate) fn heard(&mut self, node: NodeId, mono_ms: u64, their_ms: u64) {
+    pub(crate) fn record_sample(&mut self, node: NodeId, mono_ms: u64, their_ms: u64) {
         let sample = Sample {
             offset_ms: signed(their_ms).saturating_sub(signed(mono_ms)),
             at_mono_ms: mono_ms,
@@ -105,13 +105,13 @@ impl ClockJudge {
     }
 
     /// This node's timeline now, for the others.
-    pub(crate) fn timeline_ms(&mut self, now: Instants) -> u64 {
-        let offset = self.follow(now);
+    pub(crate) fn timeline_ms(&mut self, now: ClockReading) -> u64 {
+        let offset = self.sample_local_clock(now);
         u64::try_from(signed(now.mono_ms).saturating_add(offset)).unwrap_or(0)
     }
 
     /// What a leader stamps now: its timeline, or the median while that is off.
-    pub(crate) fn stamp_ms(&mut self, now: Instants) -> u64 {
+    pub(crate) fn stamp_ms(&mut self, now: ClockReading) -> u64 {
         let own = self.timeline_ms(now);
         let status = self.status(now);
         if !status.is_off {
@@ -120,8 +120,8 @@ impl ClockJudge {
         u64::try_from(signed(own).saturating_sub(status.ahead_ms)).unwrap_or(0)
     }
 
-    pub(crate) fn status(&mut self, now: Instants) -> ClockStatus {
-        let own = self.follow(now);
+    pub(crate) fn status(&mut self, now: ClockReading) -> ClockStatus {
+        let own = self.sample_local_clock(now);
         let ahead_ms = self.ahead_of_median(own, now.mono_ms);
         ClockStatus {
             ahead_ms,
@@ -131,8 +131,8 @@ impl ClockJudge {
     }
 
     /// The other nodes whose clocks are off the median.
-    pub(crate) fn others_off(&mut self, now: Instants) -> Vec<NodeId> {
-        let own = self.follow(now);
+    pub(crate) fn skewed_peers(&mut self, now: ClockReading) -> Vec<NodeId> {
+        let own = self.sample_local_clock(now);
         let median = own.saturating_sub(self.ahead_of_median(own, now.mono_ms));
         let is_off = |sample: &Sample| sample.offset_ms.abs_diff(median) > CLOCK_OFF_MS;
         let fresh = self.samples.iter().filter(|(_, sample)| is_fresh(sample, now.mono_ms));
@@ -143,7 +143,7 @@ impl ClockJudge {
     }
 
     /// Samples the local clock. Returns the timeline minus the monotonic clock.
-    fn follow(&mut self, now: Instants) -> i64 {
+    fn sample_local_clock(&mut self, now: ClockReading) -> i64 {
         let seen = signed(now.wall_ms).saturating_sub(signed(now.mono_ms));
         let before = *self.offset_ms.get_or_insert(seen);
         if seen.abs_diff(before) <= CLOCK_JUMP_MS {
@@ -197,8 +197,8 @@ mod tests {
     const HOUR: u64 = 3_600_000;
     const DAY_ONE: u64 = 1_800_000_000_000;
 
-    fn at(mono_ms: u64, wall_ms: u64) -> Instants {
-        Instants { mono_ms, wall_ms }
+    fn at(mono_ms: u64, wall_ms: u64) -> ClockReading {
+        ClockReading { mono_ms, wall_ms }
     }
 
     fn node(number: u8) -> NodeId {
@@ -206,16 +206,16 @@ mod tests {
     }
 
     /// One of three nodes. The other two have correct clocks.
-    fn one_of_three() -> ClockJudge {
-        let mut judge = ClockJudge::new(2);
+    fn one_of_three() -> ClockMonitor {
+        let mut judge = ClockMonitor::new(2);
         judge.timeline_ms(at(0, DAY_ONE));
-        judge.heard(node(2), 0, DAY_ONE);
-        judge.heard(node(3), 0, DAY_ONE + 10);
+        judge.record_sample(node(2), 0, DAY_ONE);
+        judge.record_sample(node(3), 0, DAY_ONE + 10);
         judge
     }
 
     #[test]
-    fn a_small_step_is_followed_and_a_larger_one_is_off_at_once() {
+    fn small_clock_step_is_followed_and_larger_one_is_skewed_at_once() {
         let mut judge = one_of_three();
         let status = judge.status(at(1_000, DAY_ONE + 5_000));
         assert!(!status.is_off && status.ahead_ms == 3_990, "{status:?}");
@@ -228,27 +228,27 @@ mod tests {
     }
 
     #[test]
-    fn of_two_clocks_neither_is_off_and_old_samples_do_not_count() {
-        let mut judge = ClockJudge::new(2);
-        judge.heard(node(2), 0, DAY_ONE + 60_000);
+    fn two_clocks_are_never_skewed_and_stale_samples_are_ignored() {
+        let mut judge = ClockMonitor::new(2);
+        judge.record_sample(node(2), 0, DAY_ONE + 60_000);
         assert_eq!(judge.status(at(0, DAY_ONE)), ClockStatus::default());
-        judge.heard(node(3), 0, DAY_ONE + 60_000);
+        judge.record_sample(node(3), 0, DAY_ONE + 60_000);
         assert!(judge.status(at(0, DAY_ONE)).is_off);
         assert!(!judge.status(at(CLOCK_SAMPLE_MS + 1, DAY_ONE)).is_off);
     }
 
     #[test]
-    fn it_is_seen_who_else_is_off() {
+    fn skewed_peers_are_detected() {
         let mut judge = one_of_three();
-        judge.heard(node(3), 0, DAY_ONE + 7_000);
-        assert_eq!(judge.others_off(at(0, DAY_ONE)), [node(3)]);
+        judge.record_sample(node(3), 0, DAY_ONE + 7_000);
+        assert_eq!(judge.skewed_peers(at(0, DAY_ONE)), [node(3)]);
         // The local clock is the outlier.
-        judge.heard(node(2), 0, DAY_ONE + 7_000);
-        assert!(judge.others_off(at(0, DAY_ONE)).is_empty());
+        judge.record_sample(node(2), 0, DAY_ONE + 7_000);
+        assert!(judge.skewed_peers(at(0, DAY_ONE)).is_empty());
     }
 
     #[test]
-    fn log_time_does_not_follow_a_jump_that_nobody_else_shows() {
+    fn log_time_ignores_a_jump_that_no_peer_confirms() {
         for jumped in [DAY_ONE + 9 * HOUR, DAY_ONE - 9 * HOUR] {
             let mut judge = one_of_three();
             assert_eq!(judge.stamp_ms(at(1_000, jumped)), DAY_ONE + 1_000);
@@ -271,20 +271,20 @@ mod tests {
         let mut judge = one_of_three();
         let woken = DAY_ONE + 9 * HOUR;
         assert_eq!(judge.stamp_ms(at(1_000, woken)), DAY_ONE + 1_000);
-        judge.heard(node(2), 1_100, woken + 200);
+        judge.record_sample(node(2), 1_100, woken + 200);
         assert_eq!(judge.stamp_ms(at(1_200, woken + 200)), woken + 200);
         assert_eq!(judge.status(at(1_200, woken + 200)).jumped_ms, None);
     }
 
     #[test]
-    fn a_jump_that_everybody_made_pauses_everybody_and_is_accepted_once_it_is_old() {
-        let (mut one, mut two) = (ClockJudge::new(1), ClockJudge::new(1));
+    fn jump_on_all_nodes_is_accepted_only_after_it_stays_steady() {
+        let (mut one, mut two) = (ClockMonitor::new(1), ClockMonitor::new(1));
         for judge in [&mut one, &mut two] {
             judge.timeline_ms(at(0, DAY_ONE));
         }
         let jumped = DAY_ONE + 100 * HOUR;
         let theirs = two.timeline_ms(at(1_000, jumped));
-        one.heard(node(2), 1_000, theirs);
+        one.record_sample(node(2), 1_000, theirs);
         assert_eq!(one.stamp_ms(at(1_000, jumped)), DAY_ONE + 1_000);
         let almost = 1_000 + CLOCK_ACCEPT_MS - 1;
         assert_eq!(one.stamp_ms(at(almost, jumped + almost)), DAY_ONE + almost);
@@ -292,8 +292,8 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_jumps_again_is_waited_for_anew() {
-        let mut judge = ClockJudge::new(0);
+    fn second_jump_restarts_the_acceptance_timer() {
+        let mut judge = ClockMonitor::new(0);
         judge.timeline_ms(at(0, DAY_ONE));
         assert_eq!(judge.stamp_ms(at(1, DAY_ONE + 2 * HOUR)), DAY_ONE + 1);
         let half = CLOCK_ACCEPT_MS / 2;
@@ -308,15 +308,15 @@ mod tests {
     proptest::proptest! {
         /// Whatever one of three clocks shows, its node's timestamps stay close to the other two.
         #[test]
-        fn one_wrong_clock_of_three_moves_no_stamp(steps in proptest::collection::vec((1_u64..2_000, -20_000_000_i64..20_000_000), 1..60)) {
-            let mut judge = ClockJudge::new(2);
+        fn one_wrong_clock_of_three_does_not_skew_timestamps(steps in proptest::collection::vec((1_u64..2_000, -20_000_000_i64..20_000_000), 1..60)) {
+            let mut judge = ClockMonitor::new(2);
             judge.timeline_ms(at(0, DAY_ONE));
             let mut mono_ms = 0;
             for (passed, skew) in steps {
                 mono_ms += passed;
                 let right = DAY_ONE + mono_ms;
-                judge.heard(node(2), mono_ms, right);
-                judge.heard(node(3), mono_ms, right);
+                judge.record_sample(node(2), mono_ms, right);
+                judge.record_sample(node(3), mono_ms, right);
                 let wall = u64::try_from(signed(right) + skew).unwrap();
                 let stamp = judge.stamp_ms(at(mono_ms, wall));
                 proptest::prop_assert!(stamp.abs_diff(right) <= CLOCK_OFF_MS, "{stamp} at {right}");

@@ -20,8 +20,8 @@ impl<C: GroupTypes> Clone for Deadline<C> {
 impl<C: GroupTypes> Copy for Deadline<C> {}
 
 impl<C: GroupTypes> Deadline<C> {
-    pub(crate) fn after(within: Duration) -> Self {
-        Self(C::now() + within)
+    pub(crate) fn after(timeout: Duration) -> Self {
+        Self(C::now() + timeout)
     }
 
     /// A deadline that is `by` earlier.
@@ -30,17 +30,17 @@ impl<C: GroupTypes> Deadline<C> {
     }
 
     /// The remaining time, or zero once expired.
-    pub(crate) fn left(self) -> Duration {
+    pub(crate) fn remaining(self) -> Duration {
         self.0.saturating_duration_since(C::now())
     }
 
     /// The timeout for one attempt at one node.
-    pub(crate) fn for_attempt(self) -> Duration {
-        self.left().min(Duration::from_millis(ATTEMPT_MS))
+    pub(crate) fn attempt_timeout(self) -> Duration {
+        self.remaining().min(Duration::from_millis(ATTEMPT_MS))
     }
 
-    pub(crate) fn is_over(self) -> bool {
-        self.left().is_zero()
+    pub(crate) fn is_expired(self) -> bool {
+        self.remaining().is_zero()
     }
 }
 
@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pauses_grow_to_their_bound_and_differ_between_callers() {
+    fn backoff_grows_to_its_cap_and_is_jittered() {
         let mut pauses = Backoff::new(1);
         let taken: Vec<_> = (0..40).map(|_| pauses.next()).collect();
         assert!(taken[0] <= Duration::from_millis(RETRY_MS_MIN));

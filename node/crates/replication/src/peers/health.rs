@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{NodeId, ShelfId, Votes, is_majority};
-use placement::{Condition, Drain, Room, ShelfSite};
+use placement::{Drain, FreeSpaceClass, ShelfCondition, ShelfSite};
 
 use crate::types::ReplicaPlace;
 
@@ -19,7 +19,7 @@ pub struct Health {
     /// Shelves of this node that have failed.
     pub own_bad_shelves: BTreeSet<ShelfId>,
     /// Shelves that their nodes, including this one, report as low on free space. A dead node's last report still counts.
-    pub short_of_room: BTreeMap<NodeId, BTreeMap<ShelfId, Room>>,
+    pub low_space_shelves: BTreeMap<NodeId, BTreeMap<ShelfId, FreeSpaceClass>>,
     /// Shelves in use that their nodes, including this one, report as unfit to lead.
     pub unfit_shelves: BTreeMap<NodeId, BTreeSet<ShelfId>>,
 }
@@ -37,7 +37,7 @@ impl Health {
     }
 
     /// Whether no node or shelf is failed or unfit, so that no group needs failover.
-    pub(crate) fn is_all_in_order(&self) -> bool {
+    pub(crate) fn is_all_healthy(&self) -> bool {
         self.dead.is_empty()
             && self.own_bad_shelves.is_empty()
             && self.bad_shelves.is_empty()
@@ -53,8 +53,8 @@ impl Health {
 
     /// The free-space class at `place`.
     #[must_use]
-    pub fn room(&self, place: ReplicaPlace) -> Room {
-        let shelves = self.short_of_room.get(&place.node);
+    pub fn free_space(&self, place: ReplicaPlace) -> FreeSpaceClass {
+        let shelves = self.low_space_shelves.get(&place.node);
         let room = shelves.and_then(|shelves| shelves.get(&place.shelf));
         room.copied().unwrap_or_default()
     }
@@ -62,37 +62,38 @@ impl Health {
     /// The condition of each of the `sites`, for the planner.
     pub fn conditions(
         &self,
-        spots: &[ShelfSite],
+        sites: &[ShelfSite],
         drain: impl Fn(ShelfId) -> Option<Drain>,
-    ) -> BTreeMap<ShelfId, Condition> {
-        let condition = |place| Condition {
+    ) -> BTreeMap<ShelfId, ShelfCondition> {
+        let condition = |place| ShelfCondition {
             is_away: self.is_bad(place),
             is_unfit: self.is_unfit(place),
-            room: self.room(place),
+            free_space: self.free_space(place),
             drain: drain(place.shelf),
         };
-        spots.iter().map(|spot| (spot.shelf, condition(spot.place()))).collect()
+        sites.iter().map(|spot| (spot.shelf, condition(spot.place()))).collect()
     }
 
     /// Whether a majority of a group's voters has the space to commit commands that grow it (DESIGN D12).
     pub(crate) fn has_space(&self, members: impl IntoIterator<Item = (ReplicaPlace, Votes)>) -> bool {
         let members = members.into_iter();
-        is_majority(members.map(|(place, votes)| (votes, self.room(place) < Room::NoGrowth)))
+        is_majority(members.map(|(place, votes)| (votes, self.free_space(place) < FreeSpaceClass::NoGrowth)))
     }
 
     /// Whether a group should free what it can: most of its voters are one threshold from rejecting growth, or a working voter is
     /// one threshold from stopping.
-    pub(crate) fn fills_up(&self, members: &[(ReplicaPlace, Votes)]) -> bool {
-        let has_room = |(place, votes): &(ReplicaPlace, Votes)| (*votes, self.room(*place) < Room::NoLeaders);
+    pub(crate) fn is_low_on_space(&self, members: &[(ReplicaPlace, Votes)]) -> bool {
+        let has_free_space =
+            |(place, votes): &(ReplicaPlace, Votes)| (*votes, self.free_space(*place) < FreeSpaceClass::NoLeaders);
         let is_about_to_stop = |(place, votes): &(ReplicaPlace, Votes)| {
-            *votes != Votes::NONE && self.room(*place) >= Room::NoGrowth && !self.is_bad(*place)
+            *votes != Votes::NONE && self.free_space(*place) >= FreeSpaceClass::NoGrowth && !self.is_bad(*place)
         };
-        !is_majority(members.iter().map(has_room)) || members.iter().any(is_about_to_stop)
+        !is_majority(members.iter().map(has_free_space)) || members.iter().any(is_about_to_stop)
     }
 
     /// Records which of a node's shelves are low on space. Returns whether that changed.
-    pub(crate) fn set_rooms(&mut self, node: NodeId, short_of_room: Vec<(ShelfId, Room)>) -> bool {
-        replace(&mut self.short_of_room, node, short_of_room)
+    pub(crate) fn set_low_space(&mut self, node: NodeId, shelves: Vec<(ShelfId, FreeSpaceClass)>) -> bool {
+        replace(&mut self.low_space_shelves, node, shelves)
     }
 
     /// Records which of a node's shelves should not lead. Returns whether that changed.
@@ -132,18 +133,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_shelf_that_had_better_not_lead_is_unfit_and_not_bad() {
+    fn unfit_shelf_does_not_count_as_failed() {
         let (node, shelf) = (NodeId([1; 16]), ShelfId([2; 16]));
         let place = ReplicaPlace { node, shelf };
         let mut health = Health::default();
         assert!(health.set_unfit(node, vec![shelf]) && !health.set_unfit(node, vec![shelf]));
-        assert!(health.is_unfit(place) && !health.is_bad(place) && !health.is_all_in_order());
+        assert!(health.is_unfit(place) && !health.is_bad(place) && !health.is_all_healthy());
         assert!(health.set_unfit(node, Vec::new()) && !health.is_unfit(place));
         assert!(health.set_dead(node, true) && health.is_unfit(place));
     }
 
     #[test]
-    fn what_a_node_says_of_its_shelves_replaces_what_it_said_before() {
+    fn shelf_report_replaces_the_previous_report_of_its_node() {
         let (node, shelf) = (NodeId([1; 16]), ShelfId([2; 16]));
         let place = ReplicaPlace { node, shelf };
         let mut health = Health::default();
@@ -164,25 +165,30 @@ mod tests {
         let voters = || [at(1), at(2), at(3)].map(|place| (place, Votes::BOTH));
         let mut health = Health::default();
         assert!(health.has_space(voters()));
-        let mut set = |of: u8, room| health.set_rooms(at(of).node, vec![(at(of).shelf, room)]);
-        assert!(set(1, Room::NoGrowth) && !set(1, Room::NoGrowth) && set(3, Room::NoLeaders));
+        let mut set = |of: u8, room| health.set_low_space(at(of).node, vec![(at(of).shelf, room)]);
+        assert!(
+            set(1, FreeSpaceClass::NoGrowth) && !set(1, FreeSpaceClass::NoGrowth) && set(3, FreeSpaceClass::NoLeaders)
+        );
         assert!(health.has_space(voters()) && !health.has_space([(at(1), Votes::BOTH)]) && !health.is_bad(at(1)));
-        assert!(health.set_rooms(at(2).node, vec![(at(2).shelf, Room::Nothing)]) && !health.has_space(voters()));
-        assert!(health.set_rooms(at(1).node, Vec::new()) && health.has_space(voters()));
+        assert!(
+            health.set_low_space(at(2).node, vec![(at(2).shelf, FreeSpaceClass::Nothing)])
+                && !health.has_space(voters())
+        );
+        assert!(health.set_low_space(at(1).node, Vec::new()) && health.has_space(voters()));
     }
 
     #[test]
-    fn a_group_fills_up_before_it_refuses_mail_or_loses_a_voter() {
-        use Room::{Enough, NoGrowth, NoLeaders, NoReplicas};
-        let fills_up = |rooms: [Room; 3], is_first_dead| {
+    fn group_is_low_on_space_before_it_refuses_mail_or_loses_a_voter() {
+        use FreeSpaceClass::{Enough, NoGrowth, NoLeaders, NoReplicas};
+        let fills_up = |rooms: [FreeSpaceClass; 3], is_first_dead| {
             let mut health = Health::default();
             let voters = [0, 1, 2].map(|number: u8| {
                 let (node, shelf) = (NodeId([number; 16]), ShelfId([number; 16]));
-                health.set_rooms(node, vec![(shelf, rooms[usize::from(number)])]);
+                health.set_low_space(node, vec![(shelf, rooms[usize::from(number)])]);
                 health.set_dead(node, number == 0 && is_first_dead);
                 (ReplicaPlace { node, shelf }, Votes::BOTH)
             });
-            health.fills_up(&voters)
+            health.is_low_on_space(&voters)
         };
         assert!(!fills_up([NoLeaders, NoReplicas, NoReplicas], false));
         assert!(fills_up([NoLeaders, NoLeaders, Enough], false));

@@ -28,10 +28,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{NodeId, ShelfId};
 use openraft::type_config::TypeConfigExt;
-use placement::Room;
+use placement::FreeSpaceClass;
 
 use self::others::Others;
-use self::shared_frames::Lines;
+use self::shared_frames::AppendQueues;
 use self::timeline::Timeline;
 use crate::api::BoxFuture;
 use crate::limits::NEAR_MS;
@@ -48,11 +48,11 @@ pub(crate) struct Peers<C: GroupTypes> {
     node: NodeId,
     transport: OnceLock<Arc<dyn Transport>>,
     /// This node's request handler.
-    own: OnceLock<Weak<dyn Handler>>,
+    local_handler: OnceLock<Weak<dyn Handler>>,
     others: Mutex<Others>,
     health: Watched<Health>,
     timeline: Timeline<C>,
-    lines: Lines,
+    append_queues: AppendQueues,
     /// The round trip of the last liveness frame to each node, if it was answered.
     round_trips: Watched<BTreeMap<NodeId, Duration>>,
 }
@@ -63,18 +63,18 @@ impl<C: GroupTypes> Peers<C> {
         Self {
             node,
             transport: OnceLock::new(),
-            own: OnceLock::new(),
+            local_handler: OnceLock::new(),
             others: Mutex::default(),
             health: Watched::default(),
             timeline: Timeline::new(clock, others),
-            lines: Lines::default(),
+            append_queues: AppendQueues::default(),
             round_trips: Watched::default(),
         }
     }
 
     /// Sets the handler for this node's requests to itself. Only the first call has an effect.
-    pub(crate) fn answer_by(&self, own: Weak<dyn Handler>) {
-        let _ = self.own.set(own);
+    pub(crate) fn set_local_handler(&self, own: Weak<dyn Handler>) {
+        let _ = self.local_handler.set(own);
     }
 
     /// Sets the transport. Only the first call has an effect.
@@ -108,16 +108,16 @@ impl<C: GroupTypes> Peers<C> {
         to: NodeId,
         class: Class,
         frame: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> Result<Bytes, TransportError> {
         let unreachable = TransportError::Unreachable(to);
         if to == self.node {
-            let own = self.own.get().and_then(Weak::upgrade).ok_or(unreachable)?;
-            let answer = C::timeout(within, own.handle(to, frame)).await;
+            let own = self.local_handler.get().and_then(Weak::upgrade).ok_or(unreachable)?;
+            let answer = C::timeout(timeout, own.handle(to, frame)).await;
             return answer.map_err(|_| TransportError::NoReply(to, "no answer in time".to_owned()));
         }
         match self.transport.get() {
-            Some(transport) => transport.call(to, class, frame, within).await,
+            Some(transport) => transport.call(to, class, frame, timeout).await,
             None => Err(unreachable),
         }
     }
@@ -128,11 +128,11 @@ impl<C: GroupTypes> Peers<C> {
         place: ReplicaPlace,
         class: Class,
         frame: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> Result<Bytes, TransportError> {
         tokio::select! {
             biased;
-            answer = self.call(place.node, class, frame, within) => answer,
+            answer = self.call(place.node, class, frame, timeout) => answer,
             () = self.health.wait_for(|health| health.is_bad(place)) => {
                 Err(TransportError::NoReply(place.node, "its node or shelf has failed".to_owned()))
             }
@@ -150,8 +150,8 @@ impl<C: GroupTypes> Peers<C> {
     }
 
     /// Records which local shelves are low on space.
-    pub(crate) fn set_short_of_room(&self, shelves: Vec<(ShelfId, Room)>) {
-        self.health.modify(|health| health.set_rooms(self.node, shelves));
+    pub(crate) fn set_low_space_shelves(&self, shelves: Vec<(ShelfId, FreeSpaceClass)>) {
+        self.health.modify(|health| health.set_low_space(self.node, shelves));
     }
 
     /// Records which local shelves should not lead.
@@ -160,7 +160,7 @@ impl<C: GroupTypes> Peers<C> {
     }
 
     /// Records whether a local shelf is usable.
-    pub(crate) fn set_own_shelf(&self, shelf: ShelfId, is_bad: bool) {
+    pub(crate) fn set_local_shelf_failed(&self, shelf: ShelfId, is_bad: bool) {
         self.health.modify(|health| match is_bad {
             true => health.own_bad_shelves.insert(shelf),
             false => health.own_bad_shelves.remove(&shelf),
@@ -169,7 +169,7 @@ impl<C: GroupTypes> Peers<C> {
 
     /// A predicate for locations that should not lead because of their clock, shelf or node.
     pub(crate) fn unfit_to_lead(&self) -> impl Fn(ReplicaPlace) -> bool + Send + Sync + use<C> {
-        let (health, off) = (self.health().clone(), self.timeline.nodes_off(self.node));
+        let (health, off) = (self.health().clone(), self.timeline.skewed_nodes(self.node));
         move |place| health.is_unfit(place) || off.contains(&place.node)
     }
 }
@@ -183,11 +183,11 @@ impl<C: GroupTypes> Transport for Outgoing<C> {
         to: NodeId,
         class: Class,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         Box::pin(async move {
             match self.0.upgrade() {
-                Some(peers) => peers.call(to, class, request, within).await,
+                Some(peers) => peers.call(to, class, request, timeout).await,
                 None => Err(TransportError::Unreachable(to)),
             }
         })

@@ -16,8 +16,8 @@ pub(super) struct Others {
     /// Dropping a value stops the task that probes that node.
     nodes: BTreeMap<NodeId, Arc<()>>,
     is_watching: bool,
-    strangers: BTreeSet<NodeId>,
-    turns: usize,
+    unknown: BTreeSet<NodeId>,
+    round_robin: usize,
 }
 
 impl<C: GroupTypes> Peers<C> {
@@ -30,13 +30,13 @@ impl<C: GroupTypes> Peers<C> {
         nodes.remove(&self.node);
         self.timeline.set_others(nodes.len());
         let mut others = self.lock_others();
-        others.strangers.clear();
+        others.unknown.clear();
         others.nodes.retain(|node, _| nodes.remove(node));
         for node in nodes {
             let wanted = Arc::new(());
             if others.is_watching {
                 self.health.modify(|health| health.set_dead(node, true));
-                self.watch(node, Arc::downgrade(&wanted));
+                self.spawn_probe(node, Arc::downgrade(&wanted));
             }
             others.nodes.insert(node, wanted);
         }
@@ -47,7 +47,7 @@ impl<C: GroupTypes> Peers<C> {
         let mut others = self.lock_others();
         others.is_watching = true;
         for (node, wanted) in &others.nodes {
-            self.watch(*node, Arc::downgrade(wanted));
+            self.spawn_probe(*node, Arc::downgrade(wanted));
         }
     }
 
@@ -58,23 +58,23 @@ impl<C: GroupTypes> Peers<C> {
             self.health.modify(|health| {
                 health.set_dead(node, false)
                     | health.set_bad(node, Vec::new())
-                    | health.set_rooms(node, Vec::new())
+                    | health.set_low_space(node, Vec::new())
                     | health.set_unfit(node, Vec::new())
             });
         }
     }
 
-    pub(super) fn note_caller(&self, node: NodeId) {
+    pub(super) fn record_caller(&self, node: NodeId) {
         let mut others = self.lock_others();
         if !others.nodes.contains_key(&node) {
-            others.strangers.insert(node);
+            others.unknown.insert(node);
         }
     }
 
     /// All other nodes, including unknown ones.
     pub(crate) fn others(&self) -> BTreeSet<NodeId> {
         let others = self.lock_others();
-        others.nodes.keys().chain(&others.strangers).copied().collect()
+        others.nodes.keys().chain(&others.unknown).copied().collect()
     }
 
     /// Picks another live node, round robin.
@@ -82,7 +82,7 @@ impl<C: GroupTypes> Peers<C> {
         let mut alive = self.others();
         alive.retain(|node| !self.health().dead.contains(node));
         let mut others = self.lock_others();
-        others.turns = others.turns.wrapping_add(1);
-        alive.iter().nth(others.turns.checked_rem(alive.len())?).copied()
+        others.round_robin = others.round_robin.wrapping_add(1);
+        alive.iter().nth(others.round_robin.checked_rem(alive.len())?).copied()
     }
 }

@@ -38,33 +38,33 @@ type Frame = (Arc<()>, Vec<Request>);
 type Target = (NodeId, Option<ShelfId>);
 
 #[derive(Default)]
-struct Line {
+struct AppendQueue {
     /// Cloned into every frame in flight, so the reference count counts them.
-    under_way: Arc<()>,
+    in_flight: Arc<()>,
     waiting: Vec<Request>,
 }
 
 /// The AppendEntries queues, one per destination.
 #[derive(Default)]
-pub(super) struct Lines(Mutex<BTreeMap<Target, Line>>);
+pub(super) struct AppendQueues(Mutex<BTreeMap<Target, AppendQueue>>);
 
-impl Lines {
+impl AppendQueues {
     /// Queues `request` and returns the next frame to send. Returns `None` if the queue is empty or the in-flight limit is
     /// reached. At the limit, the first frame to complete sends the next one.
     fn next(&self, to: Target, request: Option<Request>) -> Option<Frame> {
-        let mut lines = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let line = lines.entry(to).or_default();
-        line.waiting.extend(request);
-        if Arc::strong_count(&line.under_way) > to.1.map_or(BEAT_FRAMES_MAX, |_| ENTRY_FRAMES_MAX) {
+        let mut queues = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let queue = queues.entry(to).or_default();
+        queue.waiting.extend(request);
+        if Arc::strong_count(&queue.in_flight) > to.1.map_or(BEAT_FRAMES_MAX, |_| ENTRY_FRAMES_MAX) {
             return None;
         }
         // Drop abandoned requests. They would pile up while a node is unreachable, and delay new ones afterwards.
-        line.waiting.retain(|(_, waiter)| !waiter.is_closed());
-        if line.waiting.is_empty() {
+        queue.waiting.retain(|(_, waiter)| !waiter.is_closed());
+        if queue.waiting.is_empty() {
             return None;
         }
         let mut bytes = 0;
-        let fitting = line
+        let fitting = queue
             .waiting
             .iter()
             .take(BEATS_PER_FRAME_MAX)
@@ -73,7 +73,7 @@ impl Lines {
                 bytes <= SHARED_FRAME_BYTES_MAX
             });
         let count = fitting.count();
-        Some((line.under_way.clone(), line.waiting.drain(..count).collect()))
+        Some((queue.in_flight.clone(), queue.waiting.drain(..count).collect()))
     }
 }
 
@@ -83,7 +83,7 @@ impl<C: GroupTypes> ReplicaTransport for Outgoing<C> {
         to: ReplicaPlace,
         class: Class,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         Box::pin(async move {
             let peers = self.0.upgrade().ok_or(TransportError::Unreachable(to.node))?;
@@ -91,26 +91,26 @@ impl<C: GroupTypes> ReplicaTransport for Outgoing<C> {
             if to.node != peers.node && may_wait && request.len() <= SHARED_REQUEST_BYTES_MAX {
                 let target = (to.node, (class == Class::Log).then_some(to.shelf));
                 let (waiter, answer) = oneshot::channel();
-                if let Some(frame) = peers.lines.next(target, Some((request.clone(), waiter))) {
-                    drop(C::spawn(send(peers.clone(), target, class, frame, within)));
+                if let Some(frame) = peers.append_queues.next(target, Some((request.clone(), waiter))) {
+                    drop(C::spawn(send(peers.clone(), target, class, frame, timeout)));
                 }
-                let late = |_| TransportError::NoReply(to.node, "no answer in time".to_owned());
-                if let Ok(answer) = C::timeout(within, answer).await.map_err(late)? {
+                let timed_out = |_| TransportError::NoReply(to.node, "no answer in time".to_owned());
+                if let Ok(answer) = C::timeout(timeout, answer).await.map_err(timed_out)? {
                     return answer;
                 }
             }
-            peers.call(to.node, class, request, within).await
+            peers.call(to.node, class, request, timeout).await
         })
     }
 }
 
 /// Sends a frame, then the requests queued meanwhile.
-async fn send<C: GroupTypes>(peers: Arc<Peers<C>>, to: Target, class: Class, frame: Frame, within: Duration) {
+async fn send<C: GroupTypes>(peers: Arc<Peers<C>>, to: Target, class: Class, frame: Frame, timeout: Duration) {
     let mut next = Some(frame);
-    while let Some((under_way, requests)) = next {
+    while let Some((in_flight, requests)) = next {
         let (requests, waiters): (Vec<_>, Vec<_>) = requests.into_iter().unzip();
-        let answers = match peers.call(to.0, class, rpc::shared_request(&requests), within).await {
-            Ok(reply) => answers_in(&reply),
+        let answers = match peers.call(to.0, class, rpc::shared_request(&requests), timeout).await {
+            Ok(reply) => split_replies(&reply),
             Err(error) => vec![Some(Err(error)); waiters.len()],
         };
         for (waiter, answer) in waiters.into_iter().zip(answers) {
@@ -119,13 +119,13 @@ async fn send<C: GroupTypes>(peers: Arc<Peers<C>>, to: Target, class: Class, fra
                 let _ = waiter.send(answer);
             }
         }
-        drop(under_way);
-        next = peers.lines.next(to, None);
+        drop(in_flight);
+        next = peers.append_queues.next(to, None);
     }
 }
 
 /// The replies to one frame's requests, in order. `None` marks a missing reply.
-fn answers_in(reply: &Bytes) -> Vec<Option<Result<Bytes, TransportError>>> {
+fn split_replies(reply: &Bytes) -> Vec<Option<Result<Bytes, TransportError>>> {
     let answers = match rpc::read_reply(reply) {
         Ok((ReplyRow::Shared { lengths }, rest)) => rpc::shared_parts(&lengths, rest).unwrap_or_default(),
         _ => Vec::new(),
@@ -139,8 +139,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn heartbeats_go_at_once_and_share_frames_while_enough_are_under_way() {
-        let (beats, to) = (Lines::default(), (NodeId([1; 16]), None));
+    fn heartbeats_are_batched_only_at_the_in_flight_limit() {
+        let (beats, to) = (AppendQueues::default(), (NodeId([1; 16]), None));
         let mut answers = Vec::new();
         let mut beat = || {
             let (waiter, answer) = oneshot::channel();
@@ -166,7 +166,9 @@ mod tests {
 
     #[test]
     fn entries_wait_only_for_their_own_shelf_and_fill_frames_of_a_bounded_size() {
-        let (lines, to) = (Lines::default(), |shelf| (NodeId([1; 16]), Some(ShelfId([shelf; 16]))));
+        let (lines, to) = (AppendQueues::default(), |shelf| {
+            (NodeId([1; 16]), Some(ShelfId([shelf; 16])))
+        });
         let mut answers = Vec::new();
         let mut send = |shelf| {
             let (waiter, answer) = oneshot::channel();
@@ -182,8 +184,8 @@ mod tests {
     }
 
     #[test]
-    fn heartbeats_that_nobody_waits_for_any_more_are_not_sent() {
-        let (beats, to) = (Lines::default(), (NodeId([1; 16]), None));
+    fn abandoned_heartbeats_are_not_sent() {
+        let (beats, to) = (AppendQueues::default(), (NodeId([1; 16]), None));
         let beat = |_| {
             let (waiter, answer) = oneshot::channel();
             (beats.next(to, Some((Bytes::new(), waiter))), answer)
@@ -195,11 +197,11 @@ mod tests {
     }
 
     #[test]
-    fn who_has_no_answer_beside_others_is_told_so() {
+    fn missing_reply_in_a_shared_frame_is_reported() {
         let answers = [Bytes::from_static(b"one"), Bytes::new(), Bytes::from_static(b"three")];
-        let told = answers_in(&rpc::shared_reply(&answers));
+        let told = split_replies(&rpc::shared_reply(&answers));
         let there: Vec<bool> = told.iter().map(Option::is_some).collect();
         assert_eq!(there, [true, false, true]);
-        assert!(answers_in(&rpc::refused("an older node")).is_empty());
+        assert!(split_replies(&rpc::refused("an older node")).is_empty());
     }
 }

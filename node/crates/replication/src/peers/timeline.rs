@@ -8,14 +8,14 @@ use mail_model::NodeId;
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 
-use super::clock::{Clock, ClockJudge, ClockStatus, Instants};
+use super::clock::{Clock, ClockMonitor, ClockReading, ClockStatus};
 use crate::limits::CLOCK_ROUND_TRIP_MS;
 use crate::types::{GroupTypes, InstantOf};
 
 /// The node's source of log time and clock status.
 pub(crate) struct Timeline<C: GroupTypes> {
     clock: Arc<dyn Clock>,
-    judge: Mutex<ClockJudge>,
+    monitor: Mutex<ClockMonitor>,
     started: InstantOf<C>,
 }
 
@@ -24,22 +24,22 @@ impl<C: GroupTypes> Timeline<C> {
     pub(super) fn new(clock: Arc<dyn Clock>, others: usize) -> Self {
         Self {
             clock,
-            judge: Mutex::new(ClockJudge::new(others)),
+            monitor: Mutex::new(ClockMonitor::new(others)),
             started: C::now(),
         }
     }
 
     /// Sets the number of other nodes in the cluster.
     pub(super) fn set_others(&self, others: usize) {
-        self.judge().others = others;
+        self.monitor().others = others;
     }
 
-    fn judge(&self) -> MutexGuard<'_, ClockJudge> {
-        self.judge.lock().unwrap_or_else(PoisonError::into_inner)
+    fn monitor(&self) -> MutexGuard<'_, ClockMonitor> {
+        self.monitor.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn instants(&self) -> Instants {
-        Instants {
+    fn instants(&self) -> ClockReading {
+        ClockReading {
             mono_ms: self.mono_ms(),
             wall_ms: self.clock.now_ms(),
         }
@@ -57,33 +57,34 @@ impl<C: GroupTypes> Timeline<C> {
 
     /// Log time for a new proposal, in milliseconds since 1970.
     pub(crate) fn stamp_ms(&self) -> u64 {
-        self.judge().stamp_ms(self.instants())
+        self.monitor().stamp_ms(self.instants())
     }
 
     /// This node's time as reported to other nodes, in milliseconds since 1970.
     pub(super) fn now_ms(&self) -> u64 {
-        self.judge().timeline_ms(self.instants())
+        self.monitor().timeline_ms(self.instants())
     }
 
     /// The status of this node's clock relative to the others.
     pub(crate) fn status(&self) -> ClockStatus {
-        self.judge().status(self.instants())
+        self.monitor().status(self.instants())
     }
 
     /// Records another node's time, assumed to be read midway through a round trip that began at `sent_ms` of
     /// [`Timeline::mono_ms`].
-    pub(super) fn compare(&self, node: NodeId, sent_ms: u64, their_ms: u64) {
+    pub(super) fn record_peer_time(&self, node: NodeId, sent_ms: u64, their_ms: u64) {
         let round_trip_ms = self.mono_ms().saturating_sub(sent_ms);
         if round_trip_ms <= CLOCK_ROUND_TRIP_MS {
-            self.judge().heard(node, sent_ms + round_trip_ms / 2, their_ms);
+            self.monitor()
+                .record_sample(node, sent_ms + round_trip_ms / 2, their_ms);
         }
     }
 
     /// Nodes whose clocks are off the median, including `own` if applicable.
-    pub(super) fn nodes_off(&self, own: NodeId) -> BTreeSet<NodeId> {
+    pub(super) fn skewed_nodes(&self, own: NodeId) -> BTreeSet<NodeId> {
         let now = self.instants();
-        let mut judge = self.judge();
-        let own = judge.status(now).is_off.then_some(own);
-        judge.others_off(now).into_iter().chain(own).collect()
+        let mut monitor = self.monitor();
+        let own = monitor.status(now).is_off.then_some(own);
+        monitor.skewed_peers(now).into_iter().chain(own).collect()
     }
 }

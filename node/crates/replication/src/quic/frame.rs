@@ -87,7 +87,7 @@ impl Code {
     }
 
     /// Whether a reset code means that no handler saw the request.
-    pub(super) fn refuses(number: VarInt) -> bool {
+    pub(super) fn is_refusal(number: VarInt) -> bool {
         (1..u64::from(Self::TimedOut.number())).contains(&number.into_inner())
     }
 }
@@ -122,7 +122,7 @@ impl Budget {
 
     /// Reserves `len` bytes or fails immediately. Waiting could deadlock: unread data fills the connection's window and blocks
     /// the frames that would release bytes.
-    fn take(&self, len: usize) -> Result<OwnedSemaphorePermit, FrameError> {
+    fn try_reserve(&self, len: usize) -> Result<OwnedSemaphorePermit, FrameError> {
         let len = u32::try_from(len).map_err(|_| FrameError::Busy)?;
         self.bytes
             .clone()
@@ -134,15 +134,15 @@ impl Budget {
 /// A decoded request header.
 #[derive(Debug)]
 pub(super) struct Request {
-    pub(super) within: Duration,
+    pub(super) timeout: Duration,
     pub(super) len: usize,
 }
 
 /// Encodes a request header.
-pub(super) fn request_head(within: Duration, len: usize) -> Bytes {
+pub(super) fn request_head(timeout: Duration, len: usize) -> Bytes {
     let mut head = BytesMut::with_capacity(REQUEST_HEAD_LEN);
     head.put_u8(VERSION);
-    head.put_u32(u32::try_from(within.as_millis()).unwrap_or(u32::MAX).max(1));
+    head.put_u32(u32::try_from(timeout.as_millis()).unwrap_or(u32::MAX).max(1));
     head.put_u32(length(len));
     head.freeze()
 }
@@ -163,20 +163,20 @@ fn length(len: usize) -> u32 {
 /// Reads a request header.
 pub(super) async fn read_request_head(stream: &mut RecvStream, limit: usize) -> Result<Request, FrameError> {
     let [version, w0, w1, w2, w3, l0, l1, l2, l3] = read_array::<REQUEST_HEAD_LEN>(stream).await?;
-    let within = Duration::from_millis(u64::from(u32::from_be_bytes([w0, w1, w2, w3])));
-    let len = checked(version, [l0, l1, l2, l3], limit)?;
-    Ok(Request { within, len })
+    let timeout = Duration::from_millis(u64::from(u32::from_be_bytes([w0, w1, w2, w3])));
+    let len = validate_head(version, [l0, l1, l2, l3], limit)?;
+    Ok(Request { timeout, len })
 }
 
 /// Reads a complete reply.
 pub(super) async fn read_reply(stream: &mut RecvStream, limit: usize, budget: &Budget) -> Result<Bytes, FrameError> {
     let [version, l0, l1, l2, l3] = read_array::<REPLY_HEAD_LEN>(stream).await?;
-    let len = checked(version, [l0, l1, l2, l3], limit)?;
+    let len = validate_head(version, [l0, l1, l2, l3], limit)?;
     let (bytes, _budget) = read_bytes(stream, len, budget).await?;
     Ok(bytes)
 }
 
-fn checked(version: u8, len: [u8; 4], limit: usize) -> Result<usize, FrameError> {
+fn validate_head(version: u8, len: [u8; 4], limit: usize) -> Result<usize, FrameError> {
     if version != VERSION {
         return Err(FrameError::Version(version));
     }
@@ -202,7 +202,7 @@ pub(super) async fn read_bytes(
     len: usize,
     budget: &Budget,
 ) -> Result<(Bytes, OwnedSemaphorePermit), FrameError> {
-    let permit = budget.take(len)?;
+    let permit = budget.try_reserve(len)?;
     let mut whole = BytesMut::new();
     while whole.len() < len {
         let Some(chunk) = stream.read_chunk(len - whole.len(), true).await? else {
@@ -222,7 +222,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_class_is_read_from_the_name_it_is_offered_by() {
+    fn class_round_trips_through_its_alpn_name() {
         for class in CLASSES {
             assert_eq!(class_of(protocol(class)), Some(class));
         }
@@ -230,18 +230,18 @@ mod tests {
     }
 
     #[test]
-    fn only_codes_given_before_a_handler_is_called_refuse() {
+    fn only_pre_handler_codes_count_as_refusals() {
         for code in [Code::Busy, Code::TooLarge, Code::Version, Code::Incomplete] {
-            assert!(Code::refuses(code.number()), "{code:?}");
+            assert!(Code::is_refusal(code.number()), "{code:?}");
         }
         for code in [Code::TimedOut, Code::ReplyTooLarge, Code::Failed, Code::GivenUp] {
-            assert!(!Code::refuses(code.number()), "{code:?}");
+            assert!(!Code::is_refusal(code.number()), "{code:?}");
         }
-        assert!(!Code::refuses(VarInt::from_u32(0)));
+        assert!(!Code::is_refusal(VarInt::from_u32(0)));
     }
 
     #[test]
-    fn the_layout_of_heads_does_not_change() {
+    fn header_layout_is_stable() {
         assert_eq!(
             &request_head(Duration::from_millis(0x0102), 0x0304)[..],
             &[1, 0, 0, 1, 2, 0, 0, 3, 4]
@@ -250,11 +250,11 @@ mod tests {
     }
 
     #[test]
-    fn a_budget_refuses_what_it_does_not_have_and_takes_it_back() {
+    fn budget_rejects_excess_and_releases_bytes_on_drop() {
         let budget = Budget::new(10);
-        let first = budget.take(8).expect("room");
-        assert!(budget.take(3).is_err());
+        let first = budget.try_reserve(8).expect("room");
+        assert!(budget.try_reserve(3).is_err());
         drop(first);
-        assert!(budget.take(10).is_ok());
+        assert!(budget.try_reserve(10).is_ok());
     }
 }

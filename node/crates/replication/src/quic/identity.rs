@@ -61,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn the_name_that_is_dialed_is_the_name_that_is_read() {
+    fn server_name_round_trips_to_the_node_id() {
         let node = NodeId([7; 16]);
         assert_eq!(named(&[&server_name(node)]), Some(node));
     }
@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn a_certificate_of_no_node_or_of_two_or_of_an_administrator_too_is_nobodys() {
+    fn certificate_must_name_exactly_one_node_and_no_administrator() {
         assert_eq!(named(&["localhost"]), None);
         assert_eq!(named(&["not-an-id.node.holdfast"]), None);
         assert_eq!(named(&[ONE, TWO]), None);
@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn bytes_that_are_no_certificate_are_nobodys() {
+    fn malformed_certificate_has_no_identity() {
         assert_eq!(node_of(&CertificateDer::from(vec![0x30, 0x82])), None);
         assert_eq!(peer_of(None), None);
         assert_eq!(peer_of(Some(Box::new("text"))), None);

@@ -43,7 +43,7 @@ pub(super) struct Links {
     configs: HashMap<Class, quinn::ClientConfig>,
     pub(super) peers: PeerTable,
     /// Connect timeout per address.
-    dial_max: Duration,
+    dial_timeout: Duration,
     links: Mutex<HashMap<(NodeId, Class), Arc<Link>>>,
 }
 
@@ -53,29 +53,29 @@ impl Links {
         endpoint: Endpoint,
         configs: HashMap<Class, quinn::ClientConfig>,
         peers: PeerTable,
-        dial_max: Duration,
+        dial_timeout: Duration,
     ) -> Self {
         Self {
             endpoint,
             runtime: Handle::current(),
             configs,
             peers,
-            dial_max,
+            dial_timeout,
             links: Mutex::default(),
         }
     }
 
     /// The link to `node`, if the table of peers has it.
-    pub(super) fn to(&self, node: NodeId, class: Class) -> Option<Arc<Link>> {
+    pub(super) fn link_to(&self, node: NodeId, class: Class) -> Option<Arc<Link>> {
         let mut links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = self.peers.knows(node);
+        let known = self.peers.contains_node(node);
         if let Some(link) = links.get(&(node, class)).filter(|_| known) {
             return Some(link.clone());
         }
         // Rare: a node was added or removed.
         links.retain(|(node, _), link| {
-            let is_known = self.peers.knows(*node);
-            link.cut_if_barred(&self.peers);
+            let is_known = self.peers.contains_node(*node);
+            link.close_if_barred(&self.peers);
             is_known
         });
         if !known {
@@ -87,19 +87,19 @@ impl Links {
     }
 
     /// Closes the connections to barred nodes.
-    pub(super) fn cut_barred(&self) {
+    pub(super) fn close_barred(&self) {
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
-        links.values().for_each(|link| link.cut_if_barred(&self.peers));
+        links.values().for_each(|link| link.close_if_barred(&self.peers));
     }
 
     /// Stops using the matching connections for new calls. Each closes after its last call.
-    pub(super) fn retire(&self, is_meant: impl Fn(&Connection) -> bool) {
+    pub(super) fn retire(&self, predicate: impl Fn(&Connection) -> bool) {
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
-        links.values().for_each(|link| link.retire(&is_meant));
+        links.values().for_each(|link| link.retire(&predicate));
     }
 
     /// Clears the backoff for `node`, which is alive because it has just connected to this node.
-    pub(super) fn heard_from(&self, node: NodeId) {
+    pub(super) fn clear_backoff(&self, node: NodeId) {
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
         for (_, link) in links.iter().filter(|((of, _), _)| *of == node) {
             let mut state = link.state();
@@ -127,10 +127,10 @@ impl State {
 }
 
 /// The result of looking up a link's connection.
-enum Found {
+enum ConnectionLookup {
     Connection(Connection),
     Dial(watch::Receiver<()>),
-    Pause,
+    BackingOff,
 }
 
 /// The connection of one class to one peer.
@@ -164,17 +164,17 @@ impl Link {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn cut_if_barred(&self, peers: &PeerTable) {
+    fn close_if_barred(&self, peers: &PeerTable) {
         if peers.is_barred(self.node)
             && let State::Up(connection) = &*self.state()
         {
-            cut(connection);
+            close_as_removed(connection);
         }
     }
 
-    fn retire(&self, is_meant: impl Fn(&Connection) -> bool) {
+    fn retire(&self, predicate: impl Fn(&Connection) -> bool) {
         let mut state = self.state();
-        if matches!(&*state, State::Up(connection) if is_meant(connection)) {
+        if matches!(&*state, State::Up(connection) if predicate(connection)) {
             *state = State::fresh();
         }
     }
@@ -186,10 +186,10 @@ impl Link {
         request: Bytes,
         deadline: Instant,
     ) -> Result<Bytes, TransportError> {
-        let given = AtomicBool::new(false);
-        match timeout_at(deadline, self.exchange(links, request, deadline, &given)).await {
+        let is_sent = AtomicBool::new(false);
+        match timeout_at(deadline, self.exchange(links, request, deadline, &is_sent)).await {
             Ok(reply) => reply,
-            Err(_) if given.load(Ordering::Relaxed) => Err(self.no_reply("the deadline passed")),
+            Err(_) if is_sent.load(Ordering::Relaxed) => Err(self.no_reply("the deadline passed")),
             Err(_) => Err(self.unreachable("the deadline passed")),
         }
     }
@@ -199,21 +199,21 @@ impl Link {
         links: &Links,
         request: Bytes,
         deadline: Instant,
-        given: &AtomicBool,
+        is_sent: &AtomicBool,
     ) -> Result<Bytes, TransportError> {
         if request.len() > self.limits.request_bytes_max {
             tracing::warn!(to = %self.node, class = label(self.class), bytes = request.len(), "request over the limit");
             return Err(self.unreachable("the request is over the limit"));
         }
-        let _turn = self.turn().await?;
-        let (connection, mut reply) = self.send(links, request, deadline, given).await?;
+        let _permit = self.acquire_permit().await?;
+        let (connection, mut reply) = self.send(links, request, deadline, is_sent).await?;
         match read_reply(&mut reply, self.limits.reply_bytes_max, &self.replies).await {
             Ok(reply) => Ok(reply),
-            Err(FrameError::Stream(ReadError::Reset(code))) if Code::refuses(code) => {
+            Err(FrameError::Stream(ReadError::Reset(code))) if Code::is_refusal(code) => {
                 Err(self.unreachable(&format!("refused with code {code}")))
             }
             Err(FrameError::Stream(ReadError::ConnectionLost(cause))) => {
-                self.lost(&connection);
+                self.discard_connection(&connection);
                 Err(self.no_reply(&cause.to_string()))
             }
             Err(e) => Err(self.no_reply(&e.to_string())),
@@ -221,9 +221,9 @@ impl Link {
     }
 
     /// Acquires a permit for a call in flight. A burst waits, which applies backpressure. If the queue is full, the call fails.
-    async fn turn(&self) -> Result<SemaphorePermit<'_>, TransportError> {
-        if let Ok(turn) = self.calls.try_acquire() {
-            return Ok(turn);
+    async fn acquire_permit(&self) -> Result<SemaphorePermit<'_>, TransportError> {
+        if let Ok(permit) = self.calls.try_acquire() {
+            return Ok(permit);
         }
         let _waiting = self
             .waiting
@@ -239,26 +239,29 @@ impl Link {
         links: &Links,
         request: Bytes,
         deadline: Instant,
-        given: &AtomicBool,
+        is_sent: &AtomicBool,
     ) -> Result<(Connection, RecvStream), TransportError> {
         for _ in 0..ATTEMPTS_PER_CALL_MAX {
             let Some(connection) = self.connection(links).await else {
                 return Err(self.unreachable("no connection"));
             };
             let Ok((stream, reply)) = connection.open_bi().await else {
-                self.lost(&connection);
+                self.discard_connection(&connection);
                 continue;
             };
-            let mut outgoing = Outgoing { stream, whole: false };
+            let mut outgoing = Outgoing {
+                stream,
+                is_complete: false,
+            };
             let within = deadline.saturating_duration_since(Instant::now());
             let mut frame = [request_head(within, request.len()), request.clone()];
             match outgoing.stream.write_all_chunks(&mut frame).await {
                 Ok(()) => {
-                    given.store(true, Ordering::Relaxed);
+                    is_sent.store(true, Ordering::Relaxed);
                     outgoing.finish();
                     return Ok((connection, reply));
                 }
-                Err(WriteError::ConnectionLost(_)) => self.lost(&connection),
+                Err(WriteError::ConnectionLost(_)) => self.discard_connection(&connection),
                 Err(e) => return Err(self.unreachable(&e.to_string())),
             }
         }
@@ -267,10 +270,10 @@ impl Link {
 
     /// Returns the connection, dialing if necessary.
     async fn connection(self: &Arc<Self>, links: &Links) -> Option<Connection> {
-        let mut ended = match self.found_or_dialed(links) {
-            Found::Connection(connection) => return Some(connection),
-            Found::Pause => return None,
-            Found::Dial(ended) => ended,
+        let mut ended = match self.lookup_or_dial(links) {
+            ConnectionLookup::Connection(connection) => return Some(connection),
+            ConnectionLookup::BackingOff => return None,
+            ConnectionLookup::Dial(ended) => ended,
         };
         // The dial task sends nothing. It drops its sender once the state is set.
         let _ = ended.changed().await;
@@ -280,14 +283,16 @@ impl Link {
         }
     }
 
-    fn found_or_dialed(self: &Arc<Self>, links: &Links) -> Found {
+    fn lookup_or_dial(self: &Arc<Self>, links: &Links) -> ConnectionLookup {
         let addresses = links.peers.addresses(self.node);
         let mut state = self.state();
         let failures = match &*state {
-            State::Up(connection) if usable(connection, &addresses) => return Found::Connection(connection.clone()),
+            State::Up(connection) if is_usable(connection, &addresses) => {
+                return ConnectionLookup::Connection(connection.clone());
+            }
             State::Up(_) => 0,
-            State::Dialing { ended } => return Found::Dial(ended.clone()),
-            State::Down { not_before, .. } if Instant::now() < *not_before => return Found::Pause,
+            State::Dialing { ended } => return ConnectionLookup::Dial(ended.clone()),
+            State::Down { not_before, .. } if Instant::now() < *not_before => return ConnectionLookup::BackingOff,
             State::Down { failures, .. } => *failures,
         };
         let (done, ended) = watch::channel(());
@@ -295,14 +300,14 @@ impl Link {
         *state = State::Dialing { ended: ended.clone() };
         drop(state);
         let (link, peers) = (self.clone(), links.peers.clone());
-        let (endpoint, dial_max) = (links.endpoint.clone(), links.dial_max);
+        let (endpoint, dial_timeout) = (links.endpoint.clone(), links.dial_timeout);
         links.runtime.spawn(async move {
-            link.dial(&endpoint, &peers, &addresses, dial_max, failures).await;
-            link.cut_if_barred(&peers);
-            link.retire(|connection| !peers.key_counts(connection));
+            link.dial(&endpoint, &peers, &addresses, dial_timeout, failures).await;
+            link.close_if_barred(&peers);
+            link.retire(|connection| !peers.accepts_key(connection));
             drop(done);
         });
-        Found::Dial(ended)
+        ConnectionLookup::Dial(ended)
     }
 
     /// Tries each address for `dial_timeout`, and sets the resulting state.
@@ -311,12 +316,12 @@ impl Link {
         endpoint: &Endpoint,
         peers: &PeerTable,
         addresses: &[SocketAddr],
-        dial_max: Duration,
+        dial_timeout: Duration,
         failures: u32,
     ) {
-        let own_key = *peers.own_keys.borrow();
+        let own_key = *peers.own_key_changes.borrow();
         for address in addresses {
-            let error = match timeout(dial_max, self.connect(endpoint, peers, *address)).await {
+            let error = match timeout(dial_timeout, self.connect(endpoint, peers, *address)).await {
                 Ok(Ok(connection)) => {
                     tracing::debug!(to = %self.node, class = label(self.class), %address, "connected");
                     *self.state() = State::Up(connection);
@@ -324,7 +329,7 @@ impl Link {
                 }
                 // Ignore a refusal if this node's key has changed since the dial began.
                 Ok(Err(DialError::Refused(why)))
-                    if !peers.is_barred(self.node) && own_key == *peers.own_keys.borrow() =>
+                    if !peers.is_barred(self.node) && own_key == *peers.own_key_changes.borrow() =>
                 {
                     peers.barred_by.send_replace(Some((self.node, why)));
                     break;
@@ -341,7 +346,7 @@ impl Link {
         }
         *self.state() = State::Down {
             failures: failures.saturating_add(1),
-            not_before: Instant::now() + pause(failures, rand::random_range(0.5..=1.0)),
+            not_before: Instant::now() + backoff(failures, rand::random_range(0.5..=1.0)),
         };
     }
 
@@ -360,8 +365,8 @@ impl Link {
             connection.close(Code::NotServed.number(), b"another node");
             return Err(DialError::OtherNode);
         }
-        if !peers.key_counts(&connection) {
-            cut_former_key(&connection);
+        if !peers.accepts_key(&connection) {
+            close_for_former_key(&connection);
             return Err(DialError::FormerKey);
         }
         let mut version = [0];
@@ -383,7 +388,7 @@ impl Link {
     }
 
     /// Discards `connection` unless it was already replaced. There is no backoff, because the peer was reachable just now.
-    fn lost(&self, connection: &Connection) {
+    fn discard_connection(&self, connection: &Connection) {
         let mut state = self.state();
         if matches!(&*state, State::Up(current) if current.stable_id() == connection.stable_id()) {
             *state = State::fresh();
@@ -403,12 +408,12 @@ impl Link {
 /// A request being written. Dropping it before it is complete resets the stream, so that no part stays in QUIC's buffers.
 struct Outgoing {
     stream: SendStream,
-    whole: bool,
+    is_complete: bool,
 }
 
 impl Outgoing {
     fn finish(&mut self) {
-        self.whole = true;
+        self.is_complete = true;
         // Fails only on a stream that was reset. Reading the reply reports that.
         let _ = self.stream.finish();
     }
@@ -416,7 +421,7 @@ impl Outgoing {
 
 impl Drop for Outgoing {
     fn drop(&mut self) {
-        if !self.whole {
+        if !self.is_complete {
             let _ = self.stream.reset(Code::GivenUp.number());
         }
     }
@@ -442,16 +447,16 @@ enum DialError {
 }
 
 /// Closes a connection with a barred node, and sends the reason.
-pub(super) fn cut(connection: &Connection) {
+pub(super) fn close_as_removed(connection: &Connection) {
     connection.close(Code::Removed.number(), b"removed from the cluster");
 }
 
 /// Closes a connection with a peer whose key is no longer accepted, and sends the reason.
-pub(super) fn cut_former_key(connection: &Connection) {
+pub(super) fn close_for_former_key(connection: &Connection) {
     connection.close(Code::FormerKey.number(), b"the key no longer counts");
 }
 
-fn usable(connection: &Connection, addresses: &[SocketAddr]) -> bool {
+fn is_usable(connection: &Connection, addresses: &[SocketAddr]) -> bool {
     let at = connection.remote_address();
     let listed = |address: &SocketAddr| address.port() == at.port() && canonical(address) == canonical(&at);
     connection.close_reason().is_none() && addresses.iter().any(listed)
@@ -463,9 +468,9 @@ fn canonical(address: &SocketAddr) -> std::net::IpAddr {
 }
 
 /// The backoff after `failures` earlier failures and one more, scaled by the jitter factor `jitter`.
-fn pause(failures: u32, share: f64) -> Duration {
+fn backoff(failures: u32, jitter: f64) -> Duration {
     let full = BACK_OFF_MIN.saturating_mul(2_u32.saturating_pow(failures));
-    full.min(BACK_OFF_MAX).mul_f64(share)
+    full.min(BACK_OFF_MAX).mul_f64(jitter)
 }
 
 #[cfg(test)]
@@ -473,11 +478,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_pause_doubles_up_to_its_bound_and_never_overflows() {
-        assert_eq!(pause(0, 1.0), BACK_OFF_MIN);
-        assert_eq!(pause(1, 1.0), BACK_OFF_MIN * 2);
-        assert_eq!(pause(1, 0.5), BACK_OFF_MIN);
-        assert_eq!(pause(31, 1.0), BACK_OFF_MAX);
-        assert_eq!(pause(u32::MAX, 1.0), BACK_OFF_MAX);
+    fn backoff_doubles_up_to_its_cap_and_never_overflows() {
+        assert_eq!(backoff(0, 1.0), BACK_OFF_MIN);
+        assert_eq!(backoff(1, 1.0), BACK_OFF_MIN * 2);
+        assert_eq!(backoff(1, 0.5), BACK_OFF_MIN);
+        assert_eq!(backoff(31, 1.0), BACK_OFF_MAX);
+        assert_eq!(backoff(u32::MAX, 1.0), BACK_OFF_MAX);
     }
 }

@@ -75,12 +75,12 @@ pub struct QuicConfig {
     /// old connections.
     pub reset_key: [u8; 32],
     /// The timeouts.
-    pub waits: Waits,
+    pub timeouts: QuicTimeouts,
 }
 
 /// The timeouts of a transport. The defaults are the production values.
 #[derive(Clone, Copy, Debug)]
-pub struct Waits {
+pub struct QuicTimeouts {
     /// See [`limits::DIAL_MAX`].
     pub dial: Duration,
     /// See [`limits::HANDSHAKE_MAX`].
@@ -89,7 +89,7 @@ pub struct Waits {
     pub idle: Duration,
 }
 
-impl Default for Waits {
+impl Default for QuicTimeouts {
     fn default() -> Self {
         Self {
             dial: DIAL_MAX,
@@ -126,7 +126,7 @@ pub struct QuicTransport {
     links: Arc<Links>,
     refused: Arc<AtomicU64>,
     closing: watch::Sender<bool>,
-    at_work: watch::Receiver<usize>,
+    active_requests: watch::Receiver<usize>,
 }
 
 impl QuicTransport {
@@ -143,26 +143,31 @@ impl QuicTransport {
         for class in CLASSES {
             clients.insert(
                 class,
-                settings::client(config.client.clone(), class, config.waits.idle)?,
+                settings::client(config.client.clone(), class, config.timeouts.idle)?,
             );
         }
-        let server = settings::server(config.server, config.waits.idle)?;
+        let server = settings::server(config.server, config.timeouts.idle)?;
         let socket = settings::socket(bind).map_err(failed)?;
         let setup = settings::endpoint(&config.reset_key);
         let endpoint = Endpoint::new(setup, Some(server), socket, Arc::new(TokioRuntime)).map_err(failed)?;
         let address = endpoint.local_addr().map_err(failed)?;
 
-        let links = Arc::new(Links::new(endpoint.clone(), clients, config.peers, config.waits.dial));
+        let links = Arc::new(Links::new(
+            endpoint.clone(),
+            clients,
+            config.peers,
+            config.timeouts.dial,
+        ));
         let refused = Arc::new(AtomicU64::new(0));
         let (closing, is_closing) = watch::channel(false);
-        let (count, at_work) = watch::channel(0);
+        let (count, active_requests) = watch::channel(0);
         let server = Server::new(
             handler,
             links.clone(),
             refused.clone(),
             is_closing,
             count,
-            config.waits.handshake,
+            config.timeouts.handshake,
         );
         runtime.spawn(Arc::new(server).run(endpoint.clone()));
         Ok(Self {
@@ -172,7 +177,7 @@ impl QuicTransport {
             links,
             refused,
             closing,
-            at_work,
+            active_requests,
         })
     }
 
@@ -200,9 +205,9 @@ impl QuicTransport {
     pub async fn close(&self, within: Duration) {
         self.closing.send_replace(true);
         self.endpoint.set_server_config(None);
-        let mut at_work = self.at_work.clone();
+        let mut active_requests = self.active_requests.clone();
         // After the timeout, peers see the connection close and report `NoReply`.
-        let _ = timeout(within, at_work.wait_for(|count| *count == 0)).await;
+        let _ = timeout(within, active_requests.wait_for(|count| *count == 0)).await;
         self.endpoint.close(Code::Closing.number(), b"closing");
         let _ = timeout(FAREWELL_MAX, self.endpoint.wait_idle()).await;
     }
@@ -217,7 +222,7 @@ impl QuicTransport {
         if *self.closing.borrow() {
             return Err(TransportError::Unreachable(to));
         }
-        let link = self.links.to(to, class).ok_or(TransportError::Unreachable(to))?;
+        let link = self.links.link_to(to, class).ok_or(TransportError::Unreachable(to))?;
         link.call(&self.links, request, deadline).await
     }
 }
@@ -235,13 +240,13 @@ impl Transport for QuicTransport {
         let sent = request.len();
         Box::pin(async move {
             let reply = self.call_once(to, class, request, deadline).await;
-            count(class, sent, &reply);
+            record_call_metrics(class, sent, &reply);
             reply
         })
     }
 }
 
-fn count(class: Class, sent: usize, reply: &Result<Bytes, TransportError>) {
+fn record_call_metrics(class: Class, sent: usize, reply: &Result<Bytes, TransportError>) {
     let class = label(class);
     let outcome = match reply {
         Ok(_) => "reply",

@@ -22,10 +22,10 @@ pub enum Refusal {
     FormerKey,
 }
 
-type Counts = dyn Fn(&[CertificateDer<'_>]) -> bool + Send + Sync;
+type KeyPredicate = dyn Fn(&[CertificateDer<'_>]) -> bool + Send + Sync;
 
 /// Decides whether the key of a verified chain is accepted.
-pub(super) struct KeyCheck(Box<Counts>);
+pub(super) struct KeyCheck(Box<KeyPredicate>);
 
 impl fmt::Debug for KeyCheck {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -46,7 +46,7 @@ pub struct PeerTable {
     /// If unset, every verified key is accepted.
     pub(super) key_check: watch::Sender<Option<KeyCheck>>,
     /// The number of times this node has changed its key.
-    pub(super) own_keys: watch::Sender<u64>,
+    pub(super) own_key_changes: watch::Sender<u64>,
 }
 
 impl PeerTable {
@@ -66,7 +66,7 @@ impl PeerTable {
     }
 
     /// Records a node's source address if it has no other. A node calls from its listening port.
-    pub(super) fn introduce(&self, node: NodeId, address: SocketAddr) {
+    pub(super) fn learn_address(&self, node: NodeId, address: SocketAddr) {
         let mut rows = self.rows.write().unwrap_or_else(PoisonError::into_inner);
         if rows.get(&node).is_none_or(|known| known.is_empty()) && !self.is_barred(node) {
             rows.insert(node, [address].into());
@@ -85,33 +85,33 @@ impl PeerTable {
 
     /// Admits only peers whose certificates pass `is_accepted`. Call it again whenever the results may have changed. A connection that
     /// fails the check gets no new calls from this node, and closes after [`FORMER_KEY_GRACE`](super::limits::FORMER_KEY_GRACE).
-    pub fn check_keys(&self, counts: impl Fn(&[CertificateDer<'_>]) -> bool + Send + Sync + 'static) {
-        self.key_check.send_replace(Some(KeyCheck(Box::new(counts))));
+    pub fn check_keys(&self, is_accepted: impl Fn(&[CertificateDer<'_>]) -> bool + Send + Sync + 'static) {
+        self.key_check.send_replace(Some(KeyCheck(Box::new(is_accepted))));
     }
 
     /// Signals that this node now presents another key. New calls use new connections, so that none is cut off when the old key
     /// expires.
     pub fn own_key_changed(&self) {
-        self.own_keys.send_modify(|count| *count += 1);
+        self.own_key_changes.send_modify(|count| *count += 1);
     }
 
-    pub(super) fn key_counts(&self, connection: &Connection) -> bool {
+    pub(super) fn accepts_key(&self, connection: &Connection) -> bool {
         let chain = chain_of(connection.peer_identity()).unwrap_or_default();
         self.key_check.borrow().as_ref().is_none_or(|check| check.0(&chain))
     }
 
     /// Waits until a peer refuses this node, and returns that peer. The next call waits for the next refusal, which comes with
     /// each dial. Cancel safe.
-    pub async fn barred_by(&self) -> (NodeId, Refusal) {
-        let mut told = self.barred_by.subscribe();
+    pub async fn wait_for_refusal(&self) -> (NodeId, Refusal) {
+        let mut refusals = self.barred_by.subscribe();
         loop {
-            let said = *told.borrow_and_update();
-            if let Some(refusal) = said {
+            let latest = *refusals.borrow_and_update();
+            if let Some(refusal) = latest {
                 self.barred_by.send_replace(None);
                 return refusal;
             }
             // This table holds the sender.
-            let _ = told.changed().await;
+            let _ = refusals.changed().await;
         }
     }
 
@@ -128,13 +128,13 @@ impl PeerTable {
     }
 
     /// Whether a node is listed at this address, with any port.
-    pub(super) fn lists(&self, address: IpAddr) -> bool {
+    pub(super) fn contains_address(&self, address: IpAddr) -> bool {
         let rows = self.rows.read().unwrap_or_else(PoisonError::into_inner);
         let mut listed = rows.values().flat_map(|addresses| addresses.iter());
         listed.any(|listed| listed.ip().to_canonical() == address.to_canonical())
     }
 
-    pub(super) fn knows(&self, node: NodeId) -> bool {
+    pub(super) fn contains_node(&self, node: NodeId) -> bool {
         self.rows
             .read()
             .unwrap_or_else(PoisonError::into_inner)

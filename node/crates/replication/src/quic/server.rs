@@ -27,14 +27,14 @@ use super::limits::{
     CONNECTIONS_MAX, CONNECTIONS_PER_PEER_AND_CLASS, ClassLimits, FORMER_KEY_GRACE, HANDLE_MAX, HANDSHAKES_MAX,
     HANDSHAKES_RESERVED, REQUEST_HEAD_MAX, SERVED_PER_CALL,
 };
-use super::link::{Links, cut, cut_former_key};
+use super::link::{Links, close_as_removed, close_for_former_key};
 use crate::transport::{Class, Handler};
 
 /// State shared by all inbound connections.
 pub(super) struct Server {
     handler: Arc<dyn Handler>,
     links: Arc<Links>,
-    gates: Mutex<HashMap<(NodeId, Class), Weak<Gate>>>,
+    limiters: Mutex<HashMap<(NodeId, Class), Weak<PeerLimiter>>>,
     connections: Arc<Semaphore>,
     handshakes: Arc<Semaphore>,
     /// Handshake permits reserved for known peers.
@@ -43,8 +43,8 @@ pub(super) struct Server {
     sources: Mutex<HashMap<NodeId, IpAddr>>,
     refused: Arc<AtomicU64>,
     closing: watch::Receiver<bool>,
-    at_work: watch::Sender<usize>,
-    handshake_max: Duration,
+    active_requests: watch::Sender<usize>,
+    handshake_timeout: Duration,
 }
 
 impl Server {
@@ -54,21 +54,21 @@ impl Server {
         links: Arc<Links>,
         refused: Arc<AtomicU64>,
         closing: watch::Receiver<bool>,
-        at_work: watch::Sender<usize>,
-        handshake_max: Duration,
+        active_requests: watch::Sender<usize>,
+        handshake_timeout: Duration,
     ) -> Self {
         Self {
             handler,
             links,
-            gates: Mutex::default(),
+            limiters: Mutex::default(),
             connections: Arc::new(Semaphore::new(CONNECTIONS_MAX)),
             handshakes: Arc::new(Semaphore::new(HANDSHAKES_MAX)),
             reserved: Arc::new(Semaphore::new(HANDSHAKES_RESERVED)),
             sources: Mutex::default(),
             refused,
             closing,
-            at_work,
-            handshake_max,
+            active_requests,
+            handshake_timeout,
         }
     }
 
@@ -76,55 +76,55 @@ impl Server {
     pub(super) async fn run(self: Arc<Self>, endpoint: Endpoint) {
         let mut barred = self.links.peers.barred.subscribe();
         let mut keys = self.links.peers.key_check.subscribe();
-        let mut own_key = self.links.peers.own_keys.subscribe();
+        let mut own_key = self.links.peers.own_key_changes.subscribe();
         loop {
             tokio::select! {
                 incoming = endpoint.accept() => match incoming {
-                    Some(incoming) => self.take(incoming),
+                    Some(incoming) => self.accept_connection(incoming),
                     None => return,
                 },
-                Ok(()) = barred.changed() => self.cut_barred(),
-                Ok(()) = keys.changed() => self.end_former_keys(),
+                Ok(()) = barred.changed() => self.close_barred(),
+                Ok(()) = keys.changed() => self.close_former_keys(),
                 Ok(()) = own_key.changed() => self.links.retire(|_| true),
             }
         }
     }
 
     /// Closes the connections from and to barred nodes.
-    fn cut_barred(&self) {
-        self.links.cut_barred();
+    fn close_barred(&self) {
+        self.links.close_barred();
         let is_barred = |node: &NodeId| self.links.peers.is_barred(*node);
         self.sources
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
             .retain(|node, _| !is_barred(node));
-        let gates = self.gates.lock().unwrap_or_else(PoisonError::into_inner);
-        let barred = gates.iter().filter(|((node, _), _)| is_barred(node));
-        for gate in barred.filter_map(|(_, gate)| gate.upgrade()) {
-            let connections = gate.connections.lock().unwrap_or_else(PoisonError::into_inner);
-            connections.iter().for_each(cut);
+        let limiters = self.limiters.lock().unwrap_or_else(PoisonError::into_inner);
+        let barred = limiters.iter().filter(|((node, _), _)| is_barred(node));
+        for limiter in barred.filter_map(|(_, limiter)| limiter.upgrade()) {
+            let connections = limiter.connections.lock().unwrap_or_else(PoisonError::into_inner);
+            connections.iter().for_each(close_as_removed);
         }
     }
 
     /// Closes the connections from and to peers whose keys are no longer accepted.
-    fn end_former_keys(&self) {
-        let is_former = |connection: &Connection| !self.links.peers.key_counts(connection);
+    fn close_former_keys(&self) {
+        let is_former = |connection: &Connection| !self.links.peers.accepts_key(connection);
         self.links.retire(is_former);
         let mut former = Vec::new();
-        let gates = self.gates.lock().unwrap_or_else(PoisonError::into_inner);
-        for gate in gates.values().filter_map(Weak::upgrade) {
-            let connections = gate.connections.lock().unwrap_or_else(PoisonError::into_inner);
+        let limiters = self.limiters.lock().unwrap_or_else(PoisonError::into_inner);
+        for limiter in limiters.values().filter_map(Weak::upgrade) {
+            let connections = limiter.connections.lock().unwrap_or_else(PoisonError::into_inner);
             former.extend(connections.iter().filter(|connection| is_former(connection)).cloned());
         }
         tokio::spawn(async move {
             sleep(FORMER_KEY_GRACE).await;
-            former.iter().for_each(cut_former_key);
+            former.iter().for_each(close_for_former_key);
         });
     }
 
-    fn take(self: &Arc<Self>, incoming: Incoming) {
-        let crowded = self.handshakes.available_permits() <= HANDSHAKES_MAX / 2;
-        if crowded && incoming.may_retry() {
+    fn accept_connection(self: &Arc<Self>, incoming: Incoming) {
+        let is_busy = self.handshakes.available_permits() <= HANDSHAKES_MAX / 2;
+        if is_busy && incoming.may_retry() {
             // A QUIC retry costs nothing here, and a sender with a spoofed address never receives it.
             let _ = incoming.retry();
             return;
@@ -140,7 +140,7 @@ impl Server {
         };
         let server = self.clone();
         tokio::spawn(async move {
-            match timeout(server.handshake_max, incoming).await {
+            match timeout(server.handshake_timeout, incoming).await {
                 Ok(Ok(accepted)) => {
                     drop(handshake);
                     server.serve(accepted).await;
@@ -154,10 +154,10 @@ impl Server {
 
     fn is_peer(&self, address: IpAddr) -> bool {
         let sources = self.sources.lock().unwrap_or_else(PoisonError::into_inner);
-        sources.values().any(|source| *source == address) || self.links.peers.lists(address)
+        sources.values().any(|source| *source == address) || self.links.peers.contains_address(address)
     }
 
-    fn note_source(&self, node: NodeId, address: IpAddr) {
+    fn record_source(&self, node: NodeId, address: IpAddr) {
         let mut sources = self.sources.lock().unwrap_or_else(PoisonError::into_inner);
         sources.insert(node, address);
     }
@@ -180,30 +180,36 @@ impl Server {
             connection.close(Code::NotServed.number(), b"the certificate names no node");
             return;
         };
-        let gate = self.gate(from, class);
-        gate.enter(&connection);
+        let limiter = self.limiter(from, class);
+        limiter.register(&connection);
         // Check after registering the connection, so that `close_barred` finds it if the node is barred later.
         if self.links.peers.is_barred(from) {
             self.refuse(connection.remote_address(), "the cluster has removed this node");
-            cut(&connection);
-            return gate.leave(&connection);
+            close_as_removed(&connection);
+            return limiter.unregister(&connection);
         }
-        if !self.links.peers.key_counts(&connection) {
+        if !self.links.peers.accepts_key(&connection) {
             self.refuse(connection.remote_address(), "the peer's key is no longer accepted");
-            cut_former_key(&connection);
-            return gate.leave(&connection);
+            close_for_former_key(&connection);
+            return limiter.unregister(&connection);
         }
-        self.note_source(from, connection.remote_address().ip());
-        self.links.peers.introduce(from, connection.remote_address());
+        self.record_source(from, connection.remote_address().ip());
+        self.links.peers.learn_address(from, connection.remote_address());
         tracing::debug!(%from, class = label(class), at = %connection.remote_address(), "peer connected");
         if greet(&connection, class).await.is_ok() {
-            self.links.heard_from(from);
-            self.take_requests(&connection, &gate, from, class).await;
+            self.links.clear_backoff(from);
+            self.accept_requests(&connection, &limiter, from, class).await;
         }
-        gate.leave(&connection);
+        limiter.unregister(&connection);
     }
 
-    async fn take_requests(self: &Arc<Self>, connection: &Connection, gate: &Arc<Gate>, from: NodeId, class: Class) {
+    async fn accept_requests(
+        self: &Arc<Self>,
+        connection: &Connection,
+        limiter: &Arc<PeerLimiter>,
+        from: NodeId,
+        class: Class,
+    ) {
         let mut closing = self.closing.clone();
         let closed = async move {
             let _ = closing.wait_for(|closing| *closing).await;
@@ -216,21 +222,28 @@ impl Server {
             };
             let Ok((send, recv)) = stream else { return };
             let server = self.clone();
-            let gate = gate.clone();
-            let at_work = RequestGuard::begin(self.at_work.clone());
+            let limiter = limiter.clone();
+            let guard = RequestGuard::begin(self.active_requests.clone());
             // The number of tasks is bounded by the streams that the peer may open.
             tokio::spawn(async move {
-                let _at_work = at_work;
-                server.answer(&gate, from, class, send, recv).await;
+                let _guard = guard;
+                server.handle_request(&limiter, from, class, send, recv).await;
             });
         }
     }
 
     /// Answers one request, or resets its stream with a code.
-    async fn answer(&self, gate: &Gate, from: NodeId, class: Class, send: SendStream, mut recv: RecvStream) {
+    async fn handle_request(
+        &self,
+        limiter: &PeerLimiter,
+        from: NodeId,
+        class: Class,
+        send: SendStream,
+        mut recv: RecvStream,
+    ) {
         let limits = ClassLimits::of(class);
-        let mut answer = Answer { send, done: false };
-        let admitted = match gate.admit(&mut recv, limits).await {
+        let mut answer = ReplyStream { send, done: false };
+        let admitted = match limiter.admit(&mut recv, limits).await {
             Ok(admitted) => admitted,
             Err(code) => {
                 tracing::debug!(%from, class = label(class), ?code, "request refused");
@@ -255,20 +268,20 @@ impl Server {
             answer.reset_stream(Code::TimedOut);
             return;
         }
-        drop(admitted.share);
+        drop(admitted.permits);
         // The request stays in progress until the peer has the reply, because closing the connection earlier would discard it.
         let _ = timeout_at(deadline, answer.send.stopped()).await;
     }
 
-    fn gate(&self, from: NodeId, class: Class) -> Arc<Gate> {
-        let mut gates = self.gates.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(gate) = gates.get(&(from, class)).and_then(Weak::upgrade) {
-            return gate;
+    fn limiter(&self, from: NodeId, class: Class) -> Arc<PeerLimiter> {
+        let mut limiters = self.limiters.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(limiter) = limiters.get(&(from, class)).and_then(Weak::upgrade) {
+            return limiter;
         }
-        gates.retain(|_, gate| gate.strong_count() > 0);
-        let gate = Arc::new(Gate::new(ClassLimits::of(class)));
-        gates.insert((from, class), Arc::downgrade(&gate));
-        gate
+        limiters.retain(|_, limiter| limiter.strong_count() > 0);
+        let limiter = Arc::new(PeerLimiter::new(ClassLimits::of(class)));
+        limiters.insert((from, class), Arc::downgrade(&limiter));
+        limiter
     }
 }
 
@@ -293,7 +306,7 @@ async fn greet(connection: &Connection, class: Class) -> Result<(), ConnectionEr
 }
 
 /// The resource limits of one peer and class, across all its connections.
-struct Gate {
+struct PeerLimiter {
     requests: Semaphore,
     bytes: Budget,
     /// Oldest first.
@@ -301,14 +314,14 @@ struct Gate {
 }
 
 /// A request that may be handled.
-struct Admitted<'g> {
+struct AdmittedRequest<'g> {
     request: Bytes,
     deadline: Instant,
     /// The request permit and bytes held from the peer's share until this is dropped.
-    share: (SemaphorePermit<'g>, OwnedSemaphorePermit),
+    permits: (SemaphorePermit<'g>, OwnedSemaphorePermit),
 }
 
-impl Gate {
+impl PeerLimiter {
     fn new(limits: ClassLimits) -> Self {
         Self {
             requests: Semaphore::new(limits.calls_max * SERVED_PER_CALL),
@@ -318,7 +331,7 @@ impl Gate {
     }
 
     /// Registers a connection. Closes the peer's oldest one if there are too many.
-    fn enter(&self, connection: &Connection) {
+    fn register(&self, connection: &Connection) {
         let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
         connections.push_back(connection.clone());
         while connections.len() > CONNECTIONS_PER_PEER_AND_CLASS {
@@ -328,28 +341,28 @@ impl Gate {
         }
     }
 
-    fn leave(&self, connection: &Connection) {
+    fn unregister(&self, connection: &Connection) {
         let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
         connections.retain(|other| other.stable_id() != connection.stable_id());
     }
 
     /// Reads a request if the peer's limits allow it.
-    async fn admit(&self, stream: &mut RecvStream, limits: ClassLimits) -> Result<Admitted<'_>, Code> {
-        let turn = self.requests.try_acquire().map_err(|_| Code::Busy)?;
+    async fn admit(&self, stream: &mut RecvStream, limits: ClassLimits) -> Result<AdmittedRequest<'_>, Code> {
+        let permit = self.requests.try_acquire().map_err(|_| Code::Busy)?;
         let head = timeout(REQUEST_HEAD_MAX, read_request_head(stream, limits.request_bytes_max));
-        let head = head.await.map_err(|_| Code::Incomplete)?.map_err(code)?;
-        let deadline = Instant::now() + head.within.min(HANDLE_MAX);
+        let head = head.await.map_err(|_| Code::Incomplete)?.map_err(reset_code)?;
+        let deadline = Instant::now() + head.timeout.min(HANDLE_MAX);
         let read = timeout_at(deadline, read_bytes(stream, head.len, &self.bytes));
-        let (request, bytes) = read.await.map_err(|_| Code::Incomplete)?.map_err(code)?;
-        Ok(Admitted {
+        let (request, bytes) = read.await.map_err(|_| Code::Incomplete)?.map_err(reset_code)?;
+        Ok(AdmittedRequest {
             request,
             deadline,
-            share: (turn, bytes),
+            permits: (permit, bytes),
         })
     }
 }
 
-fn code(error: FrameError) -> Code {
+fn reset_code(error: FrameError) -> Code {
     match error {
         FrameError::Stream(_) | FrameError::Short => Code::Incomplete,
         FrameError::Version(_) => Code::Version,
@@ -359,12 +372,12 @@ fn code(error: FrameError) -> Code {
 }
 
 /// The reply stream. If it is dropped before the reply is written, for example after a handler panic, it notifies the caller.
-struct Answer {
+struct ReplyStream {
     send: SendStream,
     done: bool,
 }
 
-impl Answer {
+impl ReplyStream {
     /// Ignores write errors, which mean that the caller is gone or has given up.
     async fn write(&mut self, reply: Bytes) {
         let mut frame = [reply_head(reply.len()), reply];
@@ -379,7 +392,7 @@ impl Answer {
     }
 }
 
-impl Drop for Answer {
+impl Drop for ReplyStream {
     fn drop(&mut self) {
         if !self.done {
             self.reset_stream(Code::Failed);

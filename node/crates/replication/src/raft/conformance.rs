@@ -18,7 +18,7 @@ use mail_model::{ClusterId, GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::testing::log::{StoreBuilder, Suite};
 use openraft::{EntryPayload, OptionalSend, StorageError};
-use shelf::{MemDisk, Opened, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity, StateTxn, StateView};
+use shelf::{MemDisk, OpenOutcome, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity, StateTxn, StateView};
 
 use crate::api::{AppliedAt, BoxFuture, StateMachine};
 use crate::raft::feed::FeedHub;
@@ -27,9 +27,9 @@ use crate::raft::machine::Machine;
 use crate::types::{Entry, LeaderId, LogId, TokioTypes, Vote};
 
 /// A no-op state machine. The suite sends no commands.
-pub(crate) struct Nothing;
+pub(crate) struct NoopMachine;
 
-impl StateMachine for Nothing {
+impl StateMachine for NoopMachine {
     fn grows(&self, _: &[u8]) -> bool {
         true
     }
@@ -62,7 +62,7 @@ struct FromZero(LogStore);
 
 impl FromZero {
     /// Blank entries up to the first of `entries`, if the log is empty.
-    async fn beginning(&mut self, entries: &[Entry]) -> Result<Vec<Entry>, io::Error> {
+    async fn padding(&mut self, entries: &[Entry]) -> Result<Vec<Entry>, io::Error> {
         let state = RaftLogStorage::<TokioTypes>::get_log_state(&mut self.0).await?;
         let first = entries.first().map_or(0, |entry| entry.log_id.index);
         if state.last_log_id.is_some() {
@@ -127,7 +127,7 @@ impl RaftLogStorage<TokioTypes> for FromZero {
         I::IntoIter: OptionalSend,
     {
         let given: Vec<_> = entries.into_iter().collect();
-        let mut all = self.beginning(&given).await?;
+        let mut all = self.padding(&given).await?;
         all.extend(given);
         self.0.append(all, callback).await
     }
@@ -144,7 +144,7 @@ impl RaftLogStorage<TokioTypes> for FromZero {
 fn stores(shelf: &Shelf) -> (FromZero, Machine) {
     let store = shelf.create_replica(ReplicaId(1), GroupId(1)).expect("creates");
     let feeds = Arc::new(FeedHub::default());
-    let machine = Machine::open(store.clone(), Arc::new(Nothing), feeds).expect("opens");
+    let machine = Machine::open(store.clone(), Arc::new(NoopMachine), feeds).expect("opens");
     let log = LogStore::new(store, Arc::new(NoPeers), Arc::new(AtomicU64::new(0)));
     (FromZero(log), machine)
 }
@@ -186,40 +186,40 @@ fn shelf_in(root: &Path, pool: &SharedPool) -> Shelf {
         state_dir,
         siblings: Vec::new(),
         epoch: 1,
-        knows: mail_model::Level::KNOWN,
+        max_level: mail_model::Level::MAX_SUPPORTED,
     };
     match shelf::open(&config, pool).expect("opens") {
-        Opened::Sound(shelf, _) => shelf,
-        Opened::Doubtful(doubtful) => panic!("a new shelf lost something: {:?}", doubtful.verdict()),
+        OpenOutcome::Trusted(shelf, _) => shelf,
+        OpenOutcome::Doubtful(doubtful) => panic!("a new shelf lost something: {:?}", doubtful.verdict()),
     }
 }
 
 /// Closes its shelf. RocksDB aborts a process that exits while another thread still closes a database.
-struct Closing(Shelf);
+struct CloseOnDrop(Shelf);
 
-impl Drop for Closing {
+impl Drop for CloseOnDrop {
     fn drop(&mut self) {
         let is_closed = self.0.close(std::time::Duration::from_secs(60));
         assert!(is_closed || std::thread::panicking());
     }
 }
 
-impl StoreBuilder<TokioTypes, FromZero, Machine, (Closing, tempfile::TempDir)> for OnDisk {
-    async fn build(&self) -> Result<((Closing, tempfile::TempDir), FromZero, Machine), StorageError<TokioTypes>> {
+impl StoreBuilder<TokioTypes, FromZero, Machine, (CloseOnDrop, tempfile::TempDir)> for OnDisk {
+    async fn build(&self) -> Result<((CloseOnDrop, tempfile::TempDir), FromZero, Machine), StorageError<TokioTypes>> {
         let root = tempfile::tempdir().expect("a directory");
         let shelf = shelf_in(root.path(), &self.pool);
         let (log, machine) = stores(&shelf);
-        Ok(((Closing(shelf), root), log, machine))
+        Ok(((CloseOnDrop(shelf), root), log, machine))
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn openrafts_suite_holds_on_a_shelf_in_memory() {
+async fn openraft_suite_passes_on_an_in_memory_shelf() {
     Suite::test_all(InMemory).await.expect("conforms");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn openrafts_suite_holds_on_a_shelf_in_rocksdb() {
+async fn openraft_suite_passes_on_a_rocksdb_shelf() {
     let pool = SharedPool::new(1, 8 << 20).expect("makes");
     Suite::test_all(OnDisk { pool }).await.expect("conforms");
 }

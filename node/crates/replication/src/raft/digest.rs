@@ -38,7 +38,7 @@ impl fmt::Debug for Digest {
 
 impl Digest {
     /// Hashes a state of this level. Blocks on the disk for as long as the group's size requires. Stops early if the shelf ends.
-    fn of(view: &StateView, level: Level, shelf: &Shelf) -> Result<Self, ShelfError> {
+    fn compute(view: &StateView, level: Level, shelf: &Shelf) -> Result<Self, ShelfError> {
         let mut hasher = blake3::Hasher::new();
         let (mut page, mut outcome) = (0, Ok(()));
         view.scan(&KeyRange::all(), &mut |key, value| {
@@ -68,8 +68,8 @@ pub(crate) struct Digests(Watched<VecDeque<(LogIndex, DigestStatus)>>);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DigestStatus {
     /// Queued or being computed.
-    UnderWay,
-    Taken(Digest),
+    InProgress,
+    Ready(Digest),
     /// The shelf could not be read.
     Failed,
 }
@@ -77,47 +77,47 @@ pub(crate) enum DigestStatus {
 impl Digests {
     /// Registers a pending digest at `index`.
     pub(crate) fn begin(&self, index: LogIndex) {
-        self.0.modify(|kept| {
-            kept.push_back((index, DigestStatus::UnderWay));
-            kept.drain(..kept.len().saturating_sub(DIGESTS_KEPT));
+        self.0.modify(|cached| {
+            cached.push_back((index, DigestStatus::InProgress));
+            cached.drain(..cached.len().saturating_sub(DIGESTS_KEPT));
             true
         });
     }
 
     /// Computes the digest of `view`, the state after the entry at `index` at its `level`. Does nothing if that digest was
     /// already evicted. Blocks on the disk.
-    pub(crate) fn take(&self, index: LogIndex, level: Level, view: &StateView, shelf: &Shelf) {
-        if self.at(index).is_none() {
+    pub(crate) fn compute(&self, index: LogIndex, level: Level, view: &StateView, shelf: &Shelf) {
+        if self.status_at(index).is_none() {
             return;
         }
-        let taken = match Digest::of(view, level, shelf) {
-            Ok(digest) => DigestStatus::Taken(digest),
+        let new_status = match Digest::compute(view, level, shelf) {
+            Ok(digest) => DigestStatus::Ready(digest),
             Err(error) => {
                 tracing::info!(%index, %error, "failed to compute a digest");
                 DigestStatus::Failed
             }
         };
-        self.0.modify(|kept| {
-            let found = kept.iter_mut().find(|(at, _)| *at == index);
-            found.map(|(_, taking)| *taking = taken).is_some()
+        self.0.modify(|cached| {
+            let found = cached.iter_mut().find(|(at, _)| *at == index);
+            found.map(|(_, status)| *status = new_status).is_some()
         });
     }
 
     /// The status of the digest at `index`, or `None` if it is not cached.
-    pub(crate) fn at(&self, index: LogIndex) -> Option<DigestStatus> {
-        let kept = self.0.borrow();
-        kept.iter().find(|(at, _)| *at == index).map(|(_, taking)| *taking)
+    pub(crate) fn status_at(&self, index: LogIndex) -> Option<DigestStatus> {
+        let cached = self.0.borrow();
+        cached.iter().find(|(at, _)| *at == index).map(|(_, status)| *status)
     }
 
     /// Waits until the digest at `index` is computed, or never will be.
     pub(crate) async fn wait_for(&self, index: LogIndex) {
-        let is_over = |kept: &VecDeque<(LogIndex, DigestStatus)>| {
-            let mut later = kept.iter().filter(|(at, _)| *at >= index);
+        let is_finished = |cached: &VecDeque<(LogIndex, DigestStatus)>| {
+            let mut later = cached.iter().filter(|(at, _)| *at >= index);
             later
                 .next()
-                .is_some_and(|(at, taking)| *at > index || *taking != DigestStatus::UnderWay)
+                .is_some_and(|(at, status)| *at > index || *status != DigestStatus::InProgress)
         };
-        self.0.wait_for(is_over).await;
+        self.0.wait_for(is_finished).await;
     }
 }
 
@@ -131,7 +131,7 @@ mod tests {
 
     /// Replicas that run different versions are compared too. The golden logs of `mailstore` have digests of the same form.
     #[test]
-    fn a_state_comes_to_the_same_digest_as_ever() {
+    fn digest_of_a_fixed_state_is_stable() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
         let view = store.state_view().unwrap();
@@ -139,7 +139,7 @@ mod tests {
         txn.put(*b"b", Bytes::new());
         txn.put(*b"a", &b"one"[..]);
         store.write_state(LogIndex(1), &txn.finish().batch).unwrap();
-        let digest = Digest::of(&store.state_view().unwrap(), Level::FIRST, &shelf).unwrap();
+        let digest = Digest::compute(&store.state_view().unwrap(), Level::FIRST, &shelf).unwrap();
         assert_eq!(digest.to_string(), "8844245b3888b1ff");
     }
 }

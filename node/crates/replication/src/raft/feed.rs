@@ -17,7 +17,7 @@ use tokio::sync::mpsc::error::TrySendError;
 use crate::api::{FeedEvent, Token};
 
 #[derive(Default)]
-struct Following {
+struct Subscriptions {
     topics: BTreeMap<u64, Vec<Sender<FeedEvent>>>,
     is_closed: bool,
 }
@@ -25,21 +25,21 @@ struct Following {
 /// The subscribers of one group, by topic.
 #[derive(Default)]
 pub(crate) struct FeedHub {
-    following: Mutex<Following>,
+    subscriptions: Mutex<Subscriptions>,
 }
 
 impl FeedHub {
-    fn lock(&self) -> MutexGuard<'_, Following> {
-        self.following.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, Subscriptions> {
+        self.subscriptions.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Subscribes to `topic` until the feed is dropped. Returns the subscriber as an error if the hub is closed.
     pub(crate) fn subscribe(&self, topic: u64, subscriber: Sender<FeedEvent>) -> Result<(), Sender<FeedEvent>> {
-        let mut following = self.lock();
-        if following.is_closed {
+        let mut subscriptions = self.lock();
+        if subscriptions.is_closed {
             return Err(subscriber);
         }
-        let subscribers = following.topics.entry(topic).or_default();
+        let subscribers = subscriptions.topics.entry(topic).or_default();
         // On an idle topic, this is the only place that removes closed subscribers.
         subscribers.retain(|subscriber| !subscriber.is_closed());
         subscribers.push(subscriber);
@@ -49,11 +49,11 @@ impl FeedHub {
     /// Closes the hub. Returns its subscribers with their topics.
     pub(crate) fn close(&self) -> Vec<(u64, Sender<FeedEvent>)> {
         self.lock().is_closed = true;
-        self.hand_on()
+        self.take_subscribers()
     }
 
     /// Removes all subscribers and returns them with their topics.
-    pub(crate) fn hand_on(&self) -> Vec<(u64, Sender<FeedEvent>)> {
+    pub(crate) fn take_subscribers(&self) -> Vec<(u64, Sender<FeedEvent>)> {
         let topics = std::mem::take(&mut self.lock().topics);
         let of_topic = |(topic, subscribers): (u64, Vec<Sender<FeedEvent>>)| {
             let senders = subscribers.into_iter().filter(|sender| !sender.is_closed());
@@ -71,11 +71,11 @@ impl FeedHub {
             let Some(subscribers) = topics.get_mut(&event.topic) else {
                 continue;
             };
-            let told = FeedEvent::Event {
+            let feed_event = FeedEvent::Event {
                 token: Token(event.index.0),
                 event: Bytes::from(event.event),
             };
-            subscribers.retain(|subscriber| tell(subscriber, &told));
+            subscribers.retain(|subscriber| send_event(subscriber, &feed_event));
             if subscribers.is_empty() {
                 topics.remove(&event.topic);
             }
@@ -83,24 +83,24 @@ impl FeedHub {
     }
 
     /// Sends `Lagged` to all subscribers, after a snapshot has replaced the state.
-    pub(crate) fn lag(&self) {
+    pub(crate) fn notify_lagged(&self) {
         let topics = &mut self.lock().topics;
         for subscribers in topics.values_mut() {
-            subscribers.retain(|subscriber| tell(subscriber, &FeedEvent::Lagged));
+            subscribers.retain(|subscriber| send_event(subscriber, &FeedEvent::Lagged));
         }
         topics.retain(|_, subscribers| !subscribers.is_empty());
     }
 }
 
 /// Queues an event. Returns whether the subscriber is still open.
-fn tell(subscriber: &Sender<FeedEvent>, event: &FeedEvent) -> bool {
-    let told = match subscriber.capacity() {
+fn send_event(subscriber: &Sender<FeedEvent>, event: &FeedEvent) -> bool {
+    let sent = match subscriber.capacity() {
         // The last queued event is already `Lagged`.
         0 => return !subscriber.is_closed(),
         1 => subscriber.try_send(FeedEvent::Lagged),
         _ => subscriber.try_send(event.clone()),
     };
-    !matches!(told, Err(TrySendError::Closed(_)))
+    !matches!(sent, Err(TrySendError::Closed(_)))
 }
 
 #[cfg(test)]
@@ -110,7 +110,7 @@ mod tests {
     use crate::limits::FEED_EVENTS_MAX;
     use mail_model::LogIndex;
 
-    fn follow(hub: &FeedHub, topic: u64) -> Feed {
+    fn subscribe(hub: &FeedHub, topic: u64) -> Feed {
         let (sender, feed) = Feed::new();
         hub.subscribe(topic, sender).expect("it is open");
         feed
@@ -127,7 +127,7 @@ mod tests {
     #[test]
     fn events_reach_their_topic_in_order() {
         let hub = FeedHub::default();
-        let [mut one, mut two] = [1, 2].map(|topic| follow(&hub, topic));
+        let [mut one, mut two] = [1, 2].map(|topic| subscribe(&hub, topic));
         hub.deliver(vec![event(5, 1), event(6, 2), event(7, 1)]);
         let tokens: Vec<_> = std::iter::from_fn(|| one.try_next()).collect();
         assert!(matches!(
@@ -141,9 +141,9 @@ mod tests {
     }
 
     #[test]
-    fn a_slow_subscriber_is_told_that_it_lost_events_though_nothing_more_happens() {
+    fn slow_subscriber_gets_lagged_even_without_further_events() {
         let hub = FeedHub::default();
-        let mut slow = follow(&hub, 1);
+        let mut slow = subscribe(&hub, 1);
         let count = u64::try_from(FEED_EVENTS_MAX).expect("fits") + 3;
         hub.deliver((1..=count).map(|index| event(index, 1)).collect());
         let seen: Vec<_> = std::iter::from_fn(|| slow.try_next()).collect();
@@ -153,10 +153,10 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_kept_of_a_dropped_feed() {
+    fn dropped_feed_is_removed_from_the_hub() {
         let hub = FeedHub::default();
         for _ in 0..9 {
-            drop(follow(&hub, 1));
+            drop(subscribe(&hub, 1));
         }
         assert_eq!(hub.lock().topics[&1].len(), 1);
         hub.deliver(vec![event(1, 1)]);
@@ -164,10 +164,10 @@ mod tests {
     }
 
     #[test]
-    fn who_still_waits_when_it_closes_is_handed_on_and_nobody_comes_after() {
+    fn close_returns_open_subscribers_and_rejects_new_ones() {
         let hub = FeedHub::default();
-        let mut waits = follow(&hub, 7);
-        drop(follow(&hub, 8));
+        let mut waits = subscribe(&hub, 7);
+        drop(subscribe(&hub, 8));
         let handed_on = hub.close();
         let [(7, sender)] = &handed_on[..] else {
             panic!("{} are handed on", handed_on.len());

@@ -8,7 +8,7 @@ use openraft::EntryPayload;
 use shelf::{StateTxn, StateView};
 
 use super::state_rows::StateRowError;
-use crate::record::{RecordError, open, seal};
+use crate::record::{RecordError, decode_record, encode_record};
 use crate::types::{CommandKind, Entry};
 
 /// The key of the group's level in the replicated state. The row is absent at the first level.
@@ -20,28 +20,28 @@ pub(crate) fn level_of(view: &StateView) -> Result<LevelMark, StateRowError> {
 }
 
 fn read(row: Option<Bytes>) -> Result<LevelMark, StateRowError> {
-    let mark = row.map(|row| open::<LevelMark>("level", &row)).transpose()?;
+    let mark = row.map(|row| decode_record::<LevelMark>("level", &row)).transpose()?;
     Ok(mark.map(|(mark, _)| mark).unwrap_or_default())
 }
 
 /// Applies an entry that raises the group's level, and returns the resulting level. Idempotent.
-pub(crate) fn take_up(txn: &mut StateTxn<'_>, payload: &Bytes) -> Result<Level, StateRowError> {
-    let (wanted, _) = open::<LevelMark>("level", payload)?;
-    let now = read(txn.get(LEVEL)?)?;
-    if wanted.level > now.level {
-        txn.put(LEVEL, seal(&wanted, &[]));
+pub(crate) fn apply_level_entry(txn: &mut StateTxn<'_>, payload: &Bytes) -> Result<Level, StateRowError> {
+    let (wanted, _) = decode_record::<LevelMark>("level", payload)?;
+    let current = read(txn.get(LEVEL)?)?;
+    if wanted.level > current.level {
+        txn.put(LEVEL, encode_record(&wanted, &[]));
     }
-    Ok(wanted.level.max(now.level))
+    Ok(wanted.level.max(current.level))
 }
 
 /// The highest level that any of `entries` activates.
-pub(crate) fn taken_up_by(entries: &[Entry]) -> Result<Option<LevelMark>, RecordError> {
+pub(crate) fn highest_level_in(entries: &[Entry]) -> Result<Option<LevelMark>, RecordError> {
     let mut highest = None;
     for entry in entries {
         if let EntryPayload::Normal(command) = &entry.payload
             && command.kind == CommandKind::Level
         {
-            highest = highest.max(Some(open::<LevelMark>("level", &command.payload)?.0));
+            highest = highest.max(Some(decode_record::<LevelMark>("level", &command.payload)?.0));
         }
     }
     Ok(highest)

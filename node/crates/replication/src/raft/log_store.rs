@@ -22,7 +22,7 @@ use futures::{Stream, StreamExt, stream};
 use mail_model::{GroupId, LogIndex};
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::{EntryPayload, OptionalSend};
-use shelf::{Done, LogEntry, ReplicaStore, Shelf, ShelfError, piece};
+use shelf::{Completion, LogEntry, ReplicaStore, Shelf, ShelfError, piece};
 
 use super::{durably, io_error, pieces, state_rows};
 use crate::api::BoxFuture;
@@ -38,14 +38,14 @@ pub(crate) trait BlobSource: Send + Sync + 'static {
 
 /// The last log id that this run has appended and synced to disk.
 #[derive(Clone, Default)]
-pub(crate) struct Synced(Arc<Mutex<Option<LogId>>>);
+pub(crate) struct SyncedLogId(Arc<Mutex<Option<LogId>>>);
 
-impl Synced {
+impl SyncedLogId {
     pub(crate) fn get(&self) -> Option<LogId> {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn change(&self, change: impl FnOnce(Option<LogId>) -> Option<LogId>) {
+    fn update(&self, change: impl FnOnce(Option<LogId>) -> Option<LogId>) {
         let mut synced = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         *synced = change(*synced);
     }
@@ -57,27 +57,27 @@ pub(crate) struct LogStore {
     store: ReplicaStore,
     source: Arc<dyn BlobSource>,
     /// Bytes appended. The purging task resets it.
-    grown: Arc<AtomicU64>,
-    synced: Synced,
+    appended_bytes: Arc<AtomicU64>,
+    synced: SyncedLogId,
     /// For a reader: the leader named by the vote when openraft created the reader.
-    reads_for: Option<LeaderId>,
+    reader_leader: Option<LeaderId>,
 }
 
 impl LogStore {
     /// Wraps a shelf's replica. Counts appended bytes in `appended_bytes`.
     #[must_use]
-    pub(crate) fn new(store: ReplicaStore, source: Arc<dyn BlobSource>, grown: Arc<AtomicU64>) -> Self {
+    pub(crate) fn new(store: ReplicaStore, source: Arc<dyn BlobSource>, appended_bytes: Arc<AtomicU64>) -> Self {
         Self {
             store,
             source,
-            grown,
-            synced: Synced::default(),
-            reads_for: None,
+            appended_bytes,
+            synced: SyncedLogId::default(),
+            reader_leader: None,
         }
     }
 
     /// A live handle to this log's synced position.
-    pub(crate) fn synced(&self) -> Synced {
+    pub(crate) fn synced(&self) -> SyncedLogId {
         self.synced.clone()
     }
 
@@ -144,7 +144,7 @@ impl LogStore {
         {
             return page
                 .into_iter()
-                .map(|stored| Ok(attached(&stored.head, stored.blob)?))
+                .map(|stored| Ok(decode_with_blob(&stored.head, stored.blob)?))
                 .collect();
         }
         let mut entries = Vec::new();
@@ -153,14 +153,14 @@ impl LogStore {
                 Some(_) => Some(self.checked_blob(stored.index, stored.blob).await?),
                 None => None,
             };
-            entries.push(attached(&stored.head, blob)?);
+            entries.push(decode_with_blob(&stored.head, blob)?);
         }
         Ok(entries)
     }
 
     /// Returns the local blob if it is intact, or else another replica's copy.
     async fn checked_blob(&self, index: LogIndex, read: Option<Bytes>) -> Result<Bytes, io::Error> {
-        match pieces::whole(self.shelf().label(), Ok(read)).map_err(io_error)? {
+        match pieces::intact_record(self.shelf().label(), Ok(read)).map_err(io_error)? {
             Some(record) => Ok(record),
             None => self.fetch_and_repair(index).await,
         }
@@ -174,8 +174,9 @@ impl LogStore {
         let store = self.store.clone();
         let Some(record) = fetched.filter(|record| piece::verify(record).is_ok()) else {
             // An entry that is not yet applied may still have to reach a majority, so it cannot be declared lost.
-            let is_applied =
-                move || Ok(state_rows::held_state(&store)? >= Some(index) && store.quarantine_lost(index).is_ok());
+            let is_applied = move || {
+                Ok(state_rows::durable_applied_index(&store)? >= Some(index) && store.quarantine_lost(index).is_ok())
+            };
             if !self.run_io(is_applied).await.map_err(io_error)? {
                 let text = format!("blob {index} of replica {replica} is damaged, and no other replica has it yet");
                 return Err(io::Error::new(io::ErrorKind::InvalidData, text));
@@ -183,15 +184,15 @@ impl LogStore {
             tracing::error!(%group, %replica, %index, "a piece of a body is lost: no reachable replica has an intact copy");
             return Ok(piece::lost());
         };
-        let mended = record.clone();
-        let restore = self.store.shelf().run_io(move || store.restore_blob(index, mended));
+        let repaired = record.clone();
+        let restore = self.store.shelf().run_io(move || store.restore_blob(index, repaired));
         restore.await.map_err(io_error)?;
         Ok(record)
     }
 }
 
 /// Decodes an entry's head and attaches its blob.
-fn attached(head: &Bytes, blob: Option<Bytes>) -> Result<Entry, RecordError> {
+fn decode_with_blob(head: &Bytes, blob: Option<Bytes>) -> Result<Entry, RecordError> {
     let mut entry = Entry::from_record(head)?;
     if let EntryPayload::Normal(command) = &mut entry.payload {
         command.blob = blob;
@@ -215,7 +216,7 @@ fn half_open(range: &impl RangeBounds<u64>) -> Range<u64> {
 }
 
 /// A callback that only logs errors. The shelf stops itself when a write fails, so no caller has to wait.
-fn report(what: &'static str) -> Done {
+fn log_on_error(what: &'static str) -> Completion {
     Box::new(move |outcome| {
         if let Err(error) = outcome {
             tracing::error!(%error, what, "log operation failed");
@@ -237,18 +238,18 @@ impl<C: GroupTypes> RaftLogReader<C> for LogStore {
         RB: RangeBounds<u64> + Clone + Debug + OptionalSend,
     {
         let log = self.clone();
-        let pages = stream::unfold(Some(half_open(&range)), move |left| {
+        let pages = stream::unfold(Some(half_open(&range)), move |remaining| {
             let log = log.clone();
             async move {
-                let left = left.filter(|left| !left.is_empty())?;
-                match log.read_page(left.clone()).await {
+                let remaining = remaining.filter(|remaining| !remaining.is_empty())?;
+                match log.read_page(remaining.clone()).await {
                     Ok(page) => {
                         let next = page.last()?.index.0 + 1;
                         let entries: Vec<_> = page
                             .iter()
                             .map(|stored| Entry::from_record(&stored.head).map_err(io::Error::from))
                             .collect();
-                        Some((entries, Some(next..left.end)))
+                        Some((entries, Some(next..remaining.end)))
                     }
                     Err(error) => Some((vec![Err(error)], None)),
                 }
@@ -263,7 +264,7 @@ impl<C: GroupTypes> RaftLogReader<C> for LogStore {
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> Result<Vec<Entry>, io::Error> {
         let read = self.read_page_with_blobs(start..end).await;
-        if !read.as_ref().is_ok_and(|entries| !entries.is_empty()) && self.reads_for != self.voted_for() {
+        if !read.as_ref().is_ok_and(|entries| !entries.is_empty()) && self.reader_leader != self.voted_for() {
             // openraft treats this as a heartbeat, sees that the leader has changed, and ends the stream.
             return Ok(Vec::new());
         }
@@ -304,7 +305,7 @@ impl<C: GroupTypes> RaftLogStorage<C> for LogStore {
 
     async fn get_log_reader(&mut self) -> Self {
         Self {
-            reads_for: self.voted_for(),
+            reader_leader: self.voted_for(),
             ..self.clone()
         }
     }
@@ -328,21 +329,21 @@ impl<C: GroupTypes> RaftLogStorage<C> for LogStore {
             let blob = match entry.payload {
                 EntryPayload::Normal(command) => {
                     if command.kind == CommandKind::App && self.group() != GroupId::SYSTEM {
-                        self.shelf().bulk().note_user();
+                        self.shelf().bulk().record_user_activity();
                     }
                     command.blob
                 }
                 EntryPayload::Blank | EntryPayload::Membership(_) => None,
             };
             let bytes = head.len() + blob.as_ref().map_or(0, Bytes::len);
-            self.grown.fetch_add(bytes as u64, Ordering::Relaxed);
+            self.appended_bytes.fetch_add(bytes as u64, Ordering::Relaxed);
             LogEntry::new(LogIndex(entry.log_id.index), head, blob)
         });
         let entries = entries.collect();
         let synced = self.synced();
-        let done: Done = Box::new(move |outcome| {
+        let done: Completion = Box::new(move |outcome| {
             if outcome.is_ok() {
-                synced.change(|before| last.or(before));
+                synced.update(|before| last.or(before));
             }
             callback.io_completed(outcome.map_err(io_error));
         });
@@ -351,15 +352,15 @@ impl<C: GroupTypes> RaftLogStorage<C> for LogStore {
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> Result<(), io::Error> {
-        self.synced.change(|before| before.min(last));
+        self.synced.update(|before| before.min(last));
         self.store
-            .truncate_after(last.map(|last| LogIndex(last.index)), report("truncate"));
+            .truncate_after(last.map(|last| LogIndex(last.index)), log_on_error("truncate"));
         Ok(())
     }
 
     async fn purge(&mut self, upto: LogId) -> Result<(), io::Error> {
         self.store
-            .purge(LogIndex(upto.index), upto.to_record(), report("purge"));
+            .purge(LogIndex(upto.index), upto.to_record(), log_on_error("purge"));
         Ok(())
     }
 }
@@ -370,24 +371,24 @@ mod tests {
     use shelf::{ErrorClass, MemDisk};
 
     use super::*;
-    use crate::raft::pieces::of_later_program;
+    use crate::raft::pieces::newer_format_record;
     use crate::types::TokioTypes;
 
     /// A blob source that must never be called.
-    struct Nobody;
+    struct UnusedBlobSource;
 
-    impl BlobSource for Nobody {
+    impl BlobSource for UnusedBlobSource {
         fn fetch(&self, index: LogIndex) -> BoxFuture<'_, Option<Bytes>> {
             panic!("blob {index} is to be replaced");
         }
     }
 
     #[tokio::test]
-    async fn a_piece_of_a_later_program_is_not_replaced_and_does_not_travel() {
+    async fn piece_from_a_newer_version_is_neither_replaced_nor_replicated() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
-        let log = LogStore::new(store, Arc::new(Nobody), Arc::default());
-        let read = log.checked_blob(LogIndex(1), Some(of_later_program())).await;
+        let log = LogStore::new(store, Arc::new(UnusedBlobSource), Arc::default());
+        let read = log.checked_blob(LogIndex(1), Some(newer_format_record())).await;
         let error = read.unwrap_err().downcast::<ShelfError>().unwrap();
         assert_eq!(error.class(), ErrorClass::Newer, "{error}");
     }
@@ -396,9 +397,13 @@ mod tests {
     async fn missing_entries_are_an_error_only_for_a_reader_of_the_present_leader() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
-        let vote =
-            |term, leader| store.save_vote(Vote::new_committed(term, ReplicaId(leader)).to_record(), report("vote"));
-        let mut log = LogStore::new(store.clone(), Arc::new(Nobody), Arc::default());
+        let vote = |term, leader| {
+            store.save_vote(
+                Vote::new_committed(term, ReplicaId(leader)).to_record(),
+                log_on_error("vote"),
+            )
+        };
+        let mut log = LogStore::new(store.clone(), Arc::new(UnusedBlobSource), Arc::default());
         vote(1, 1);
         let mut reader = RaftLogStorage::<TokioTypes>::get_log_reader(&mut log).await;
         let mut read = async || RaftLogReader::<TokioTypes>::limited_get_log_entries(&mut reader, 5, 7).await;

@@ -22,7 +22,7 @@ use shelf::{ErrorClass, KeyRange, ReplicaStore, ShelfError, StagedSnapshot, Stag
 
 use super::digest::Digests;
 use super::feed::FeedHub;
-use super::level::{level_of, take_up};
+use super::level::{apply_level_entry, level_of};
 use super::sessions::{self, Session, SessionLookup};
 use super::snapshot::Transfers;
 use super::state_rows::{self, StateRowError};
@@ -76,7 +76,7 @@ impl Machine {
         let view = store.state_view()?;
         let applied = state_rows::applied(&store, &view)?;
         let token = Token(applied.map_or(0, |log_id| log_id.index));
-        let level = level_of(&view).map_err(|error| error.of(&store))?.level;
+        let level = level_of(&view).map_err(|error| error.into_shelf_error(&store))?.level;
         Ok(Self {
             store,
             level: Arc::new(AtomicU32::new(level.0)),
@@ -134,15 +134,15 @@ impl Machine {
     /// # Errors
     /// When the state cannot be read.
     pub(crate) fn query(&self, request: &[u8]) -> Result<(Token, Bytes), ShelfError> {
-        self.answer(&self.store.state_view()?, request)
+        self.query_view(&self.store.state_view()?, request)
     }
 
     /// Like `query`, if all needed data is in memory. Never waits for the disk.
     pub(crate) fn query_in_memory(&self, request: &[u8]) -> Option<(Token, Bytes)> {
-        self.answer(&self.store.memory_view()?, request).ok()
+        self.query_view(&self.store.memory_view()?, request).ok()
     }
 
-    fn answer(&self, view: &StateView, request: &[u8]) -> Result<(Token, Bytes), ShelfError> {
+    fn query_view(&self, view: &StateView, request: &[u8]) -> Result<(Token, Bytes), ShelfError> {
         let applied = state_rows::applied(&self.store, view)?;
         let reply = self.app.query(view, self.level(), request)?;
         Ok((Token(applied.map_or(0, |applied| applied.index)), Bytes::from(reply)))
@@ -195,37 +195,37 @@ impl Machine {
     ) -> Result<(Vec<RequestOutcome>, Vec<StateEvent>), ShelfError> {
         let mut outcomes = Vec::with_capacity(entries.len());
         let mut events = Vec::new();
-        let mut left = entries;
-        while !left.is_empty() {
-            let taken = self.apply_some(left, &mut outcomes, &mut events)?;
-            left = &left[taken..];
+        let mut remaining = entries;
+        while !remaining.is_empty() {
+            let applied_count = self.apply_batch(remaining, &mut outcomes, &mut events)?;
+            remaining = &remaining[applied_count..];
         }
         Ok((outcomes, events))
     }
 
     /// Applies one size-limited batch of at least one entry. Returns the number applied.
-    fn apply_some(
+    fn apply_batch(
         &self,
         entries: &[Entry],
         outcomes: &mut Vec<RequestOutcome>,
         events: &mut Vec<StateEvent>,
     ) -> Result<usize, ShelfError> {
-        let _turn = self.store.lock_state();
+        let _state_lock = self.store.lock_state();
         let view = self.store.state_view()?;
-        self.expect_new(&view, entries[0].log_id.index)?;
+        self.ensure_not_applied(&view, entries[0].log_id.index)?;
         let mut txn = StateTxn::new(&view, LogIndex(entries[0].log_id.index));
         let mut level = self.level();
-        let mut taken = 0;
+        let mut applied_count = 0;
         for entry in entries {
             txn.set_index(LogIndex(entry.log_id.index));
             let outcome = self.apply_one(&mut txn, entry, &mut level);
-            outcomes.push(outcome.map_err(|error| error.of(&self.store))?);
-            taken += 1;
+            outcomes.push(outcome.map_err(|error| error.into_shelf_error(&self.store))?);
+            applied_count += 1;
             if txn.approximate_bytes() >= APPLY_BYTES_MAX || is_check(entry) {
                 break;
             }
         }
-        let last = entries[taken - 1].log_id;
+        let last = entries[applied_count - 1].log_id;
         state_rows::set_applied(&mut txn, &last);
         let changes = txn.finish();
         // An in-memory disk would copy its whole state if a view were still open.
@@ -233,15 +233,15 @@ impl Machine {
         self.store.write_state(LogIndex(last.index), &changes.batch)?;
         self.level.store(level.0, Ordering::Relaxed);
         events.extend(changes.events);
-        if is_check(&entries[taken - 1]) {
-            self.take_digest(LogIndex(last.index))?;
+        if is_check(&entries[applied_count - 1]) {
+            self.start_digest(LogIndex(last.index))?;
         }
-        Ok(taken)
+        Ok(applied_count)
     }
 
     /// Rejects an entry that is already applied. A stopped openraft instance may have applied more than this one knows, and this
     /// one must then restart. Applying an entry twice would treat its body as unreferenced.
-    fn expect_new(&self, view: &StateView, index: u64) -> Result<(), ShelfError> {
+    fn ensure_not_applied(&self, view: &StateView, index: u64) -> Result<(), ShelfError> {
         let applied = state_rows::applied(&self.store, view)?;
         match applied.filter(|applied| index <= applied.index) {
             None => Ok(()),
@@ -254,7 +254,7 @@ impl Machine {
     }
 
     /// Starts a background digest of the current state. If it fails, the other replicas get no digest.
-    fn take_digest(&self, index: LogIndex) -> Result<(), ShelfError> {
+    fn start_digest(&self, index: LogIndex) -> Result<(), ShelfError> {
         let (view, digests, shelf) = (
             self.store.state_view()?,
             self.digests.clone(),
@@ -266,7 +266,7 @@ impl Machine {
         drop(
             self.store
                 .shelf()
-                .run_background(move || digests.take(index, level, &view, &shelf)),
+                .run_background(move || digests.compute(index, level, &view, &shelf)),
         );
         Ok(())
     }
@@ -302,7 +302,7 @@ impl Machine {
             CommandKind::Cancel => sessions::cancel(txn, &command.request)?,
             CommandKind::Check => RequestOutcome::Nothing,
             CommandKind::Level => {
-                *level = take_up(txn, &command.payload)?;
+                *level = apply_level_entry(txn, &command.payload)?;
                 RequestOutcome::Nothing
             }
             CommandKind::App => match sessions::look_up(txn, &command.request)? {
@@ -334,7 +334,7 @@ impl Machine {
         command: &LogCommand,
     ) -> Result<RequestOutcome, StateRowError> {
         let reply = Bytes::from(self.app.apply(txn, at, &command.payload)?);
-        session.remember_reply(txn, &command.request, &reply)?;
+        session.store_reply(txn, &command.request, &reply)?;
         Ok(RequestOutcome::Reply { index: at.index, reply })
     }
 
@@ -345,7 +345,7 @@ impl Machine {
     }
 
     /// A snapshot of what is applied now. Blocks on the disk.
-    fn build(&self) -> Result<RaftSnapshot, ShelfError> {
+    fn snapshot_now(&self) -> Result<RaftSnapshot, ShelfError> {
         let view = self.store.state_view()?;
         Ok(Snapshot {
             meta: SnapshotMeta {
@@ -365,15 +365,15 @@ impl Machine {
     /// Reloads the level after a snapshot is installed.
     async fn read_level(&self) -> Result<(), ShelfError> {
         let store = self.store.clone();
-        let read = move || level_of(&store.state_view()?).map_err(|error| error.of(&store));
+        let read = move || level_of(&store.state_view()?).map_err(|error| error.into_shelf_error(&store));
         let mark = self.store.shelf().run_io(read).await?;
         self.level.store(mark.level.0, Ordering::Relaxed);
         Ok(())
     }
 
     /// Stages another replica's view beside the current state. Blocks on the disk.
-    fn gather(&self, tag: &[u8], view: &StateView) -> Result<StagedSnapshot, ShelfError> {
-        self.store.forget_staged()?;
+    fn stage_view(&self, tag: &[u8], view: &StateView) -> Result<StagedSnapshot, ShelfError> {
+        self.store.discard_staged()?;
         let staging = self.store.stage(tag)?;
         copy_state(view, &staging)?;
         let mut from = LogIndex(0);
@@ -426,7 +426,7 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
 
     async fn applied_state(&mut self) -> Result<(Option<LogId>, StoredMembership), io::Error> {
         let machine = self.clone();
-        let read = self.store.shelf().run_io(move || machine.build());
+        let read = self.store.shelf().run_io(move || machine.snapshot_now());
         let meta = read.await.map_err(io_error)?.meta;
         Ok((meta.last_log_id, meta.last_membership))
     }
@@ -454,23 +454,23 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
 
     async fn install_snapshot(&mut self, meta: &GroupSnapshotMeta, snapshot: GroupSnapshot) -> Result<(), io::Error> {
         let Some(last) = meta.last_log_id else { return Ok(()) };
-        let gathered = match snapshot {
-            GroupSnapshot::Staged(gathered) => gathered,
+        let staged = match snapshot {
+            GroupSnapshot::Staged(staged) => staged,
             GroupSnapshot::View(view, _) => {
                 let machine = self.clone();
-                let gather = self
+                let staging = self
                     .store
                     .shelf()
-                    .run_io(move || machine.gather(&last.to_record(), &view));
-                gather.await.map_err(io_error)?
+                    .run_io(move || machine.stage_view(&last.to_record(), &view));
+                staging.await.map_err(io_error)?
             }
         };
-        let installed = durably(&self.store, |done| gathered.install(LogIndex(last.index), done));
+        let installed = durably(&self.store, |done| staged.install(LogIndex(last.index), done));
         installed.await.map_err(io_error)?;
         self.read_level().await.map_err(io_error)?;
         self.has_snapshot.store(true, Ordering::Relaxed);
         self.applied.replace(Token(last.index));
-        self.feeds.lag();
+        self.feeds.notify_lagged();
         Ok(())
     }
 
@@ -480,7 +480,11 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
         let machine = self.clone();
         let read = self.store.shelf().run_io(move || {
             let has_one = machine.has_snapshot.load(Ordering::Relaxed) || machine.store.bounds()?.purged.is_some();
-            if has_one { machine.build().map(Some) } else { Ok(None) }
+            if has_one {
+                machine.snapshot_now().map(Some)
+            } else {
+                Ok(None)
+            }
         });
         read.await.map_err(io_error)
     }
@@ -491,7 +495,7 @@ impl<C: GroupTypes> RaftSnapshotBuilder<C> for Machine {
 
     async fn build_snapshot(&mut self) -> Result<RaftSnapshot, io::Error> {
         let machine = self.clone();
-        let built = self.store.shelf().run_io(move || machine.build()).await;
+        let built = self.store.shelf().run_io(move || machine.snapshot_now()).await;
         let built = built.map_err(io_error)?;
         self.has_snapshot.store(true, Ordering::Relaxed);
         Ok(built)
@@ -504,7 +508,7 @@ mod tests {
     use shelf::{Crash, MemDisk, MemFaults, Shelf};
 
     use super::*;
-    use crate::raft::conformance::Nothing;
+    use crate::raft::conformance::NoopMachine;
     use crate::types::{Incarnation, RequestId, TokioTypes};
 
     fn blank(index: u64) -> Entry {
@@ -519,10 +523,10 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_is_applied_once_when_an_instance_that_was_stopped_is_still_at_it() {
+    fn entry_is_applied_once_while_a_stopped_instance_is_still_applying() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
-        let machine = || Machine::open(store.clone(), Arc::new(Nothing), Arc::default()).unwrap();
+        let machine = || Machine::open(store.clone(), Arc::new(NoopMachine), Arc::default()).unwrap();
         let (stopped, next) = (machine(), machine());
         stopped.apply_entries(&[blank(0), blank(1)]).unwrap();
         for wrong in [0, 1] {
@@ -533,11 +537,11 @@ mod tests {
     }
 
     #[test]
-    fn nobody_is_told_of_an_entry_that_could_not_be_written() {
+    fn failed_state_write_notifies_no_waiter() {
         let disk = MemDisk::new("mem");
         let shelf = Shelf::simulated(disk.open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
-        let machine = Machine::open(store, Arc::new(Nothing), Arc::default()).unwrap();
+        let machine = Machine::open(store, Arc::new(NoopMachine), Arc::default()).unwrap();
         let apply = |index| machine.apply_and_notify::<TokioTypes>(&[blank(index)], vec![None]);
         apply(1).unwrap();
         disk.set_faults(MemFaults {
@@ -552,7 +556,7 @@ mod tests {
     fn log_time_never_falls_whatever_the_next_leader_stamps() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
-        let machine = Machine::open(store, Arc::new(Nothing), Arc::default()).unwrap();
+        let machine = Machine::open(store, Arc::new(NoopMachine), Arc::default()).unwrap();
         let request = RequestId {
             node: NodeId([1; 16]),
             incarnation: Incarnation::default(),
@@ -562,7 +566,7 @@ mod tests {
         for (index, stamped, log_time) in [(1, 7, 7), (2, 5, 7), (3, 9, 9)] {
             let command = LogCommand {
                 log_time_ms: stamped,
-                ..LogCommand::bare(CommandKind::OpenSession, request)
+                ..LogCommand::without_payload(CommandKind::OpenSession, request)
             };
             let entry = Entry {
                 payload: EntryPayload::Normal(command),
@@ -578,7 +582,7 @@ mod tests {
         for (group, kept) in [(GroupId::SYSTEM, 1), (GroupId(1), 0)] {
             let disk = MemDisk::new("mem");
             let shelf = || Shelf::simulated(disk.open()).unwrap();
-            let open = |store| Machine::open(store, Arc::new(Nothing), Arc::default()).unwrap();
+            let open = |store| Machine::open(store, Arc::new(NoopMachine), Arc::default()).unwrap();
             let machine = open(shelf().create_replica(ReplicaId(1), group).unwrap());
             machine.apply_and_notify::<TokioTypes>(&[blank(1)], vec![None]).unwrap();
             disk.crash(Crash::LoseUnsynced);

@@ -13,7 +13,7 @@
 //!
 //! Must not know: which replicas run here, and which nodes are healthy.
 
-pub(crate) mod commit_news;
+pub(crate) mod commit_index;
 #[cfg(test)]
 pub(crate) mod conformance;
 pub(crate) mod digest;
@@ -31,7 +31,7 @@ pub(crate) mod state_rows;
 
 use std::io;
 
-use shelf::{Done, ErrorClass, ReplicaStore, ShelfError};
+use shelf::{Completion, ErrorClass, ReplicaStore, ShelfError};
 use tokio::sync::oneshot;
 
 /// Wraps a shelf error for openraft. The I/O error kind is only for logging, and the error class stays in the wrapped error.
@@ -43,14 +43,14 @@ fn io_error(error: ShelfError) -> io::Error {
 ///
 /// # Errors
 /// The write failed, and so has the shelf.
-pub(crate) async fn durably(store: &ReplicaStore, change: impl FnOnce(Done) + Send) -> Result<(), ShelfError> {
-    let (tell, told) = oneshot::channel();
+pub(crate) async fn durably(store: &ReplicaStore, change: impl FnOnce(Completion) + Send) -> Result<(), ShelfError> {
+    let (sender, receiver) = oneshot::channel();
     // The waiter may be gone. The write completes regardless.
-    change(Box::new(move |outcome| drop(tell.send(outcome))));
+    change(Box::new(move |outcome| drop(sender.send(outcome))));
     let closed = |error| ShelfError::new(store.shelf().label(), ErrorClass::Closed, "write log", error);
     tokio::select! {
         biased;
-        outcome = told => outcome.unwrap_or_else(|error| Err(closed(error))),
+        outcome = receiver => outcome.unwrap_or_else(|error| Err(closed(error))),
         // A batch that hangs on the disk never calls back.
         error = store.shelf().failed() => Err(error),
     }
@@ -65,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobody_waits_for_a_write_that_hangs_once_its_shelf_has_failed() {
+    fn wait_for_a_hung_write_ends_when_the_shelf_fails() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
         let mut hanging = None;

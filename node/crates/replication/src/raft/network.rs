@@ -17,8 +17,9 @@ use openraft::raft::{
     VoteRequest, VoteResponse,
 };
 
-use super::commit_news::{self, Followers};
-use super::log_store::{LogStore, Synced};
+use super::commit_index;
+use super::commit_index::Followers;
+use super::log_store::{LogStore, SyncedLogId};
 use super::machine::{GroupSnapshot, RaftSnapshot};
 use super::seen::SeenTable;
 use super::snapshot;
@@ -48,7 +49,7 @@ impl<C> PeerFactory<C> {
         }
     }
 
-    fn peer(&self, target: ReplicaId, place: ReplicaPlace, has: Arc<AtomicU64>) -> Peer<C> {
+    fn peer(&self, target: ReplicaId, place: ReplicaPlace, acked_index: Arc<AtomicU64>) -> Peer<C> {
         Peer {
             target,
             place,
@@ -56,7 +57,7 @@ impl<C> PeerFactory<C> {
             seen: self.seen.clone(),
             log: self.log.clone(),
             followers: self.followers.clone(),
-            has,
+            acked_index,
             synced: self.log.synced(),
             _types: PhantomData,
         }
@@ -67,7 +68,7 @@ impl<C: GroupTypes> RaftNetworkFactory<C> for PeerFactory<C> {
     type Network = Peer<C>;
 
     async fn new_client(&mut self, target: ReplicaId, place: &ReplicaPlace) -> Peer<C> {
-        self.peer(target, *place, self.followers.join())
+        self.peer(target, *place, self.followers.register())
     }
 
     async fn new_heartbeat_client(&mut self, target: ReplicaId, place: &ReplicaPlace) -> Peer<C> {
@@ -86,8 +87,8 @@ pub(crate) struct Peer<C> {
     /// All followers of the local replica.
     followers: Followers,
     /// The last index that this peer has acknowledged.
-    has: Arc<AtomicU64>,
-    synced: Synced,
+    acked_index: Arc<AtomicU64>,
+    synced: SyncedLogId,
     _types: PhantomData<C>,
 }
 
@@ -111,10 +112,10 @@ impl<C: GroupTypes> Peer<C> {
             .transport
             .call(self.place.node, class, frame, option.soft_ttl())
             .await;
-        Self::read(reply)
+        Self::decode_reply(reply)
     }
 
-    fn read(reply: Result<Bytes, TransportError>) -> Result<(ReplyRow, Bytes), RPCError<C>> {
+    fn decode_reply(reply: Result<Bytes, TransportError>) -> Result<(ReplyRow, Bytes), RPCError<C>> {
         let reply = reply.map_err(|error| match error {
             TransportError::Unreachable(_) => RPCError::Unreachable(Unreachable::new(&error)),
             TransportError::NoReply(..) => RPCError::Network(NetworkError::new(&error)),
@@ -141,34 +142,35 @@ impl<C: GroupTypes> Peer<C> {
         match self.call(Class::Vote, frame, option).await? {
             (ReplyRow::Vote { vote, granted, last }, _) => {
                 if granted && !pre_vote {
-                    self.seen.note(self.target, rpc.vote.leader_id, None);
+                    self.seen.record(self.target, rpc.vote.leader_id, None);
                 }
                 Ok(VoteResponse::new(Vote::from(vote), last.map(Into::into), granted))
             }
-            _ => Err(odd_reply()),
+            _ => Err(unexpected_reply()),
         }
     }
 }
 
 /// Records a peer's acknowledgements, which are durable on its disk (DESIGN D10).
 impl<C: GroupTypes> Peer<C> {
-    fn note_acknowledged(&self, rpc: &AppendEntriesRequest<C>, reply: &AppendEntriesResponse<C>) {
+    fn record_acknowledged(&self, rpc: &AppendEntriesRequest<C>, reply: &AppendEntriesResponse<C>) {
         let upto = match reply {
             AppendEntriesResponse::Success => rpc.entries.last().map(|entry| entry.log_id).or(rpc.prev_log_id),
             AppendEntriesResponse::PartialSuccess(upto) => *upto,
             AppendEntriesResponse::Conflict | AppendEntriesResponse::HigherVote(_) => return,
         };
-        self.seen.note(self.target, rpc.vote.leader_id, upto);
-        self.has.fetch_max(upto.map_or(0, |upto| upto.index), Ordering::Relaxed);
+        self.seen.record(self.target, rpc.vote.leader_id, upto);
+        self.acked_index
+            .fetch_max(upto.map_or(0, |upto| upto.index), Ordering::Relaxed);
     }
 
-    pub(crate) fn note_installed(&self, vote: &Vote, last: LogId) {
-        self.seen.note(self.target, vote.leader_id, Some(last));
+    pub(crate) fn record_installed(&self, vote: &Vote, last: LogId) {
+        self.seen.record(self.target, vote.leader_id, Some(last));
     }
 }
 
 /// The error for a peer that speaks a different protocol.
-fn odd_reply<C: GroupTypes>() -> RPCError<C> {
+fn unexpected_reply<C: GroupTypes>() -> RPCError<C> {
     RPCError::Network(NetworkError::from_string("the reply does not match the request"))
 }
 
@@ -187,13 +189,13 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
             Class::Log
         };
         let frame = rpc::append_request(self.target, &rpc, self.synced.get());
-        match Self::read(self.transport.append(self.place, class, frame, option.soft_ttl()).await)? {
+        match Self::decode_reply(self.transport.append(self.place, class, frame, option.soft_ttl()).await)? {
             (ReplyRow::Append { outcome }, _) => {
                 let reply = outcome.into();
-                self.note_acknowledged(&rpc, &reply);
+                self.record_acknowledged(&rpc, &reply);
                 Ok(reply)
             }
-            _ => Err(odd_reply()),
+            _ => Err(unexpected_reply()),
         }
     }
 
@@ -205,8 +207,8 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
     where
         S: Stream<Item = AppendEntriesRequest<C>> + OptionalSend + Unpin + 'static,
     {
-        let spared = commit_news::coalesce_commits::<C>(self.log.group(), self.followers.clone(), Box::pin(input));
-        stream_append_sequential(self, spared, option)
+        let coalesced = commit_index::coalesce_commits::<C>(self.log.group(), self.followers.clone(), Box::pin(input));
+        stream_append_sequential(self, coalesced, option)
     }
 
     async fn vote(&mut self, rpc: VoteRequest<C>, option: RPCOption) -> Result<VoteResponse<C>, RPCError<C>> {
@@ -245,7 +247,7 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
         };
         match self.call(Class::Vote, rpc::write_request(&row, &[]), &option).await? {
             (ReplyRow::Done, _) => Ok(Ok(())),
-            _ => Err(odd_reply()),
+            _ => Err(unexpected_reply()),
         }
     }
 }

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
-use shelf::{BulkWork, Shelf, ShelfError};
+use shelf::{BulkProgress, Shelf, ShelfError};
 
 use crate::limits::{PACE_PAUSE_FACTOR, PACE_PAUSE_MS_MAX, PACE_PAUSE_MS_MIN, PACED_BYTES, USERS_PRESENT_MS};
 use crate::types::GroupTypes;
@@ -23,30 +23,30 @@ pub(crate) async fn run_throttled<C: GroupTypes, T: Send + 'static>(
     shelf: &Shelf,
     step: impl FnOnce() -> Result<(T, usize), ShelfError> + Send + 'static,
 ) -> Result<T, ShelfError> {
-    let mut work = shelf.bulk().turn().await;
-    if let Some(pause) = next_pause(&mut work, shelf.bulk().take_users()) {
+    let mut work = shelf.bulk().lock_step().await;
+    if let Some(pause) = next_pause(&mut work, shelf.bulk().take_user_activity()) {
         C::sleep(pause).await;
     }
     let began = C::now();
     let (outcome, bytes) = shelf.run_io(step).await?;
     work.bytes += bytes;
-    work.took += began.elapsed();
+    work.elapsed += began.elapsed();
     Ok(outcome)
 }
 
 /// The pause before the next step. It grows with the duration of the last steps, so a slow disk gets longer pauses.
-fn next_pause(work: &mut BulkWork, has_had_users: bool) -> Option<Duration> {
-    if has_had_users {
-        work.users_for = Duration::from_millis(USERS_PRESENT_MS);
+fn next_pause(work: &mut BulkProgress, had_user_traffic: bool) -> Option<Duration> {
+    if had_user_traffic {
+        work.users_active_for = Duration::from_millis(USERS_PRESENT_MS);
     }
     if work.bytes < PACED_BYTES {
         return None;
     }
     work.bytes = 0;
     let [least, most] = [PACE_PAUSE_MS_MIN, PACE_PAUSE_MS_MAX].map(Duration::from_millis);
-    let pause = (mem::take(&mut work.took) * PACE_PAUSE_FACTOR).clamp(least, most);
-    let is_due = !work.users_for.is_zero();
-    work.users_for = work.users_for.saturating_sub(pause);
+    let pause = (mem::take(&mut work.elapsed) * PACE_PAUSE_FACTOR).clamp(least, most);
+    let is_due = !work.users_active_for.is_zero();
+    work.users_active_for = work.users_active_for.saturating_sub(pause);
     is_due.then_some(pause)
 }
 
@@ -55,15 +55,15 @@ mod tests {
     use super::*;
 
     /// The pause in milliseconds after a step of this size and duration.
-    fn after(work: &mut BulkWork, bytes: usize, took_ms: u64, has_had_users: bool) -> Option<u64> {
+    fn after(work: &mut BulkProgress, bytes: usize, took_ms: u64, has_had_users: bool) -> Option<u64> {
         work.bytes += bytes;
-        work.took += Duration::from_millis(took_ms);
+        work.elapsed += Duration::from_millis(took_ms);
         next_pause(work, has_had_users).map(|pause| pause.as_millis().try_into().unwrap())
     }
 
     #[test]
-    fn a_transfer_pauses_only_while_users_come() {
-        let work = &mut BulkWork::default();
+    fn transfer_pauses_only_while_there_is_user_traffic() {
+        let work = &mut BulkProgress::default();
         assert_eq!(after(work, PACED_BYTES, 1, false), None);
         assert_eq!(after(work, PACED_BYTES / 2, 0, true), None, "small steps add up");
         assert_eq!(after(work, PACED_BYTES / 2, 0, false), Some(PACE_PAUSE_MS_MIN));
@@ -76,7 +76,7 @@ mod tests {
 
     #[test]
     fn a_slow_disk_gets_longer_pauses_up_to_a_bound() {
-        let work = &mut BulkWork::default();
+        let work = &mut BulkProgress::default();
         assert_eq!(
             after(work, PACED_BYTES, 10, true),
             Some(10 * u64::from(PACE_PAUSE_FACTOR))

@@ -9,7 +9,10 @@ use shelf::{ErrorClass, ShelfError, ShelfLabel};
 /// # Errors
 /// [`ErrorClass::Newer`] for a record from a later version, which may be valid and must not be replaced. Also any shelf error
 /// other than damage.
-pub(crate) fn whole(shelf: &ShelfLabel, read: Result<Option<Bytes>, ShelfError>) -> Result<Option<Bytes>, ShelfError> {
+pub(crate) fn intact_record(
+    shelf: &ShelfLabel,
+    read: Result<Option<Bytes>, ShelfError>,
+) -> Result<Option<Bytes>, ShelfError> {
     let record = match read {
         Err(error) if error.class() == ErrorClass::Medium => None,
         read => read?,
@@ -25,8 +28,8 @@ pub(crate) fn whole(shelf: &ShelfLabel, read: Result<Option<Bytes>, ShelfError>)
 
 /// A piece record in a format that only later versions support.
 #[cfg(test)]
-pub(crate) fn of_later_program() -> Bytes {
-    let known = piece::encode(b"a body", piece::PiecePlace::Whole).expect("small");
+pub(crate) fn newer_format_record() -> Bytes {
+    let known = piece::encode(b"a body", piece::PiecePosition::Whole).expect("small");
     let mut record = known.record.to_vec();
     // Every record begins with its version.
     record[0] += 1;
@@ -38,10 +41,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_is_damaged_or_missing_is_replaced() {
+    fn only_damaged_or_missing_pieces_are_replaced() {
         let shelf = ShelfLabel::new("s", 1);
-        let found = |record: &[u8]| whole(&shelf, Ok(Some(Bytes::copy_from_slice(record))));
-        let good = piece::encode(b"a body", piece::PiecePlace::Whole)
+        let found = |record: &[u8]| intact_record(&shelf, Ok(Some(Bytes::copy_from_slice(record))));
+        let good = piece::encode(b"a body", piece::PiecePosition::Whole)
             .expect("small")
             .record;
         assert_eq!(found(&good).expect("read").as_ref(), Some(&good));
@@ -49,15 +52,15 @@ mod tests {
         let damaged = [others, &[last ^ 1]].concat();
         assert_eq!(found(&damaged).expect("read"), None);
         assert_eq!(found(&piece::lost()).expect("read"), None);
-        assert_eq!(whole(&shelf, Ok(None)).expect("read"), None);
-        let unreadable = |class| whole(&shelf, Err(ShelfError::new(&shelf, class, "read", "a test")));
+        assert_eq!(intact_record(&shelf, Ok(None)).expect("read"), None);
+        let unreadable = |class| intact_record(&shelf, Err(ShelfError::new(&shelf, class, "read", "a test")));
         assert_eq!(unreadable(ErrorClass::Medium).expect("damage"), None);
         assert_eq!(
             unreadable(ErrorClass::Closed).expect_err("no damage").class(),
             ErrorClass::Closed
         );
         assert_eq!(
-            found(&of_later_program()).expect_err("newer").class(),
+            found(&newer_format_record()).expect_err("newer").class(),
             ErrorClass::Newer
         );
     }

@@ -20,14 +20,14 @@ use crate::types::{LeaderId, LogId};
 
 /// The last vote and entry seen from one replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Seen {
+pub(crate) struct SeenPosition {
     /// The vote that it held on disk.
     pub(crate) vote: LeaderId,
     /// The last entry that it acknowledged under that vote.
     pub(crate) last: Option<LogId>,
 }
 
-impl Seen {
+impl SeenPosition {
     pub(crate) fn to_row(self, replica: ReplicaId) -> SeenRow {
         SeenRow {
             replica,
@@ -37,7 +37,7 @@ impl Seen {
     }
 }
 
-impl From<SeenRow> for Seen {
+impl From<SeenRow> for SeenPosition {
     fn from(row: SeenRow) -> Self {
         Self {
             vote: row.vote.into(),
@@ -46,7 +46,7 @@ impl From<SeenRow> for Seen {
     }
 }
 
-impl fmt::Display for Seen {
+impl fmt::Display for SeenPosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let index = self.last.map_or(0, |last| last.index);
         write!(f, "vote {} and entry {index}", self.vote)
@@ -63,7 +63,7 @@ pub(crate) struct DurablePosition {
 
 impl DurablePosition {
     /// Whether the replica has lost data that others saw from it.
-    pub(crate) fn is_less_than(&self, seen: &Seen) -> bool {
+    pub(crate) fn is_behind(&self, seen: &SeenPosition) -> bool {
         self.vote < Some(seen.vote) || (self.vote == Some(seen.vote) && self.last < seen.last)
     }
 }
@@ -80,23 +80,23 @@ impl fmt::Display for DurablePosition {
 
 /// This node's records, by replica.
 #[derive(Default)]
-pub(crate) struct SeenTable(Mutex<BTreeMap<ReplicaId, Seen>>);
+pub(crate) struct SeenTable(Mutex<BTreeMap<ReplicaId, SeenPosition>>);
 
 impl SeenTable {
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<ReplicaId, Seen>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<ReplicaId, SeenPosition>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Records that `replica` has `vote` on its disk, and the log up to `last` under that vote.
-    pub(crate) fn note(&self, replica: ReplicaId, vote: LeaderId, last: Option<LogId>) {
-        let now = Seen { vote, last };
+    pub(crate) fn record(&self, replica: ReplicaId, vote: LeaderId, last: Option<LogId>) {
+        let latest = SeenPosition { vote, last };
         let mut rows = self.lock();
-        let row = rows.entry(replica).or_insert(now);
-        *row = now.max(*row);
+        let row = rows.entry(replica).or_insert(latest);
+        *row = latest.max(*row);
     }
 
     /// The records that exist for `replicas`.
-    pub(crate) fn of(&self, replicas: &[ReplicaId]) -> Vec<(ReplicaId, Seen)> {
+    pub(crate) fn records_for(&self, replicas: &[ReplicaId]) -> Vec<(ReplicaId, SeenPosition)> {
         let rows = self.lock();
         let known = |replica: &ReplicaId| rows.get(replica).map(|seen| (*replica, *seen));
         replicas.iter().filter_map(known).collect()
@@ -127,49 +127,46 @@ mod tests {
     }
 
     #[test]
-    fn a_note_only_grows() {
+    fn seen_position_only_increases() {
         let table = SeenTable::default();
         let one = ReplicaId(1);
-        table.note(one, vote(2, 1), entry(2, 9));
-        table.note(one, vote(2, 1), entry(2, 7));
-        table.note(one, vote(1, 1), entry(1, 99));
-        let seen = |last| Seen { vote: vote(2, 1), last };
-        assert_eq!(table.of(&[one, ReplicaId(2)]), [(one, seen(entry(2, 9)))]);
-        table.note(one, vote(3, 1), None);
-        let later = Seen {
+        table.record(one, vote(2, 1), entry(2, 9));
+        table.record(one, vote(2, 1), entry(2, 7));
+        table.record(one, vote(1, 1), entry(1, 99));
+        let seen = |last| SeenPosition { vote: vote(2, 1), last };
+        assert_eq!(table.records_for(&[one, ReplicaId(2)]), [(one, seen(entry(2, 9)))]);
+        table.record(one, vote(3, 1), None);
+        let later = SeenPosition {
             vote: vote(3, 1),
             last: None,
         };
-        assert_eq!(table.of(&[one]), [(one, later)]);
+        assert_eq!(table.records_for(&[one]), [(one, later)]);
     }
 
     #[test]
-    fn less_than_was_seen_under_the_same_vote_is_less() {
-        let seen = Seen {
+    fn shorter_log_under_the_same_vote_is_behind() {
+        let seen = SeenPosition {
             vote: vote(3, 1),
             last: entry(3, 10),
         };
-        assert!(held(3, entry(3, 9)).is_less_than(&seen));
+        assert!(held(3, entry(3, 9)).is_behind(&seen));
         assert!(
-            held(3, entry(2, 50)).is_less_than(&seen),
+            held(3, entry(2, 50)).is_behind(&seen),
             "a stale tail is not what was acknowledged"
         );
-        assert!(held(3, None).is_less_than(&seen));
-        assert!(!held(3, entry(3, 10)).is_less_than(&seen));
-        assert!(!held(3, entry(3, 11)).is_less_than(&seen));
+        assert!(held(3, None).is_behind(&seen));
+        assert!(!held(3, entry(3, 10)).is_behind(&seen));
+        assert!(!held(3, entry(3, 11)).is_behind(&seen));
     }
 
     #[test]
-    fn a_forgotten_vote_is_less_and_a_later_one_vouches_for_what_was_before() {
-        let seen = Seen {
+    fn lost_vote_is_behind_and_a_later_vote_is_not() {
+        let seen = SeenPosition {
             vote: vote(3, 1),
             last: entry(3, 10),
         };
-        assert!(held(2, entry(2, 99)).is_less_than(&seen));
-        assert!(DurablePosition { vote: None, last: None }.is_less_than(&seen));
-        assert!(
-            !held(4, entry(2, 5)).is_less_than(&seen),
-            "a later leader may have cut it"
-        );
+        assert!(held(2, entry(2, 99)).is_behind(&seen));
+        assert!(DurablePosition { vote: None, last: None }.is_behind(&seen));
+        assert!(!held(4, entry(2, 5)).is_behind(&seen), "a later leader may have cut it");
     }
 }

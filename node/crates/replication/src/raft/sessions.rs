@@ -26,7 +26,7 @@ use shelf::{KeyRange, ShelfError, StateTxn};
 
 use super::state_rows::StateRowError;
 use crate::limits::{LANE_OUTCOMES_MAX, LANE_REPLY_BYTES_MAX};
-use crate::record::{open, seal};
+use crate::record::{decode_record, encode_record};
 use crate::types::{Incarnation, RequestId, RequestOutcome};
 
 const SESSION: u8 = 0x10;
@@ -78,7 +78,7 @@ pub(crate) enum SessionLookup {
 }
 
 /// Whether a state key belongs to a session.
-pub(crate) fn has_key(key: &[u8]) -> bool {
+pub(crate) fn is_session_key(key: &[u8]) -> bool {
     matches!(key, [0xFF, SESSION | OUTCOME, ..])
 }
 
@@ -90,8 +90,8 @@ fn outcome_key(node: NodeId, counter: u64) -> Vec<u8> {
     [&[0xFF, OUTCOME], node.0.as_slice(), &counter.to_be_bytes()].concat()
 }
 
-fn outcome(row: &Bytes) -> Result<RequestOutcome, StateRowError> {
-    let (row, reply) = open("outcome", row)?;
+fn decode_outcome(row: &Bytes) -> Result<RequestOutcome, StateRowError> {
+    let (row, reply) = decode_record("outcome", row)?;
     Ok(match row {
         StoredOutcome::Reply { index } => RequestOutcome::Reply { index, reply },
         StoredOutcome::Cancelled => RequestOutcome::Cancelled,
@@ -139,13 +139,15 @@ pub(crate) fn look_up(txn: &StateTxn<'_>, request: &RequestId) -> Result<Session
             session.incarnation,
         ))));
     }
-    if let Some(known) = session.outcomes.iter().find(|known| known.counter == request.counter) {
-        return Ok(SessionLookup::Done(outcome(&Bytes::copy_from_slice(&known.row))?));
+    if let Some(stored) = session.outcomes.iter().find(|stored| stored.counter == request.counter) {
+        return Ok(SessionLookup::Done(decode_outcome(&Bytes::copy_from_slice(
+            &stored.row,
+        ))?));
     }
     if request.counter < session.rows_below
         && let Some(row) = txn.get(&outcome_key(request.node, request.counter))?
     {
-        return Ok(SessionLookup::Done(outcome(&row)?));
+        return Ok(SessionLookup::Done(decode_outcome(&row)?));
     }
     Ok(SessionLookup::New(session))
 }
@@ -158,7 +160,7 @@ pub(crate) fn cancel(txn: &mut StateTxn<'_>, request: &RequestId) -> Result<Requ
     match look_up(txn, request)? {
         SessionLookup::Done(outcome) => Ok(outcome),
         SessionLookup::New(session) => {
-            session.remember(txn, request, seal(&StoredOutcome::Cancelled, &[]))?;
+            session.store_outcome(txn, request, encode_record(&StoredOutcome::Cancelled, &[]))?;
             Ok(RequestOutcome::Cancelled)
         }
     }
@@ -168,13 +170,13 @@ impl Session {
     fn read(txn: &StateTxn<'_>, node: NodeId) -> Result<Option<Self>, StateRowError> {
         let row = txn.get(&session_key(node))?;
         Ok(row
-            .map(|row| open("lane", &row))
+            .map(|row| decode_record("lane", &row))
             .transpose()?
             .map(|(session, _)| session))
     }
 
     fn write(&self, txn: &mut StateTxn<'_>, node: NodeId) {
-        txn.put(session_key(node), seal(self, &[]));
+        txn.put(session_key(node), encode_record(self, &[]));
     }
 
     fn is_acked(&self, request: &RequestId) -> bool {
@@ -185,31 +187,31 @@ impl Session {
     ///
     /// # Errors
     /// When the shelf fails.
-    pub(crate) fn remember_reply(
+    pub(crate) fn store_reply(
         self,
         txn: &mut StateTxn<'_>,
         request: &RequestId,
         reply: &Bytes,
     ) -> Result<(), StateRowError> {
         let index = txn.index();
-        self.remember(txn, request, seal(&StoredOutcome::Reply { index }, reply))
+        self.store_outcome(txn, request, encode_record(&StoredOutcome::Reply { index }, reply))
     }
 
-    fn remember(mut self, txn: &mut StateTxn<'_>, request: &RequestId, row: Bytes) -> Result<(), StateRowError> {
+    fn store_outcome(mut self, txn: &mut StateTxn<'_>, request: &RequestId, row: Bytes) -> Result<(), StateRowError> {
         let node = request.node;
         // A sender never acknowledges a request that it is still sending.
         let acked_below = request.acked_below.min(request.counter);
         if acked_below > self.acked_below {
             self.delete_rows(txn, node, acked_below)?;
-            self.outcomes.retain(|known| known.counter >= acked_below);
+            self.outcomes.retain(|stored| stored.counter >= acked_below);
             self.acked_below = acked_below;
         }
         if row.len() > LANE_REPLY_BYTES_MAX {
-            self.set_apart(txn, node, request.counter, row);
+            self.store_in_own_row(txn, node, request.counter, row);
         } else {
             if self.outcomes.len() >= LANE_OUTCOMES_MAX {
-                for known in std::mem::take(&mut self.outcomes) {
-                    self.set_apart(txn, node, known.counter, Bytes::from(known.row));
+                for stored in std::mem::take(&mut self.outcomes) {
+                    self.store_in_own_row(txn, node, stored.counter, Bytes::from(stored.row));
                 }
             }
             self.outcomes.push(SessionOutcome {
@@ -222,7 +224,7 @@ impl Session {
     }
 
     /// Stores an outcome in a separate row.
-    fn set_apart(&mut self, txn: &mut StateTxn<'_>, node: NodeId, counter: u64, row: Bytes) {
+    fn store_in_own_row(&mut self, txn: &mut StateTxn<'_>, node: NodeId, counter: u64, row: Bytes) {
         self.rows_below = self.rows_below.max(counter + 1);
         txn.put(outcome_key(node, counter), row);
     }
@@ -234,12 +236,12 @@ impl Session {
             return Ok(());
         }
         let range = KeyRange::new(outcome_key(node, self.acked_below), outcome_key(node, below));
-        let mut gone = Vec::new();
+        let mut keys = Vec::new();
         txn.scan(&range, &mut |key, _| {
-            gone.push(key.to_vec());
+            keys.push(key.to_vec());
             ControlFlow::Continue(())
         })?;
-        gone.into_iter().for_each(|key| txn.delete(key));
+        keys.into_iter().for_each(|key| txn.delete(key));
         Ok(())
     }
 }
@@ -275,15 +277,15 @@ mod tests {
         })
     }
 
-    fn remember_reply(txn: &mut StateTxn<'_>, request: &RequestId, reply: &Bytes) -> Result<(), StateRowError> {
+    fn store_reply(txn: &mut StateTxn<'_>, request: &RequestId, reply: &Bytes) -> Result<(), StateRowError> {
         match look_up(txn, request)? {
             SessionLookup::Done(outcome) => panic!("done already: {outcome}"),
-            SessionLookup::New(session) => session.remember_reply(txn, request, reply),
+            SessionLookup::New(session) => session.store_reply(txn, request, reply),
         }
     }
 
     /// Outcomes that have rows of their own.
-    fn rows_apart(txn: &StateTxn<'_>) -> usize {
+    fn separate_row_count(txn: &StateTxn<'_>) -> usize {
         let mut rows = 0;
         let range = KeyRange::new(outcome_key(NODE, 0), outcome_key(NODE, u64::MAX));
         txn.scan(&range, &mut |_, _| {
@@ -307,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_that_comes_again_gets_its_first_reply() {
+    fn retried_request_gets_its_first_reply() {
         let view = empty_view();
         let mut txn = StateTxn::new(&view, LogIndex(1));
         assert_eq!(
@@ -315,7 +317,7 @@ mod tests {
             RequestOutcome::Nothing
         );
         assert_eq!(known_outcome(&txn, &request(1, 1, 0)).unwrap(), None);
-        remember_reply(&mut txn, &request(1, 1, 0), &reply("first")).unwrap();
+        store_reply(&mut txn, &request(1, 1, 0), &reply("first")).unwrap();
         assert_eq!(known_outcome(&txn, &request(1, 1, 0)).unwrap(), Some(replied("first")));
     }
 
@@ -324,8 +326,8 @@ mod tests {
         let view = empty_view();
         let mut txn = StateTxn::new(&view, LogIndex(1));
         open_session(&mut txn, &request(1, 0, 0)).unwrap();
-        remember_reply(&mut txn, &request(1, 1, 0), &reply("one")).unwrap();
-        remember_reply(&mut txn, &request(1, 3, 3), &reply("three")).unwrap();
+        store_reply(&mut txn, &request(1, 1, 0), &reply("one")).unwrap();
+        store_reply(&mut txn, &request(1, 3, 3), &reply("three")).unwrap();
         for counter in [1, 2] {
             assert_eq!(
                 known_outcome(&txn, &request(1, counter, 0)).unwrap(),
@@ -345,7 +347,7 @@ mod tests {
             known_outcome(&txn, &request(1, 5, 0)).unwrap(),
             Some(RequestOutcome::Cancelled)
         );
-        remember_reply(&mut txn, &request(1, 6, 0), &reply("done")).unwrap();
+        store_reply(&mut txn, &request(1, 6, 0), &reply("done")).unwrap();
         assert_eq!(cancel(&mut txn, &request(1, 6, 0)).unwrap(), replied("done"));
     }
 
@@ -358,7 +360,7 @@ mod tests {
             Some(RequestOutcome::NoSession(None))
         );
         open_session(&mut txn, &request(2, 0, 0)).unwrap();
-        remember_reply(&mut txn, &request(2, 1, 0), &reply("of 2")).unwrap();
+        store_reply(&mut txn, &request(2, 1, 0), &reply("of 2")).unwrap();
         let known = Some(request(2, 0, 0).incarnation);
         assert_eq!(
             known_outcome(&txn, &request(3, 1, 0)).unwrap(),
@@ -377,7 +379,7 @@ mod tests {
         );
     }
     #[test]
-    fn what_the_session_has_no_room_for_is_remembered_all_the_same_until_it_is_acknowledged() {
+    fn overflowing_outcomes_are_stored_in_rows_until_acknowledged() {
         let view = empty_view();
         let mut txn = StateTxn::new(&view, LogIndex(1));
         open_session(&mut txn, &request(1, 0, 0)).unwrap();
@@ -386,7 +388,7 @@ mod tests {
         let last = 3 * LANE_OUTCOMES_MAX as u64;
         for counter in (2..last).chain([1]) {
             let reply = if counter == 7 { large.clone() } else { reply("small") };
-            remember_reply(&mut txn, &request(1, counter, 1), &reply).unwrap();
+            store_reply(&mut txn, &request(1, counter, 1), &reply).unwrap();
         }
         for counter in 1..last {
             let Some(RequestOutcome::Reply { reply, .. }) = known_outcome(&txn, &request(1, counter, 1)).unwrap()
@@ -396,9 +398,9 @@ mod tests {
             assert_eq!(reply.len() == large.len(), counter == 7);
         }
         assert_eq!(known_outcome(&txn, &request(1, last, 1)).unwrap(), None);
-        assert!(rows_apart(&txn) >= LANE_OUTCOMES_MAX);
-        remember_reply(&mut txn, &request(1, last, last), &reply("after all")).unwrap();
-        assert_eq!(rows_apart(&txn), 0);
+        assert!(separate_row_count(&txn) >= LANE_OUTCOMES_MAX);
+        store_reply(&mut txn, &request(1, last, last), &reply("after all")).unwrap();
+        assert_eq!(separate_row_count(&txn), 0);
         for counter in 1..last {
             let known = known_outcome(&txn, &request(1, counter, 1)).unwrap();
             assert_eq!(known, Some(RequestOutcome::Stale), "{counter}");
@@ -406,15 +408,15 @@ mod tests {
     }
 
     #[test]
-    fn a_later_incarnation_takes_rows_of_their_own_with_it() {
+    fn later_incarnation_deletes_the_separate_outcome_rows() {
         let view = empty_view();
         let mut txn = StateTxn::new(&view, LogIndex(1));
         open_session(&mut txn, &request(1, 0, 0)).unwrap();
         let large = Bytes::from(vec![b'x'; LANE_REPLY_BYTES_MAX]);
-        remember_reply(&mut txn, &request(1, 5, 0), &large).unwrap();
-        assert_eq!(rows_apart(&txn), 1);
+        store_reply(&mut txn, &request(1, 5, 0), &large).unwrap();
+        assert_eq!(separate_row_count(&txn), 1);
         open_session(&mut txn, &request(2, 0, 0)).unwrap();
-        assert_eq!(rows_apart(&txn), 0);
+        assert_eq!(separate_row_count(&txn), 0);
         assert_eq!(known_outcome(&txn, &request(2, 5, 0)).unwrap(), None);
     }
 }

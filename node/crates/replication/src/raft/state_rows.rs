@@ -14,7 +14,7 @@ use mail_model::LogIndex;
 use shelf::{ErrorClass, ReplicaStore, ShelfError, StateTxn, StateView};
 
 use super::seen::DurablePosition;
-use crate::record::{Record, RecordError, open, seal};
+use crate::record::{Record, RecordError, decode_record, encode_record};
 use crate::types::{Entry, LogId, StoredMembership, Vote};
 
 const APPLIED: &[u8] = &[0xFF, 0x00];
@@ -34,7 +34,7 @@ pub(crate) enum StateRowError {
 
 impl StateRowError {
     /// Converts this to an error of the replica's shelf.
-    pub(crate) fn of(self, store: &ReplicaStore) -> ShelfError {
+    pub(crate) fn into_shelf_error(self, store: &ReplicaStore) -> ShelfError {
         match self {
             Self::Shelf(error) => error,
             Self::Record(error) => damaged_row(store, &error),
@@ -62,7 +62,10 @@ pub(super) fn set_membership(txn: &mut StateTxn<'_>, membership: &StoredMembersh
 
 /// Log time of a state, in milliseconds since 1970; 0 before the first entry. Blocks on the disk.
 pub(crate) fn log_time(store: &ReplicaStore, view: &StateView) -> Result<u64, ShelfError> {
-    let time = view.get(LOG_TIME)?.map(|row| open::<u64>("log time", &row)).transpose();
+    let time = view
+        .get(LOG_TIME)?
+        .map(|row| decode_record::<u64>("log time", &row))
+        .transpose();
     let time = time.map_err(|error| damaged_row(store, &error))?;
     Ok(time.map_or(0, |(time, _)| time))
 }
@@ -70,32 +73,32 @@ pub(crate) fn log_time(store: &ReplicaStore, view: &StateView) -> Result<u64, Sh
 /// Advances log time to `stamped_ms` if that is later. Returns the entry's log time.
 pub(super) fn advance_log_time(txn: &mut StateTxn<'_>, stamped_ms: u64) -> Result<u64, StateRowError> {
     let before = match txn.get(LOG_TIME)? {
-        Some(row) => open::<u64>("log time", &row)?.0,
+        Some(row) => decode_record::<u64>("log time", &row)?.0,
         None => 0,
     };
     if stamped_ms > before {
-        txn.put(LOG_TIME, seal(&stamped_ms, &[]));
+        txn.put(LOG_TIME, encode_record(&stamped_ms, &[]));
     }
     Ok(stamped_ms.max(before))
 }
 
 /// Reads the vote and the last log id, from the log or the applied state. Blocks on the disk.
-pub(crate) fn held(store: &ReplicaStore) -> Result<DurablePosition, ShelfError> {
-    let of = |error| damaged_row(store, &error);
+pub(crate) fn durable_position(store: &ReplicaStore) -> Result<DurablePosition, ShelfError> {
+    let to_error = |error| damaged_row(store, &error);
     let vote = store.vote().map(|record| Vote::from_record(&record)).transpose();
     let bounds = store.bounds()?;
     let purged = bounds.purged.map(|(_, marker)| LogId::from_record(&marker)).transpose();
     let last = bounds.last.map(|(_, head)| Entry::from_record(&head)).transpose();
     let applied = applied(store, &store.state_view()?)?;
-    let last = last.map_err(of)?.map(|entry| entry.log_id);
+    let last = last.map_err(to_error)?.map(|entry| entry.log_id);
     Ok(DurablePosition {
-        vote: vote.map_err(of)?.map(|vote| vote.leader_id),
-        last: last.max(purged.map_err(of)?).max(applied),
+        vote: vote.map_err(to_error)?.map(|vote| vote.leader_id),
+        last: last.max(purged.map_err(to_error)?).max(applied),
     })
 }
 
 /// The applied index of the state on disk. Blocks on the disk.
-pub(super) fn held_state(store: &ReplicaStore) -> Result<Option<LogIndex>, ShelfError> {
+pub(super) fn durable_applied_index(store: &ReplicaStore) -> Result<Option<LogIndex>, ShelfError> {
     let applied = applied(store, &store.state_view()?)?;
     Ok(applied.map(|applied| LogIndex(applied.index)))
 }

@@ -13,7 +13,7 @@ use bytes::Bytes;
 use mail_model::{GroupId, ReplicaId};
 use shelf::ShelfError;
 
-use super::Starting;
+use super::ReplicaSpec;
 use crate::raft::machine::Machine;
 use crate::raft::state_rows;
 use crate::record::{LogIdRow, VoteRow};
@@ -28,22 +28,22 @@ const NO_LEADER: LeaderId = LeaderId {
 
 /// The doubtful replicas of this node.
 #[derive(Default)]
-pub(crate) struct DoubtfulReplicas(RwLock<BTreeMap<ReplicaId, Starting>>);
+pub(crate) struct DoubtfulReplicas(RwLock<BTreeMap<ReplicaId, ReplicaSpec>>);
 
 impl DoubtfulReplicas {
-    pub(crate) fn get(&self, replica: ReplicaId) -> Option<Starting> {
-        let kept = self.0.read().unwrap_or_else(PoisonError::into_inner);
-        kept.get(&replica).cloned()
+    pub(crate) fn get(&self, replica: ReplicaId) -> Option<ReplicaSpec> {
+        let replicas = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        replicas.get(&replica).cloned()
     }
 
-    pub(crate) fn of_group(&self, group: GroupId) -> Option<Starting> {
-        let kept = self.0.read().unwrap_or_else(PoisonError::into_inner);
-        kept.values().find(|one| one.store.group() == group).cloned()
+    pub(crate) fn of_group(&self, group: GroupId) -> Option<ReplicaSpec> {
+        let replicas = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        replicas.values().find(|one| one.store.group() == group).cloned()
     }
 
-    pub(crate) fn keep(&self, one: Starting) {
-        let mut kept = self.0.write().unwrap_or_else(PoisonError::into_inner);
-        kept.insert(one.store.id(), one);
+    pub(crate) fn insert(&self, replica: ReplicaSpec) {
+        let mut replicas = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        replicas.insert(replica.store.id(), replica);
     }
 
     pub(super) fn remove(&self, replica: ReplicaId) {
@@ -51,7 +51,7 @@ impl DoubtfulReplicas {
     }
 }
 
-impl Starting {
+impl ReplicaSpec {
     /// Opens the state of a replica. If the replica is running, the state may be slightly stale. Blocks on the disk.
     pub(crate) fn machine(&self) -> Result<Machine, ShelfError> {
         Machine::open(self.store.clone(), self.app.clone(), Arc::default())
@@ -60,15 +60,19 @@ impl Starting {
     /// See [`super::Replica::log_end`].
     pub(super) async fn log_end(&self) -> Bytes {
         let store = self.store.clone();
-        let held = self.store.shelf().run_io(move || state_rows::held(&store)).await;
-        match held {
-            Ok(held) => {
+        let position = self
+            .store
+            .shelf()
+            .run_io(move || state_rows::durable_position(&store))
+            .await;
+        match position {
+            Ok(position) => {
                 let vote = Vote {
-                    leader_id: held.vote.unwrap_or(NO_LEADER),
+                    leader_id: position.vote.unwrap_or(NO_LEADER),
                     committed: false,
                 };
                 let row = ReplyRow::LogEnd {
-                    last: held.last.as_ref().map(LogIdRow::from),
+                    last: position.last.as_ref().map(LogIdRow::from),
                     vote: VoteRow::from(&vote),
                     is_doubtful: true,
                 };

@@ -20,7 +20,7 @@ use crate::transport::Class;
 use crate::types::{GroupTypes, LogId};
 
 /// A follower in a quiescent group, with its local leader and their last entry.
-type Called<'r, C> = (ReplicaId, &'r Replica<C>, LogId);
+type RollCallEntry<'r, C> = (ReplicaId, &'r Replica<C>, LogId);
 
 impl<C: GroupTypes> Replicas<C> {
     /// Starts the timer task for all replicas. It exits when this value is dropped.
@@ -29,12 +29,12 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// One heartbeat tick for all replicas.
-    async fn beat(self: Arc<Self>) {
+    async fn tick(self: Arc<Self>) {
         let replicas = self.all();
         let mut heartbeats = Vec::new();
-        let mut rolls = BTreeMap::<NodeId, Vec<Called<'_, C>>>::new();
+        let mut rolls = BTreeMap::<NodeId, Vec<RollCallEntry<'_, C>>>::new();
         for replica in &replicas {
-            match replica.beat() {
+            match replica.tick() {
                 None => {}
                 Some(Beat::Heartbeat) => heartbeats.push(replica.send_heartbeats()),
                 Some(Beat::RollCall(last)) => {
@@ -48,14 +48,14 @@ impl<C: GroupTypes> Replicas<C> {
         for (node, roll) in &rolls {
             calls.extend(
                 roll.chunks(GROUPS_PER_FRAME_MAX)
-                    .map(|part| self.call_roll(*node, part)),
+                    .map(|part| self.send_roll_call(*node, part)),
             );
         }
         join(join_all(heartbeats), join_all(calls)).await;
     }
 
     /// Sends a roll call to `node`, and wakes each group whose follower is not present.
-    async fn call_roll(&self, node: NodeId, roll: &[Called<'_, C>]) {
+    async fn send_roll_call(&self, node: NodeId, roll: &[RollCallEntry<'_, C>]) {
         let of = roll.iter().map(|(id, _, last)| (*id, last.into())).collect();
         let frame = rpc::write_request(&RequestRow::RollCall { of }, &[]);
         let reply = self
@@ -68,7 +68,7 @@ impl<C: GroupTypes> Replicas<C> {
         let mut heartbeats = Vec::new();
         for (at, (_, leader, _)) in roll.iter().enumerate() {
             if present.get(at) != Some(&true) {
-                leader.end_rest();
+                leader.end_quiescence();
                 heartbeats.push(leader.send_heartbeats());
             }
         }
@@ -79,7 +79,8 @@ impl<C: GroupTypes> Replicas<C> {
     pub(crate) fn answer_roll_call(&self, of: Vec<(ReplicaId, LogIdRow)>) -> Bytes {
         let is_present = |(id, last)| {
             let last = LogId::from(last);
-            !self.retired.has(last.leader_id.node_id) && self.get(id).is_some_and(|replica| replica.is_present(last))
+            !self.retired.contains(last.leader_id.node_id)
+                && self.get(id).is_some_and(|replica| replica.is_present(last))
         };
         let each = of.into_iter().map(is_present).collect();
         rpc::write_reply(&ReplyRow::Present { each }, &[])
@@ -87,10 +88,10 @@ impl<C: GroupTypes> Replicas<C> {
 }
 
 async fn run_heartbeats<C: GroupTypes>(replicas: Weak<Replicas<C>>) {
-    let every = Duration::from_millis(HEARTBEAT_MS);
+    let interval = Duration::from_millis(HEARTBEAT_MS);
     loop {
         let Some(replicas) = replicas.upgrade() else { return };
         // A stuck replica queues thousands of heartbeats and then blocks. The timeout keeps it from delaying the others.
-        let _ = join(C::timeout(every, replicas.beat()), C::sleep(every)).await;
+        let _ = join(C::timeout(interval, replicas.tick()), C::sleep(interval)).await;
     }
 }

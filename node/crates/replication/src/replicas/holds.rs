@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 
 use mail_model::{GroupId, LogIndex};
-use placement::Room;
+use placement::FreeSpaceClass;
 
 /// The log positions that backups still need, per group.
 #[derive(Default)]
-pub(crate) struct Holds(Mutex<Inner>);
+pub(crate) struct LogHolds(Mutex<Inner>);
 
 #[derive(Default)]
 struct Inner {
@@ -16,16 +16,16 @@ struct Inner {
     holds_all: bool,
     archived: BTreeMap<GroupId, LogIndex>,
     /// The groups whose archive is lagging.
-    late: BTreeSet<GroupId>,
+    lagging: BTreeSet<GroupId>,
     /// The states that are being copied from this node.
     pinned: Vec<(GroupId, Weak<LogIndex>)>,
 }
 
-impl Holds {
+impl LogHolds {
     /// Records how far each group is archived. Unlisted groups are not held.
-    pub(crate) fn set_archived(&self, archived: BTreeMap<GroupId, LogIndex>, late: BTreeSet<GroupId>) {
+    pub(crate) fn set_archived(&self, archived: BTreeMap<GroupId, LogIndex>, lagging: BTreeSet<GroupId>) {
         let mut inner = self.lock();
-        (inner.archived, inner.late, inner.holds_all) = (archived, late, false);
+        (inner.archived, inner.lagging, inner.holds_all) = (archived, lagging, false);
     }
 
     /// Holds every log from its start, until [`LogHolds::set_archived`].
@@ -43,16 +43,16 @@ impl Holds {
 
     /// The last entry of a group that backups allow to be purged, or `None` if no hold applies. A shelf that is filling up
     /// honours only backups that make progress, and one that accepts no mail honours none.
-    pub(super) fn of(&self, group: GroupId, room: Room) -> Option<LogIndex> {
-        let (inner, is_patient) = (self.lock(), room < Room::NoLeaders);
+    pub(super) fn purge_limit(&self, group: GroupId, free_space: FreeSpaceClass) -> Option<LogIndex> {
+        let (inner, has_space) = (self.lock(), free_space < FreeSpaceClass::NoLeaders);
         let pins = inner.pinned.iter().filter(|(of, _)| *of == group);
         let pinned = pins.filter_map(|(_, pin)| pin.upgrade().map(|index| *index));
         let archived = inner.archived.get(&group).copied();
         pinned
-            .chain(archived.filter(|_| is_patient || !inner.late.contains(&group)))
-            .chain((inner.holds_all && is_patient).then_some(LogIndex(0)))
+            .chain(archived.filter(|_| has_space || !inner.lagging.contains(&group)))
+            .chain((inner.holds_all && has_space).then_some(LogIndex(0)))
             .min()
-            .filter(|_| room < Room::NoGrowth)
+            .filter(|_| free_space < FreeSpaceClass::NoGrowth)
     }
 
     fn lock(&self) -> MutexGuard<'_, Inner> {
@@ -65,10 +65,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_shelf_that_fills_up_keeps_the_log_only_for_a_backup_that_moves_on() {
-        let (holds, group) = (Holds::default(), GroupId(1));
-        let rooms = [Room::NoReplicas, Room::NoLeaders, Room::NoGrowth];
-        let held = || rooms.map(|room| holds.of(group, room).map(|index| index.0));
+    fn filling_shelf_holds_the_log_only_for_a_progressing_backup() {
+        let (holds, group) = (LogHolds::default(), GroupId(1));
+        let rooms = [
+            FreeSpaceClass::NoReplicas,
+            FreeSpaceClass::NoLeaders,
+            FreeSpaceClass::NoGrowth,
+        ];
+        let held = || rooms.map(|room| holds.purge_limit(group, room).map(|index| index.0));
         holds.hold_all();
         assert_eq!(held(), [Some(0), None, None]);
         holds.set_archived([(group, LogIndex(40))].into(), BTreeSet::new());

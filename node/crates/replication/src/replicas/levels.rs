@@ -26,42 +26,42 @@ pub(crate) enum NotAdmitted {
 
 /// The highest level that this version supports, and any higher one that the node has encountered.
 pub(crate) struct KnownLevels {
-    last: Level,
+    max_level: Level,
     /// The highest unsupported level encountered.
-    met: Watched<Option<LevelMark>>,
+    unsupported: Watched<Option<LevelMark>>,
 }
 
 impl KnownLevels {
     /// `max_level` is the highest level that this version supports.
-    pub(crate) fn new(last: Level) -> Self {
+    pub(crate) fn new(max_level: Level) -> Self {
         Self {
-            last,
-            met: Watched::default(),
+            max_level,
+            unsupported: Watched::default(),
         }
     }
 
     /// The reply for a request that had no effect because it needs a later version.
-    pub(crate) fn newer(&self) -> Bytes {
-        rpc::newer(self.last)
+    pub(crate) fn too_new_reply(&self) -> Bytes {
+        rpc::too_new_reply(self.max_level)
     }
 
     /// Lets a local shelf receive data of a level, by recording that level on it.
     pub(crate) async fn admit(&self, shelf: &Shelf, mark: &LevelMark) -> Result<(), NotAdmitted> {
-        if self.meets_unknown(mark) {
+        if self.record_if_unsupported(mark) {
             return Err(NotAdmitted::Newer(mark.clone()));
         }
         if shelf.level().level < mark.level {
-            let (of_call, mark) = (shelf.clone(), mark.clone());
-            shelf.run_io(move || of_call.raise_level(&mark)).await?;
+            let (task_shelf, mark) = (shelf.clone(), mark.clone());
+            shelf.run_io(move || task_shelf.raise_level(&mark)).await?;
         }
         Ok(())
     }
 
     /// Calls [`KnownLevels::admit`] and encodes a failure as a reply. Returns `None` on success.
-    pub(crate) async fn refuse(&self, shelf: &Shelf, mark: &LevelMark) -> Option<Bytes> {
+    pub(crate) async fn admit_or_refusal(&self, shelf: &Shelf, mark: &LevelMark) -> Option<Bytes> {
         match self.admit(shelf, mark).await {
             Ok(()) => None,
-            Err(NotAdmitted::Newer(_)) => Some(self.newer()),
+            Err(NotAdmitted::Newer(_)) => Some(self.too_new_reply()),
             Err(NotAdmitted::Shelf(error)) => Some(rpc::refused(error)),
         }
     }
@@ -72,16 +72,16 @@ impl KnownLevels {
     /// # Errors
     /// [`ErrorClass::Newer`] for such a replica, or a shelf error.
     pub(crate) async fn check_replica(&self, store: &ReplicaStore) -> Result<(), ShelfError> {
-        let (of_call, last) = (store.clone(), self.last);
+        let (task_store, last) = (store.clone(), self.max_level);
         let read = move || {
-            let mark = level_of(&of_call.state_view()?).map_err(|error| error.of(&of_call))?;
+            let mark = level_of(&task_store.state_view()?).map_err(|error| error.into_shelf_error(&task_store))?;
             if mark.level <= last {
-                of_call.shelf().raise_level(&mark)?;
+                task_store.shelf().raise_level(&mark)?;
             }
             Ok(mark)
         };
         let mark = store.shelf().run_io(read).await?;
-        if !self.meets_unknown(&mark) {
+        if !self.record_if_unsupported(&mark) {
             return Ok(());
         }
         let detail = format_args!("replica {} is at {mark}", store.id());
@@ -90,15 +90,15 @@ impl KnownLevels {
     }
 
     /// Returns whether a level needs a later version, and records it if so.
-    pub(crate) fn meets_unknown(&self, mark: &LevelMark) -> bool {
-        if mark.level <= self.last {
+    pub(crate) fn record_if_unsupported(&self, mark: &LevelMark) -> bool {
+        if mark.level <= self.max_level {
             return false;
         }
-        self.met.modify(|met| {
-            let is_higher = met.as_ref().is_none_or(|met| *met < *mark);
+        self.unsupported.modify(|highest| {
+            let is_higher = highest.as_ref().is_none_or(|highest| *highest < *mark);
             if is_higher {
-                tracing::error!(known = %self.last, "this program is too old for {mark}");
-                *met = Some(mark.clone());
+                tracing::error!(known = %self.max_level, "this program is too old for {mark}");
+                *highest = Some(mark.clone());
             }
             is_higher
         });
@@ -106,10 +106,10 @@ impl KnownLevels {
     }
 
     /// Waits until this node encounters an unsupported level. Cancel safe.
-    pub(crate) async fn met_unknown(&self) -> LevelMark {
+    pub(crate) async fn wait_for_unsupported(&self) -> LevelMark {
         loop {
-            self.met.wait_for(Option::is_some).await;
-            if let Some(mark) = self.met.borrow().clone() {
+            self.unsupported.wait_for(Option::is_some).await;
+            if let Some(mark) = self.unsupported.borrow().clone() {
                 return mark;
             }
         }

@@ -2,7 +2,7 @@
 //!
 //! | state | written by | read by |
 //! |---|---|---|
-//! | [`Running`]: the running local replicas | starting and ending replicas, failing shelves | every request |
+//! | [`RunningReplicas`]: the running local replicas | starting and ending replicas, failing shelves | every request |
 //! | [`Plans`]: the planned locations of replicas | the layer above | requests for groups without a local replica |
 //! | [`RetiredReplicas`]: those that never run again | the layer above, other nodes, shelves that are read | every vote and entry that arrives |
 //! | [`KnownLevels`]: supported and encountered levels | entries, snapshots and replicas of a later level | the task that stops an outdated node |
@@ -14,8 +14,8 @@
 //!
 //! Must not know: the meaning of commands, and who sends them.
 
-mod answers;
 mod doubtful;
+mod handlers;
 mod heartbeats;
 mod holds;
 mod levels;
@@ -40,7 +40,7 @@ use tokio::sync::mpsc::Sender;
 use self::doubtful::DoubtfulReplicas;
 use self::levels::KnownLevels;
 use self::retired::RetiredReplicas;
-use self::running::Running;
+use self::running::RunningReplicas;
 use crate::api::{BoxFuture, FeedEvent, ReadError};
 use crate::limits::{HAND_OVER_MS, LIVENESS_MS};
 use crate::peers::Peers;
@@ -49,27 +49,27 @@ use crate::raft::seen::SeenTable;
 use crate::record::LogIdRow;
 use crate::types::{GroupTypes, LogId, ReplicaPlace, Vote};
 
-pub(crate) use self::holds::Holds;
+pub(crate) use self::holds::LogHolds;
 pub(crate) use self::plans::Plans;
 pub use self::replica::ReplicaStatus;
-pub(crate) use self::replica::{Proposed, Replica, Roster, members_of};
-pub use self::start::{StartError, Starting};
+pub(crate) use self::replica::{ProposalResult, Replica, Roster, members_of};
+pub use self::start::{ReplicaSpec, StartError};
 
 /// Gives local replicas and their subscribers access to other nodes. The layer above implements it and routes the requests.
-pub(crate) trait Elsewhere: Send + Sync + 'static {
+pub(crate) trait RemoteReplicas: Send + Sync + 'static {
     /// Fetches an intact blob record from another replica of its group. A failure is [`ReadError::Unavailable`] unless all
     /// replicas answered.
     fn fetch_blob(&self, group: GroupId, index: LogIndex) -> BoxFuture<'_, Result<Bytes, ReadError>>;
 
     /// Forwards a topic's events from other nodes to a subscriber, until a local replica is healthy again.
-    fn follow(self: Arc<Self>, group: GroupId, topic: u64, subscriber: Sender<FeedEvent>);
+    fn subscribe_remote(self: Arc<Self>, group: GroupId, topic: u64, subscriber: Sender<FeedEvent>);
 }
 
 /// The registry of this node's replicas.
 pub(crate) struct Replicas<C: GroupTypes> {
     peers: Arc<Peers<C>>,
-    elsewhere: OnceLock<Weak<dyn Elsewhere>>,
-    running: RwLock<Running<Replica<C>>>,
+    remote: OnceLock<Weak<dyn RemoteReplicas>>,
+    running: RwLock<RunningReplicas<Replica<C>>>,
     /// The planned locations of replicas.
     pub(crate) plans: Plans,
     /// Retired replicas, whose messages are ignored (DESIGN D2).
@@ -79,37 +79,37 @@ pub(crate) struct Replicas<C: GroupTypes> {
     /// Replicas that may have lost acknowledged data. They do not run.
     pub(crate) doubtful: DoubtfulReplicas,
     /// Log retention holds for backups.
-    pub(crate) holds: Arc<Holds>,
+    pub(crate) holds: Arc<LogHolds>,
     /// Replicas that failed to start and will be retried.
-    left_out: Mutex<BTreeMap<ReplicaId, Starting>>,
+    failed_to_start: Mutex<BTreeMap<ReplicaId, ReplicaSpec>>,
     seen: Arc<SeenTable>,
 }
 
 impl<C: GroupTypes> Replicas<C> {
     /// Creates an empty registry. `shelves` are this node's shelves, all still unread. `max_level` is the highest level that this
     /// version supports.
-    pub(crate) fn new(peers: Arc<Peers<C>>, plans: Plans, shelves: BTreeSet<ShelfId>, knows: Level) -> Self {
+    pub(crate) fn new(peers: Arc<Peers<C>>, plans: Plans, shelves: BTreeSet<ShelfId>, max_level: Level) -> Self {
         Self {
             peers,
-            elsewhere: OnceLock::new(),
+            remote: OnceLock::new(),
             running: RwLock::default(),
             plans,
             retired: RetiredReplicas::new(shelves),
-            levels: KnownLevels::new(knows),
+            levels: KnownLevels::new(max_level),
             doubtful: DoubtfulReplicas::default(),
             holds: Arc::default(),
-            left_out: Mutex::default(),
+            failed_to_start: Mutex::default(),
             seen: Arc::default(),
         }
     }
 
     /// Sets the component that fetches from other nodes. Only the first call has an effect.
-    pub(crate) fn ask_elsewhere_by(&self, elsewhere: Weak<dyn Elsewhere>) {
-        let _ = self.elsewhere.set(elsewhere);
+    pub(crate) fn set_remote(&self, remote: Weak<dyn RemoteReplicas>) {
+        let _ = self.remote.set(remote);
     }
 
-    fn left_out(&self) -> MutexGuard<'_, BTreeMap<ReplicaId, Starting>> {
-        self.left_out.lock().unwrap_or_else(PoisonError::into_inner)
+    fn failed_to_start(&self) -> MutexGuard<'_, BTreeMap<ReplicaId, ReplicaSpec>> {
+        self.failed_to_start.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The replica with this id, if it runs here.
@@ -129,7 +129,7 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Like `of_group`, sorted by applied index, highest first. A replica that its group has removed receives no more entries.
-    pub(crate) fn furthest_first(&self, group: GroupId) -> Vec<Arc<Replica<C>>> {
+    pub(crate) fn most_applied_first(&self, group: GroupId) -> Vec<Arc<Replica<C>>> {
         let mut replicas = self.of_group(group);
         replicas.sort_by_key(|replica| Reverse(replica.applied()));
         replicas
@@ -142,15 +142,15 @@ impl<C: GroupTypes> Replicas<C> {
 
     /// The location of a group's leader, according to the local replicas.
     pub(crate) fn known_leader(&self, group: GroupId) -> Option<ReplicaPlace> {
-        let here = self.of_group(group);
-        let leader = here.iter().find_map(|replica| replica.leader());
+        let local = self.of_group(group);
+        let leader = local.iter().find_map(|replica| replica.leader());
         leader.map(|(_, place)| place)
     }
 
     /// The locations of a group's replicas, from a local replica or else from the plan.
     pub(crate) fn members(&self, group: GroupId) -> Vec<(ReplicaId, ReplicaPlace)> {
-        let here = self.furthest_first(group).into_iter();
-        let mut known = here.map(|replica| replica.members());
+        let local = self.most_applied_first(group).into_iter();
+        let mut known = local.map(|replica| replica.members());
         let members = known.find(|members| !members.is_empty());
         let members = members.unwrap_or_else(|| self.plans.members(group));
         members.into_iter().map(|(id, place, _)| (id, place)).collect()
@@ -158,15 +158,16 @@ impl<C: GroupTypes> Replicas<C> {
 
     /// A group's level, from a local replica or from its plan. It may be stale.
     pub(crate) fn level(&self, group: GroupId) -> Level {
-        let here = self.of_group(group).into_iter();
-        let here = here.map(|replica| replica.machine().level()).max();
-        here.unwrap_or_default().max(self.plans.level(group))
+        let local = self.of_group(group).into_iter();
+        let local = local.map(|replica| replica.machine().level()).max();
+        local.unwrap_or_default().max(self.plans.level(group))
     }
 
     /// The last votes of a group's running local replicas.
     pub(crate) fn last_votes(&self, group: GroupId) -> Vec<(ReplicaId, Vote)> {
-        let here = self.of_group(group);
-        here.iter()
+        let local = self.of_group(group);
+        local
+            .iter()
             .filter_map(|replica| Some((replica.id(), replica.last_vote()?)))
             .collect()
     }
@@ -176,14 +177,14 @@ impl<C: GroupTypes> Replicas<C> {
         let Some(committed) = committed.map(LogId::from) else {
             return;
         };
-        if !self.retired.has(committed.leader_id.node_id) {
-            let here = self.of_group(group);
-            here.iter().for_each(|replica| replica.record_committed(committed));
+        if !self.retired.contains(committed.leader_id.node_id) {
+            let local = self.of_group(group);
+            local.iter().for_each(|replica| replica.record_committed(committed));
         }
     }
 
     /// Subscribes to the events of a running local replica. Returns the subscriber as an error if none is healthy.
-    pub(crate) fn follow(
+    pub(crate) fn subscribe(
         &self,
         group: GroupId,
         topic: u64,
@@ -203,18 +204,18 @@ impl<C: GroupTypes> Replicas<C> {
         Err(subscriber)
     }
 
-    fn follow_elsewhere(&self, group: GroupId, followers: Vec<(u64, Sender<FeedEvent>)>) {
-        let Some(elsewhere) = self.elsewhere.get().and_then(Weak::upgrade) else {
+    fn move_subscribers(&self, group: GroupId, subscribers: Vec<(u64, Sender<FeedEvent>)>) {
+        let Some(remote) = self.remote.get().and_then(Weak::upgrade) else {
             return;
         };
-        for (topic, subscriber) in followers {
-            elsewhere.clone().follow(group, topic, subscriber);
+        for (topic, subscriber) in subscribers {
+            remote.clone().subscribe_remote(group, topic, subscriber);
         }
     }
 
     /// A handle for reading or restarting a running or doubtful local replica.
-    pub(crate) fn copy(&self, replica: ReplicaId) -> Option<Starting> {
-        let running = self.get(replica).map(|running| Starting {
+    pub(crate) fn start_spec(&self, replica: ReplicaId) -> Option<ReplicaSpec> {
+        let running = self.get(replica).map(|running| ReplicaSpec {
             store: running.machine().store().clone(),
             place: running.place(),
             app: running.machine().app().clone(),
@@ -223,22 +224,22 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Unregisters a replica, so that it receives no more requests.
-    fn take_out(&self, id: ReplicaId) -> Option<Arc<Replica<C>>> {
+    fn unregister(&self, id: ReplicaId) -> Option<Arc<Replica<C>>> {
         self.running.write().unwrap_or_else(PoisonError::into_inner).remove(id)
     }
 
     /// Stops an unregistered replica. Its subscribers switch to other replicas.
-    async fn end_taken(&self, replica: &Replica<C>) {
-        self.follow_elsewhere(replica.group(), replica.feeds().close());
+    async fn stop_unregistered(&self, replica: &Replica<C>) {
+        self.move_subscribers(replica.group(), replica.feeds().close());
         replica.stop().await;
     }
 
     /// Removes a replica, whether or not it is running. Its subscribers switch to other replicas.
-    pub(crate) async fn end(&self, id: ReplicaId) {
+    pub(crate) async fn remove(&self, id: ReplicaId) {
         self.doubtful.remove(id);
-        self.left_out().remove(&id);
-        if let Some(replica) = self.take_out(id) {
-            self.end_taken(&replica).await;
+        self.failed_to_start().remove(&id);
+        if let Some(replica) = self.unregister(id) {
+            self.stop_unregistered(&replica).await;
         }
     }
 
@@ -247,13 +248,13 @@ impl<C: GroupTypes> Replicas<C> {
         for replica in self.all() {
             replica.hand_over(self.peers.unfit_to_lead()).await;
         }
-        let led_elsewhere = async {
+        let handed_over = async {
             while self.all().iter().any(|replica| replica.leads()) {
                 C::sleep(Duration::from_millis(LIVENESS_MS)).await;
             }
         };
         // A leader that is alone in its group, or has no majority, cannot transfer leadership.
-        let _ = C::timeout(Duration::from_millis(HAND_OVER_MS), led_elsewhere).await;
+        let _ = C::timeout(Duration::from_millis(HAND_OVER_MS), handed_over).await;
         let all = std::mem::take(&mut *self.running.write().unwrap_or_else(PoisonError::into_inner));
         for replica in all.all() {
             replica.stop().await;
@@ -261,26 +262,26 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Stops a replica whose shelf has failed.
-    async fn lose(&self, id: ReplicaId, error: &ShelfError) {
-        let Some(replica) = self.take_out(id) else { return };
+    async fn stop_after_shelf_failure(&self, id: ReplicaId, error: &ShelfError) {
+        let Some(replica) = self.unregister(id) else { return };
         tracing::error!(group = %replica.group(), replica = %id, %error, "replica stopped: its shelf has failed");
-        self.peers.set_own_shelf(replica.place().shelf, true);
-        self.end_taken(&replica).await;
+        self.peers.set_local_shelf_failed(replica.place().shelf, true);
+        self.stop_unregistered(&replica).await;
     }
 
     /// Marks a local shelf as unavailable, perhaps temporarily. Subscribers of its replicas switch to other replicas.
-    pub(crate) fn shelf_is_away(&self, shelf: ShelfId) {
-        self.retired.was_read(shelf);
-        self.peers.set_own_shelf(shelf, true);
+    pub(crate) fn mark_shelf_unavailable(&self, shelf: ShelfId) {
+        self.retired.mark_shelf_read(shelf);
+        self.peers.set_local_shelf_failed(shelf, true);
         for replica in self.all().iter().filter(|replica| replica.place().shelf == shelf) {
-            self.follow_elsewhere(replica.group(), replica.feeds().hand_on());
+            self.move_subscribers(replica.group(), replica.feeds().take_subscribers());
         }
     }
 
     /// Marks a failed local shelf as healthy again, with its replicas running.
-    pub(crate) fn shelf_is_back(&self, shelf: ShelfId) {
-        self.retired.was_read(shelf);
-        self.peers.set_own_shelf(shelf, false);
+    pub(crate) fn mark_shelf_available(&self, shelf: ShelfId) {
+        self.retired.mark_shelf_read(shelf);
+        self.peers.set_local_shelf_failed(shelf, false);
     }
 }
 
@@ -293,8 +294,8 @@ struct PeerBlobs<C: GroupTypes> {
 impl<C: GroupTypes> BlobSource for PeerBlobs<C> {
     fn fetch(&self, index: LogIndex) -> BoxFuture<'_, Option<Bytes>> {
         Box::pin(async move {
-            let elsewhere = self.replicas.upgrade()?.elsewhere.get()?.upgrade()?;
-            elsewhere.fetch_blob(self.group, index).await.ok()
+            let remote = self.replicas.upgrade()?.remote.get()?.upgrade()?;
+            remote.fetch_blob(self.group, index).await.ok()
         })
     }
 }

@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use mail_model::LogIndex;
 use openraft::type_config::TypeConfigExt;
-use placement::Room;
+use placement::FreeSpaceClass;
 
 use super::{ReplicaStatus, Replicas};
 use crate::limits::{FREE_BODIES_MS, LOG_CHECK_MS, LOG_HELD_FACTOR};
@@ -36,19 +36,19 @@ fn purge_upto(status: &ReplicaStatus, grown: u64, keep: u64) -> Option<u64> {
 }
 
 /// The last entry that backups allow a replica to purge. They need the log after `hold`.
-fn held_after(hold: Option<LogIndex>, grown: u64, keep: u64) -> u64 {
-    let counts = grown < keep.saturating_mul(LOG_HELD_FACTOR);
-    hold.filter(|_| counts).map_or(u64::MAX, |hold| hold.0)
+fn backup_purge_limit(hold: Option<LogIndex>, grown: u64, keep: u64) -> u64 {
+    let hold_applies = grown < keep.saturating_mul(LOG_HELD_FACTOR);
+    hold.filter(|_| hold_applies).map_or(u64::MAX, |hold| hold.0)
 }
 
 impl<C: GroupTypes> Replicas<C> {
     /// Starts trimming the local replicas' logs to about `keep_bytes` each. The task exits when this value is dropped.
     pub(crate) fn start_log_retention(self: &Arc<Self>, keep_bytes: u64) {
-        drop(C::spawn(tend(Arc::downgrade(self), keep_bytes)));
+        drop(C::spawn(retention_loop(Arc::downgrade(self), keep_bytes)));
     }
 }
 
-async fn tend<C: GroupTypes>(replicas: Weak<Replicas<C>>, keep_bytes: u64) {
+async fn retention_loop<C: GroupTypes>(replicas: Weak<Replicas<C>>, keep_bytes: u64) {
     loop {
         C::sleep(Duration::from_millis(LOG_CHECK_MS)).await;
         let Some(replicas) = replicas.upgrade() else { return };
@@ -57,25 +57,36 @@ async fn tend<C: GroupTypes>(replicas: Weak<Replicas<C>>, keep_bytes: u64) {
             if replica.keeps_log_for_transfer() {
                 continue;
             }
-            let (room, are_all_there) = {
+            let (free_space, all_available) = {
                 let health = replicas.peers.health();
                 let mut places = status.members.iter().map(|(_, place, _)| *place);
-                (health.room(replica.place()), places.all(|place| !health.is_bad(place)))
+                (
+                    health.free_space(replica.place()),
+                    places.all(|place| !health.is_bad(place)),
+                )
             };
-            let held_after = held_after(replicas.holds.of(status.group, room), replica.log_grown(), keep_bytes);
-            match purge_upto(&status, replica.log_grown(), keep_bytes) {
+            let held_after = backup_purge_limit(
+                replicas.holds.purge_limit(status.group, free_space),
+                replica.appended_bytes(),
+                keep_bytes,
+            );
+            match purge_upto(&status, replica.appended_bytes(), keep_bytes) {
                 Some(upto) => replica.purge(upto.min(held_after)).await,
-                None => replica.forget_founding().await,
+                None => replica.purge_bootstrap_entries().await,
             }
             // An unavailable member needs the log, or else a costlier snapshot. Rejecting mail is worse than either.
-            let (grown, is_urgent) = match room {
-                Room::Enough => (1, false),
-                Room::NoReplicas | Room::NoLeaders => (1, are_all_there),
-                Room::NoGrowth | Room::Nothing => (2, true),
+            let (grown, is_urgent) = match free_space {
+                FreeSpaceClass::Enough => (1, false),
+                FreeSpaceClass::NoReplicas | FreeSpaceClass::NoLeaders => (1, all_available),
+                FreeSpaceClass::NoGrowth | FreeSpaceClass::Nothing => (2, true),
             };
             if let Some(upto) = purge_upto(&status, grown, 1) {
                 let pause_ms = if is_urgent { LOG_CHECK_MS } else { FREE_BODIES_MS };
-                let freeing = replica.free_bodies(LogIndex(upto.min(held_after)), pause_ms, room > Room::Enough);
+                let freeing = replica.free_bodies(
+                    LogIndex(upto.min(held_after)),
+                    pause_ms,
+                    free_space > FreeSpaceClass::Enough,
+                );
                 // One hung disk must not delay the others for long.
                 drop(C::timeout(Duration::from_millis(LOG_CHECK_MS), freeing).await);
             }
@@ -108,12 +119,12 @@ mod tests {
     }
 
     #[test]
-    fn a_small_log_stays() {
+    fn small_log_is_not_purged() {
         assert_eq!(purge_upto(&leader(100, &[100, 100]), KEEP - 1, KEEP), None);
     }
 
     #[test]
-    fn a_follower_that_was_away_keeps_the_log_for_a_while() {
+    fn leader_retains_the_log_for_a_lagging_follower_up_to_a_limit() {
         assert_eq!(purge_upto(&leader(100, &[100, 40]), KEEP, KEEP), Some(40));
         assert_eq!(purge_upto(&leader(100, &[100, 0]), KEEP, KEEP), None);
         assert_eq!(purge_upto(&leader(100, &[100, 40]), 2 * KEEP, KEEP), Some(100));
@@ -122,9 +133,9 @@ mod tests {
     #[test]
     fn a_backup_holds_the_log_up_to_a_bound() {
         let (hold, bound) = (Some(LogIndex(40)), LOG_HELD_FACTOR * KEEP);
-        assert_eq!(held_after(hold, bound - 1, KEEP), 40);
-        assert_eq!(held_after(hold, bound, KEEP), u64::MAX);
-        assert_eq!(held_after(None, 0, KEEP), u64::MAX);
+        assert_eq!(backup_purge_limit(hold, bound - 1, KEEP), 40);
+        assert_eq!(backup_purge_limit(hold, bound, KEEP), u64::MAX);
+        assert_eq!(backup_purge_limit(None, 0, KEEP), u64::MAX);
     }
 
     #[test]

@@ -16,15 +16,15 @@ use futures::future::join_all;
 use mail_model::{ReplicaId, ShelfId};
 use openraft::type_config::TypeConfigExt;
 
-use super::{Replica, Replicas, Starting};
-use crate::api::GivenUp;
+use super::{Replica, ReplicaSpec, Replicas};
+use crate::api::GivenUpReplicas;
 use crate::limits::{READ_GIVEN_UP_MS, READ_SHELVES_MS};
 use crate::types::GroupTypes;
 use crate::watched::Watched;
 
 /// The retired replicas known to this node.
 pub(crate) struct RetiredReplicas {
-    known: RwLock<GivenUp>,
+    retired: RwLock<GivenUpReplicas>,
     /// Local shelves that are still unread and may list more.
     unread: Watched<BTreeSet<ShelfId>>,
 }
@@ -32,33 +32,37 @@ pub(crate) struct RetiredReplicas {
 impl RetiredReplicas {
     pub(super) fn new(shelves: BTreeSet<ShelfId>) -> Self {
         Self {
-            known: RwLock::default(),
+            retired: RwLock::default(),
             unread: Watched::new(shelves),
         }
     }
 
-    fn read(&self) -> RwLockReadGuard<'_, GivenUp> {
-        self.known.read().unwrap_or_else(PoisonError::into_inner)
+    fn read(&self) -> RwLockReadGuard<'_, GivenUpReplicas> {
+        self.retired.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(crate) fn has(&self, replica: ReplicaId) -> bool {
-        self.read().has(replica)
+    pub(crate) fn contains(&self, replica: ReplicaId) -> bool {
+        self.read().contains(replica)
     }
 
     /// Merges the retired replicas from one copy of the directory.
-    pub(crate) fn learn(&self, said: GivenUp) {
-        let mut known = self.known.write().unwrap_or_else(PoisonError::into_inner);
-        match said.recovered_ms.cmp(&known.recovered_ms) {
+    pub(crate) fn merge(&self, incoming: GivenUpReplicas) {
+        let mut current = self.retired.write().unwrap_or_else(PoisonError::into_inner);
+        match incoming.recovered_ms.cmp(&current.recovered_ms) {
             Ordering::Less => {}
             Ordering::Equal => {
-                let GivenUp { replicas, gone, .. } = &mut *known;
-                for (first, last) in said.gone.runs() {
+                let GivenUpReplicas {
+                    replicas,
+                    deleted: gone,
+                    ..
+                } = &mut *current;
+                for (first, last) in incoming.deleted.runs() {
                     gone.add(*first, *last);
                 }
-                replicas.extend(said.replicas);
+                replicas.extend(incoming.replicas);
                 replicas.retain(|replica| !gone.contains(*replica));
             }
-            Ordering::Greater => *known = said,
+            Ordering::Greater => *current = incoming,
         }
     }
 
@@ -68,18 +72,18 @@ impl RetiredReplicas {
     }
 
     /// Marks a local shelf as read, or as unreadable.
-    pub(super) fn was_read(&self, shelf: ShelfId) {
+    pub(super) fn mark_shelf_read(&self, shelf: ShelfId) {
         self.unread.modify(|unread| unread.remove(&shelf));
     }
 
     /// The retired replicas among `replicas`.
-    fn of(&self, replicas: &[ReplicaId]) -> GivenUp {
-        let known = self.read();
-        let replicas = replicas.iter().filter(|replica| known.has(**replica));
-        GivenUp {
-            recovered_ms: known.recovered_ms,
+    fn among(&self, replicas: &[ReplicaId]) -> GivenUpReplicas {
+        let current = self.read();
+        let replicas = replicas.iter().filter(|replica| current.contains(**replica));
+        GivenUpReplicas {
+            recovered_ms: current.recovered_ms,
             replicas: replicas.copied().collect(),
-            ..GivenUp::default()
+            ..GivenUpReplicas::default()
         }
     }
 }
@@ -87,7 +91,7 @@ impl RetiredReplicas {
 impl<C: GroupTypes> Replicas<C> {
     /// Asks the other nodes whether local replicas were retired while this node was out of contact, and stops those permanently.
     /// Waits for any silent node that is not yet known to be dead.
-    pub(crate) async fn end_retired(&self) {
+    pub(crate) async fn stop_retired(&self) {
         let running = self.all();
         if running.is_empty() {
             return;
@@ -98,16 +102,16 @@ impl<C: GroupTypes> Replicas<C> {
         nodes.retain(|node| !self.peers.health().dead.contains(node));
         self.request_seen(nodes, ids, true).await;
         // Stop them concurrently, so that a hung disk cannot keep replicas on other shelves running.
-        let retired = running.iter().filter(|replica| self.retired.has(replica.id()));
+        let retired = running.iter().filter(|replica| self.retired.contains(replica.id()));
         join_all(retired.map(|replica| self.stop_permanently(replica))).await;
     }
 
     async fn stop_permanently(&self, replica: &Replica<C>) {
         let (id, group) = (replica.id(), replica.group());
         let shelf = replica.machine().store().shelf().clone();
-        self.end(id).await;
-        let of_call = shelf.clone();
-        match shelf.run_io(move || of_call.retire_replica(id)).await {
+        self.remove(id).await;
+        let task_shelf = shelf.clone();
+        match shelf.run_io(move || task_shelf.retire_replica(id)).await {
             Ok(()) => tracing::warn!(replica = %id, %group, "replica stopped: its group has retired it"),
             // The replica asks again at its next start.
             Err(error) => tracing::error!(replica = %id, %group, %error, "failed to mark a stopped replica as retired"),
@@ -115,24 +119,24 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Reads the retired replicas listed by local replicas that are not running yet.
-    pub(super) async fn read_retired(&self, replicas: &[Starting]) {
-        for one in replicas {
-            let (store, app) = (one.store.clone(), one.app.clone());
-            let read = one.store.shelf().run_io(move || app.given_up(&store.state_view()?));
+    pub(super) async fn read_retired(&self, replicas: &[ReplicaSpec]) {
+        for spec in replicas {
+            let (store, app) = (spec.store.clone(), spec.app.clone());
+            let read = spec.store.shelf().run_io(move || app.given_up(&store.state_view()?));
             // A read error is reported later, when the replica starts.
-            if let Ok(said) = read.await {
-                self.retired.learn(said);
+            if let Ok(listed) = read.await {
+                self.retired.merge(listed);
             }
         }
     }
 
     /// The retired replicas among `replicas`, for any node's request. Waits briefly for unread shelves to complete the answer.
-    pub(super) async fn retired_among(&self, replicas: &[ReplicaId]) -> GivenUp {
+    pub(super) async fn retired_among(&self, replicas: &[ReplicaId]) -> GivenUpReplicas {
         let is_read = self.retired.unread.wait_for(BTreeSet::is_empty);
         // The timeout keeps a hung disk from blocking other nodes' start.
-        let starts_for = Duration::from_millis(READ_SHELVES_MS).saturating_sub(self.peers.timeline().uptime());
-        let _ = C::timeout(starts_for.min(Duration::from_millis(READ_GIVEN_UP_MS)), is_read).await;
-        self.retired.of(replicas)
+        let startup_remaining = Duration::from_millis(READ_SHELVES_MS).saturating_sub(self.peers.timeline().uptime());
+        let _ = C::timeout(startup_remaining.min(Duration::from_millis(READ_GIVEN_UP_MS)), is_read).await;
+        self.retired.among(replicas)
     }
 }
 
@@ -140,33 +144,33 @@ impl<C: GroupTypes> Replicas<C> {
 mod tests {
     use super::*;
 
-    fn said(recovered_ms: u64, replicas: &[u64]) -> GivenUp {
-        GivenUp {
+    fn given_up(recovered_ms: u64, replicas: &[u64]) -> GivenUpReplicas {
+        GivenUpReplicas {
             recovered_ms,
             replicas: replicas.iter().copied().map(ReplicaId).collect(),
-            ..GivenUp::default()
+            ..GivenUpReplicas::default()
         }
     }
 
     #[test]
-    fn a_replica_stays_retired_when_its_row_is_gone() {
-        let (table, mut later) = (RetiredReplicas::new(BTreeSet::new()), said(0, &[]));
-        later.gone.add(1, 2);
-        table.learn(later);
-        table.learn(said(0, &[1]));
-        assert_eq!(table.of(&[1, 2, 3].map(ReplicaId)), said(0, &[1, 2]));
+    fn replica_stays_retired_after_its_row_is_deleted() {
+        let (table, mut later) = (RetiredReplicas::new(BTreeSet::new()), given_up(0, &[]));
+        later.deleted.add(1, 2);
+        table.merge(later);
+        table.merge(given_up(0, &[1]));
+        assert_eq!(table.among(&[1, 2, 3].map(ReplicaId)), given_up(0, &[1, 2]));
     }
 
     #[test]
-    fn the_directory_that_went_on_later_is_believed_and_the_one_left_behind_is_not() {
+    fn more_recently_recovered_directory_takes_precedence() {
         let table = RetiredReplicas::new(BTreeSet::new());
-        table.learn(said(0, &[1]));
-        table.learn(said(0, &[2]));
-        assert!(table.has(ReplicaId(1)) && table.has(ReplicaId(2)));
+        table.merge(given_up(0, &[1]));
+        table.merge(given_up(0, &[2]));
+        assert!(table.contains(ReplicaId(1)) && table.contains(ReplicaId(2)));
         // The directory was recovered from n3, and later from n1 by an administrator who did not know of n3.
-        table.learn(said(7, &[1, 2]));
-        table.learn(said(9, &[2, 3]));
-        table.learn(said(7, &[1]));
-        assert_eq!(table.of(&[1, 2, 3].map(ReplicaId)), said(9, &[2, 3]));
+        table.merge(given_up(7, &[1, 2]));
+        table.merge(given_up(9, &[2, 3]));
+        table.merge(given_up(7, &[1]));
+        assert_eq!(table.among(&[1, 2, 3].map(ReplicaId)), given_up(9, &[2, 3]));
     }
 }

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use mail_model::{GroupId, ReplicaId};
 
 /// An index of running replicas. `R` is the replica type.
-pub(crate) struct Running<R> {
+pub(crate) struct RunningReplicas<R> {
     replicas: BTreeMap<ReplicaId, (GroupId, Arc<R>)>,
     groups: BTreeSet<(GroupId, ReplicaId)>,
 }
 
-impl<R> Default for Running<R> {
+impl<R> Default for RunningReplicas<R> {
     fn default() -> Self {
         Self {
             replicas: BTreeMap::new(),
@@ -20,7 +20,7 @@ impl<R> Default for Running<R> {
     }
 }
 
-impl<R> Running<R> {
+impl<R> RunningReplicas<R> {
     pub(crate) fn insert(&mut self, id: ReplicaId, group: GroupId, replica: Arc<R>) {
         self.remove(id);
         self.replicas.insert(id, (group, replica));
@@ -55,11 +55,11 @@ mod tests {
 
     #[test]
     fn each_group_has_its_own_replicas_until_they_are_removed() {
-        let mut running = Running::default();
+        let mut running = RunningReplicas::default();
         for (id, group) in [(5, 1), (3, 2), (4, 1), (u64::MAX, 1), (0, 2)] {
             running.insert(ReplicaId(id), GroupId(group), Arc::new(id));
         }
-        let of = |running: &Running<u64>, group| -> Vec<u64> {
+        let of = |running: &RunningReplicas<u64>, group| -> Vec<u64> {
             let replicas = running.of_group(GroupId(group));
             replicas.iter().map(|replica| **replica).collect()
         };

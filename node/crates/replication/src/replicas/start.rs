@@ -19,10 +19,10 @@ use shelf::{ReplicaState, ReplicaStore, Shelf, ShelfError};
 
 use super::replica::ReplicaContext;
 use super::{PeerBlobs, Replica, Replicas};
-use crate::api::{GivenUp, StateMachine};
+use crate::api::{GivenUpReplicas, StateMachine};
 use crate::limits::ASK_SEEN_MS;
 use crate::peers::Outgoing;
-use crate::raft::seen::{DurablePosition, Seen};
+use crate::raft::seen::{DurablePosition, SeenPosition};
 use crate::raft::{durably, state_rows};
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
@@ -36,7 +36,7 @@ pub enum StartError {
     Shelf(#[from] ShelfError),
     /// It has lost acknowledged data and is doubtful.
     #[error("replica {replica} of group {group} is doubtful: others saw {seen} from it, and it has {held}")]
-    Forgot {
+    LostData {
         /// The replica.
         replica: ReplicaId,
         /// Its group.
@@ -48,7 +48,7 @@ pub enum StartError {
     },
     /// Another replica on its shelf has lost acknowledged data, so this one is doubtful too.
     #[error("replica {replica} of group {group} is doubtful: its shelf has lost acknowledged writes")]
-    ShelfForgot {
+    ShelfLostData {
         /// The replica.
         replica: ReplicaId,
         /// Its group.
@@ -76,7 +76,7 @@ pub enum StartError {
 
 /// A replica to be started.
 #[derive(Clone)]
-pub struct Starting {
+pub struct ReplicaSpec {
     /// Its storage.
     pub store: ReplicaStore,
     /// Its location.
@@ -88,37 +88,37 @@ pub struct Starting {
 impl<C: GroupTypes> Replicas<C> {
     /// Runs local replicas until they are stopped or their shelf fails. First asks the other nodes, in one batch, what they saw
     /// from these replicas, and waits at most [`ASK_SEEN_MS`]. The results are in the order of `starting`.
-    pub(crate) async fn start(self: &Arc<Self>, starting: Vec<Starting>) -> Vec<Result<(), StartError>> {
+    pub(crate) async fn start(self: &Arc<Self>, starting: Vec<ReplicaSpec>) -> Vec<Result<(), StartError>> {
         if starting.is_empty() {
             return Vec::new();
         }
         // Drop pending retries, which may refer to an earlier opening of the shelf.
-        self.left_out()
-            .retain(|id, _| starting.iter().all(|one| one.store.id() != *id));
+        self.failed_to_start()
+            .retain(|id, _| starting.iter().all(|spec| spec.store.id() != *id));
         self.read_retired(&starting).await;
-        for one in &starting {
-            self.retired.was_read(one.place.shelf);
+        for spec in &starting {
+            self.retired.mark_shelf_read(spec.place.shelf);
         }
-        let forgot = self.find_data_loss(&starting).await;
-        let forgetful = starting.iter().filter(|one| forgot.contains_key(&one.store.id()));
-        let shelves: BTreeMap<_, _> = forgetful
-            .map(|one| (one.place.shelf, one.store.shelf().clone()))
+        let data_loss = self.find_data_loss(&starting).await;
+        let affected = starting.iter().filter(|spec| data_loss.contains_key(&spec.store.id()));
+        let shelves: BTreeMap<_, _> = affected
+            .map(|spec| (spec.place.shelf, spec.store.shelf().clone()))
             .collect();
-        let mut bad = BTreeMap::new();
+        let mut doubted = BTreeMap::new();
         for (id, shelf) in shelves {
-            bad.insert(id, self.doubt_shelf(id, &shelf).await);
+            doubted.insert(id, self.mark_shelf_doubtful(id, &shelf).await);
         }
         let mut outcomes = Vec::with_capacity(starting.len());
-        for one in starting {
-            outcomes.push(match bad.get(&one.place.shelf) {
-                None => self.start_one(one).await,
+        for spec in starting {
+            outcomes.push(match doubted.get(&spec.place.shelf) {
+                None => self.start_one(spec).await,
                 Some(Err(error)) => Err(error.clone().into()),
                 Some(Ok(())) => {
-                    let (replica, group) = (one.store.id(), one.store.group());
-                    self.doubtful.keep(one);
-                    Err(match forgot.get(&replica) {
-                        None => StartError::ShelfForgot { replica, group },
-                        Some((seen, held)) => StartError::Forgot {
+                    let (replica, group) = (spec.store.id(), spec.store.group());
+                    self.doubtful.insert(spec);
+                    Err(match data_loss.get(&replica) {
+                        None => StartError::ShelfLostData { replica, group },
+                        Some((seen, held)) => StartError::LostData {
                             replica,
                             group,
                             seen: seen.to_string(),
@@ -132,54 +132,54 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// The replicas in `starting` that have less than others saw from them, with both positions.
-    async fn find_data_loss(&self, starting: &[Starting]) -> BTreeMap<ReplicaId, (Seen, DurablePosition)> {
-        let ids = starting.iter().map(|one| one.store.id()).collect();
+    async fn find_data_loss(&self, starting: &[ReplicaSpec]) -> BTreeMap<ReplicaId, (SeenPosition, DurablePosition)> {
+        let ids = starting.iter().map(|spec| spec.store.id()).collect();
         let mut nodes = self.plans.other_nodes(self.peers.node());
         nodes.extend(self.peers.others());
         nodes.insert(self.peers.node());
         let seen = self.request_seen(nodes, ids, false).await;
-        let mut forgot = BTreeMap::new();
-        for one in starting {
+        let mut data_loss = BTreeMap::new();
+        for spec in starting {
             // A read error is reported later, when the replica starts.
-            if let (Some(seen), Ok(held)) = (seen.get(&one.store.id()), held(&one.store).await)
-                && held.is_less_than(seen)
+            if let (Some(seen), Ok(held)) = (seen.get(&spec.store.id()), read_durable_position(&spec.store).await)
+                && held.is_behind(seen)
             {
-                forgot.insert(one.store.id(), (*seen, held));
+                data_loss.insert(spec.store.id(), (*seen, held));
             }
         }
-        forgot
+        data_loss
     }
 
     /// Durably marks every replica of a shelf as doubtful, and stops the running ones.
-    async fn doubt_shelf(&self, id: ShelfId, shelf: &Shelf) -> Result<(), ShelfError> {
+    async fn mark_shelf_doubtful(&self, id: ShelfId, shelf: &Shelf) -> Result<(), ShelfError> {
         // A replica that is already running may have lost data too.
         for running in self.all().iter().filter(|running| running.place().shelf == id) {
-            let copy = self.copy(running.id());
-            self.end(running.id()).await;
-            copy.into_iter().for_each(|copy| self.doubtful.keep(copy));
+            let copy = self.start_spec(running.id());
+            self.remove(running.id()).await;
+            copy.into_iter().for_each(|copy| self.doubtful.insert(copy));
         }
-        let of_call = shelf.clone();
+        let task_shelf = shelf.clone();
         let doubt = move || {
-            let all = of_call.replicas()?;
+            let all = task_shelf.replicas()?;
             let mut active = all.iter().filter(|replica| replica.state == ReplicaState::Active);
-            active.try_for_each(|replica| of_call.doubt_replica(replica.id))
+            active.try_for_each(|replica| task_shelf.mark_replica_doubtful(replica.id))
         };
         shelf.run_io(doubt).await
     }
 
     /// Runs a replica that has lost no data, unless it is retired.
-    async fn start_one(self: &Arc<Self>, one: Starting) -> Result<(), StartError> {
-        let (replica, group) = (one.store.id(), one.store.group());
-        if self.retired.has(replica) {
-            let shelf = one.store.shelf().clone();
-            one.store.shelf().run_io(move || shelf.retire_replica(replica)).await?;
+    async fn start_one(self: &Arc<Self>, spec: ReplicaSpec) -> Result<(), StartError> {
+        let (replica, group) = (spec.store.id(), spec.store.group());
+        if self.retired.contains(replica) {
+            let shelf = spec.store.shelf().clone();
+            spec.store.shelf().run_io(move || shelf.retire_replica(replica)).await?;
             return Err(StartError::GivenUp { replica, group });
         }
-        let again = one.clone();
-        let outcome = self.run(one).await;
+        let retry_spec = spec.clone();
+        let outcome = self.run(spec).await;
         // A failed shelf is reopened with all its replicas, so it needs no retry here.
-        if outcome.is_err() && again.store.shelf().failure().is_none() {
-            self.left_out().insert(replica, again);
+        if outcome.is_err() && retry_spec.store.shelf().failure().is_none() {
+            self.failed_to_start().insert(replica, retry_spec);
         }
         outcome
     }
@@ -187,14 +187,14 @@ impl<C: GroupTypes> Replicas<C> {
     /// Restarts a shelf's replicas that stopped by themselves, for example because a body was unreadable on all replicas, or that
     /// failed to start last time. The shelf's other replicas keep running.
     pub(crate) async fn restart_stopped(self: &Arc<Self>, shelf: ShelfId) {
-        let left_out: Vec<Starting> = {
-            let mut all = self.left_out();
-            let of_shelf: Vec<_> = all.extract_if(.., |_, one| one.place.shelf == shelf).collect();
-            of_shelf.into_iter().map(|(_, one)| one).collect()
+        let pending: Vec<ReplicaSpec> = {
+            let mut all = self.failed_to_start();
+            let of_shelf: Vec<_> = all.extract_if(.., |_, spec| spec.place.shelf == shelf).collect();
+            of_shelf.into_iter().map(|(_, spec)| spec).collect()
         };
-        for one in left_out {
-            let (id, group) = (one.store.id(), one.store.group());
-            match self.start(vec![one]).await.pop() {
+        for spec in pending {
+            let (id, group) = (spec.store.id(), spec.store.group());
+            match self.start(vec![spec]).await.pop() {
                 Some(Err(error)) => tracing::error!(replica = %id, %group, %error, "replica failed to start again"),
                 _ => tracing::warn!(replica = %id, %group, "replica started after an earlier failure"),
             }
@@ -203,12 +203,12 @@ impl<C: GroupTypes> Replicas<C> {
         for replica in on_shelf.filter(|replica| replica.has_stopped()) {
             let (id, group) = (replica.id(), replica.group());
             let (store, app) = (replica.machine().store().clone(), replica.machine().app().clone());
-            self.end(id).await;
+            self.remove(id).await;
             // Sync first, because the next instance treats everything that it finds as durable.
             let started = match durably(&store, |done| store.append(Vec::new(), done)).await {
                 Ok(()) => {
                     let place = replica.place();
-                    let started = self.start(vec![Starting { store, place, app }]).await;
+                    let started = self.start(vec![ReplicaSpec { store, place, app }]).await;
                     started.into_iter().collect()
                 }
                 Err(error) => Err(error.into()),
@@ -221,16 +221,16 @@ impl<C: GroupTypes> Replicas<C> {
     }
 
     /// Registers doubtful replicas of a local shelf, until they are removed.
-    pub(crate) async fn keep_doubtful(&self, doubtful: Vec<Starting>) {
+    pub(crate) async fn register_doubtful(&self, doubtful: Vec<ReplicaSpec>) {
         self.read_retired(&doubtful).await;
-        doubtful.into_iter().for_each(|one| self.doubtful.keep(one));
+        doubtful.into_iter().for_each(|spec| self.doubtful.insert(spec));
     }
 
     /// Sets the initial members of the groups whose first voter runs here. Skips groups that already have members.
     ///
     /// # Errors
     /// The error of a group that rejected its members. The other groups are still bootstrapped.
-    pub(crate) async fn found(&self) -> Result<(), String> {
+    pub(crate) async fn bootstrap(&self) -> Result<(), String> {
         let mut outcome = Ok(());
         for plan in self.plans.all() {
             let first = plan.voters.iter().min().and_then(|(first, _)| self.get(*first));
@@ -246,19 +246,19 @@ impl<C: GroupTypes> Replicas<C> {
     ///
     /// # Errors
     /// The shelf is unreadable, or its data is not a valid replica.
-    pub(crate) async fn run(self: &Arc<Self>, one: Starting) -> Result<(), StartError> {
-        self.levels.check_replica(&one.store).await?;
+    pub(crate) async fn run(self: &Arc<Self>, spec: ReplicaSpec) -> Result<(), StartError> {
+        self.levels.check_replica(&spec.store).await?;
         let peers = Arc::downgrade(&self.peers);
-        let surroundings = ReplicaContext {
+        let context = ReplicaContext {
             blobs: Arc::new(PeerBlobs {
                 replicas: Arc::downgrade(self),
-                group: one.store.group(),
+                group: spec.store.group(),
             }),
             transport: Arc::new(Outgoing(peers)),
             seen: self.seen.clone(),
         };
-        let shelf = one.store.shelf().clone();
-        let replica = Arc::new(Replica::start(one, surroundings).await?);
+        let shelf = spec.store.shelf().clone();
+        let replica = Arc::new(Replica::start(spec, context).await?);
         let id = replica.id();
         self.running
             .write()
@@ -268,7 +268,7 @@ impl<C: GroupTypes> Replicas<C> {
         let watching = async move {
             let error = shelf.failed().await;
             if let Some(replicas) = replicas.upgrade() {
-                replicas.lose(id, &error).await;
+                replicas.stop_after_shelf_failure(id, &error).await;
             }
         };
         drop(C::spawn(watching));
@@ -282,16 +282,16 @@ impl<C: GroupTypes> Replicas<C> {
         nodes: BTreeSet<NodeId>,
         of: Vec<ReplicaId>,
         are_running: bool,
-    ) -> BTreeMap<ReplicaId, Seen> {
+    ) -> BTreeMap<ReplicaId, SeenPosition> {
         let frame = rpc::write_request(&RequestRow::Seen { of, are_running }, &[]);
-        let within = Duration::from_millis(ASK_SEEN_MS);
-        let asked = nodes.into_iter().map(|node| {
+        let timeout = Duration::from_millis(ASK_SEEN_MS);
+        let requests = nodes.into_iter().map(|node| {
             let frame = frame.clone();
             // The transport also enforces the timeout, but start-up relies on this one.
-            async move { C::timeout(within, self.peers.call(node, Class::Vote, frame, within)).await }
+            async move { C::timeout(timeout, self.peers.call(node, Class::Vote, frame, timeout)).await }
         });
-        let mut most: BTreeMap<ReplicaId, Seen> = BTreeMap::new();
-        for answer in join_all(asked).await {
+        let mut latest: BTreeMap<ReplicaId, SeenPosition> = BTreeMap::new();
+        for answer in join_all(requests).await {
             let Ok(Ok(reply)) = answer else { continue };
             let Ok((
                 ReplyRow::Seen {
@@ -304,27 +304,31 @@ impl<C: GroupTypes> Replicas<C> {
             else {
                 continue;
             };
-            self.retired.learn(GivenUp {
+            self.retired.merge(GivenUpReplicas {
                 recovered_ms,
                 replicas: retired.into_iter().collect(),
-                ..GivenUp::default()
+                ..GivenUpReplicas::default()
             });
             for row in rows {
-                let seen = Seen::from(row);
-                let known = most.entry(row.replica).or_insert(seen);
+                let seen = SeenPosition::from(row);
+                let known = latest.entry(row.replica).or_insert(seen);
                 *known = seen.max(*known);
             }
         }
-        most
+        latest
     }
 
     /// Answers [`Replicas::request_seen`].
     pub(crate) async fn answer_seen(&self, of: &[ReplicaId], are_running: bool) -> Bytes {
-        let GivenUp {
+        let GivenUpReplicas {
             recovered_ms, replicas, ..
         } = self.retired_among(of).await;
         // Every node asks about all its running replicas once a second.
-        let rows = if are_running { Vec::new() } else { self.seen.of(of) };
+        let rows = if are_running {
+            Vec::new()
+        } else {
+            self.seen.records_for(of)
+        };
         let rows = rows.into_iter().map(|(replica, seen)| seen.to_row(replica));
         let row = ReplyRow::Seen {
             rows: rows.collect(),
@@ -336,7 +340,10 @@ impl<C: GroupTypes> Replicas<C> {
 }
 
 /// Reads the vote and last entry on a replica's disk.
-async fn held(store: &ReplicaStore) -> Result<DurablePosition, ShelfError> {
-    let of_call = store.clone();
-    store.shelf().run_io(move || state_rows::held(&of_call)).await
+async fn read_durable_position(store: &ReplicaStore) -> Result<DurablePosition, ShelfError> {
+    let task_store = store.clone();
+    store
+        .shelf()
+        .run_io(move || state_rows::durable_position(&task_store))
+        .await
 }

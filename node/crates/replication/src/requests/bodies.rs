@@ -21,8 +21,8 @@ use crate::transport::Class;
 use crate::types::{GroupTypes, ReplicaPlace};
 
 /// The state of a blob at one location.
-enum Copy {
-    Whole(Bytes),
+enum BlobCopy {
+    Intact(Bytes),
     Damaged,
     Absent,
 }
@@ -34,20 +34,20 @@ impl<C: GroupTypes> Requests<C> {
         &self,
         group: GroupId,
         index: LogIndex,
-        within: Duration,
+        timeout: Duration,
     ) -> Result<Bytes, ReadError> {
-        let deadline = Deadline::<C>::after(within);
-        let mut pauses = Backoff::new(index.0);
+        let deadline = Deadline::<C>::after(timeout);
+        let mut backoff = Backoff::new(index.0);
         loop {
             let mut members = self.replicas.members(group);
             // Try local replicas last. They were already tried and may be stalled.
             members.sort_by_key(|(_, place)| place.node == self.peers.node());
             let (mut absent, mut damaged) = (0, 0);
             for (_, place) in &members {
-                match self.ask_for_blob(group, index, *place, deadline).await {
-                    Some(Copy::Whole(record)) => return Ok(record),
-                    Some(Copy::Damaged) => damaged += 1,
-                    Some(Copy::Absent) => absent += 1,
+                match self.request_blob(group, index, *place, deadline).await {
+                    Some(BlobCopy::Intact(record)) => return Ok(record),
+                    Some(BlobCopy::Damaged) => damaged += 1,
+                    Some(BlobCopy::Absent) => absent += 1,
                     None => {}
                 }
             }
@@ -58,34 +58,37 @@ impl<C: GroupTypes> Requests<C> {
                     _ => ReadError::Damaged(blob),
                 });
             }
-            if deadline.is_over() {
+            if deadline.is_expired() {
                 let reason = format!("no reachable replica has blob {index}");
                 return Err(ReadError::Unavailable { group, reason });
             }
-            C::sleep(pauses.next().min(deadline.left())).await;
+            C::sleep(backoff.next().min(deadline.remaining())).await;
         }
     }
 
     /// Returns `None` if that location gives no usable answer.
-    async fn ask_for_blob(
+    async fn request_blob(
         &self,
         group: GroupId,
         index: LogIndex,
         place: ReplicaPlace,
         deadline: Deadline<C>,
-    ) -> Option<Copy> {
+    ) -> Option<BlobCopy> {
         if self.peers.health().is_bad(place) {
             return None;
         }
         let blob = BlobId { group, index };
         let frame = rpc::write_request(&RequestRow::Blob { blob }, &[]);
-        let reply = self.peers.call_place(place, Class::Bulk, frame, deadline.left()).await;
+        let reply = self
+            .peers
+            .call_place(place, Class::Bulk, frame, deadline.remaining())
+            .await;
         match rpc::read_reply(&reply.ok()?) {
             Ok((ReplyRow::Blob { found: true, .. }, record)) => {
-                piece::verify(&record).is_ok().then_some(Copy::Whole(record))
+                piece::verify(&record).is_ok().then_some(BlobCopy::Intact(record))
             }
-            Ok((ReplyRow::Blob { is_damaged: true, .. }, _)) => Some(Copy::Damaged),
-            Ok((ReplyRow::Blob { .. }, _)) => Some(Copy::Absent),
+            Ok((ReplyRow::Blob { is_damaged: true, .. }, _)) => Some(BlobCopy::Damaged),
+            Ok((ReplyRow::Blob { .. }, _)) => Some(BlobCopy::Absent),
             _ => None,
         }
     }
@@ -93,10 +96,10 @@ impl<C: GroupTypes> Requests<C> {
     /// Reads a blob's plain bytes from a local replica, or else from another node. Repairs local copies found to be damaged.
     pub(crate) async fn read_blob(&self, id: BlobId, deadline: Deadline<C>) -> Result<CheckedPiece, ReadError> {
         let mut damaged = Vec::new();
-        let (record, piece) = match self.find_blob_here(id, &mut damaged).await {
+        let (record, piece) = match self.find_local_blob(id, &mut damaged).await {
             Some(found) => found,
             None => {
-                let record = self.fetch_blob(id.group, id.index, deadline.left()).await?;
+                let record = self.fetch_blob(id.group, id.index, deadline.remaining()).await?;
                 let piece = piece::decode(&record).map_err(|error| ReadError::Unavailable {
                     group: id.group,
                     reason: format!("blob {id}: {error}"),
@@ -111,12 +114,12 @@ impl<C: GroupTypes> Requests<C> {
     }
 
     /// The first intact local record of a blob, and its decoded piece. Adds replicas with a damaged copy to `damaged`.
-    async fn find_blob_here(&self, id: BlobId, damaged: &mut Vec<Arc<Replica<C>>>) -> Option<(Bytes, CheckedPiece)> {
+    async fn find_local_blob(&self, id: BlobId, damaged: &mut Vec<Arc<Replica<C>>>) -> Option<(Bytes, CheckedPiece)> {
         for replica in self.replicas.of_group(id.group) {
             let reading = replica.clone();
             let shelf = replica.machine().store().shelf();
             let read = shelf.run_io(move || reading.blob(id.index));
-            let Some(read) = self.unless_slow(replica.place(), read).await else {
+            let Some(read) = self.with_local_timeout(replica.place(), read).await else {
                 continue;
             };
             match read {
@@ -144,34 +147,34 @@ impl<C: GroupTypes> Requests<C> {
 
     /// See [`crate::GroupClient::read_blobs`]. Damage is reported and repaired only when the caller reads the blob individually.
     pub(crate) async fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> Vec<Option<CheckedPiece>> {
-        let nothing = vec![None; indexes.len()];
+        let none_found = vec![None; indexes.len()];
         let last = indexes.iter().max().copied().unwrap_or_default();
-        let mut here = self.replicas.of_group(group).into_iter();
-        let Some(replica) = here.find(|replica| replica.has_applied(last)) else {
-            return nothing;
+        let mut local = self.replicas.of_group(group).into_iter();
+        let Some(replica) = local.find(|replica| replica.has_applied(last)) else {
+            return none_found;
         };
         let reading = replica.clone();
         let shelf = replica.machine().store().shelf();
-        shelf.bulk().note_user();
+        shelf.bulk().record_user_activity();
         let read = shelf.run_io(move || {
             let records = reading.machine().store().blobs(&indexes)?;
             let pieces = records.into_iter().map(|record| piece::decode(&record?).ok());
             Ok(pieces.collect())
         });
-        let read = self.unless_slow(replica.place(), read).await;
-        read.and_then(Result::ok).unwrap_or(nothing)
+        let read = self.with_local_timeout(replica.place(), read).await;
+        read.and_then(Result::ok).unwrap_or(none_found)
     }
 
     /// Answers a request for a blob record from the local replicas.
     pub(crate) async fn answer_blob(&self, group: GroupId, index: LogIndex) -> Bytes {
-        let here = self.replicas.of_group(group);
-        let is_behind = here.iter().any(|replica| !replica.has_applied(index));
-        if here.is_empty() {
+        let local = self.replicas.of_group(group);
+        let is_behind = local.iter().any(|replica| !replica.has_applied(index));
+        if local.is_empty() {
             // Its shelf may be about to be opened.
             return refused(format!("no replica of group {group} here"));
         }
         let (mut is_damaged, mut is_newer) = (false, false);
-        for replica in here {
+        for replica in local {
             let reading = replica.clone();
             let shelf = replica.machine().store().shelf();
             let record = match shelf.run_io(move || reading.blob(index)).await {
@@ -193,7 +196,7 @@ impl<C: GroupTypes> Requests<C> {
             }
         }
         if is_newer {
-            return self.replicas.levels.newer();
+            return self.replicas.levels.too_new_reply();
         }
         if is_behind {
             return refused(format!("entry {index} is not applied here yet"));

@@ -19,22 +19,22 @@ impl<C: GroupTypes> Requests<C> {
     /// Subscribes to what `apply` emits under `topic`, on any replica.
     pub(crate) fn subscribe(self: &Arc<Self>, group: GroupId, topic: u64) -> Feed {
         let (sender, feed) = Feed::new();
-        if let Err(sender) = self.replicas.follow(group, topic, sender) {
-            self.follow_elsewhere(group, topic, sender);
+        if let Err(sender) = self.replicas.subscribe(group, topic, sender) {
+            self.forward_remote_events(group, topic, sender);
         }
         feed
     }
 
     /// Forwards other nodes' events to a subscriber, until it closes or a local replica is healthy again.
-    pub(super) fn follow_elsewhere(self: &Arc<Self>, group: GroupId, topic: u64, sender: Sender<FeedEvent>) {
+    pub(super) fn forward_remote_events(self: &Arc<Self>, group: GroupId, topic: u64, sender: Sender<FeedEvent>) {
         let requests = Arc::downgrade(self);
-        let following = async move {
+        let forwarding = async move {
             let mut sender = sender;
             for number in 0.. {
                 let Some(requests) = requests.upgrade() else { return };
                 if number > 0 {
                     let subscriber = sender.clone();
-                    match requests.replicas.follow(group, topic, sender) {
+                    match requests.replicas.subscribe(group, topic, sender) {
                         // The subscriber may have missed events during the switch.
                         Ok(()) => return drop(subscriber.send(FeedEvent::Lagged).await),
                         Err(back) => sender = back,
@@ -57,18 +57,18 @@ impl<C: GroupTypes> Requests<C> {
                 }
             }
         };
-        drop(C::spawn(following));
+        drop(C::spawn(forwarding));
     }
 
     /// Long-polls another node for a topic's events. Events between two polls may be lost.
     async fn next_events(&self, group: GroupId, topic: u64, number: usize) -> Result<Vec<FeedEvent>, String> {
-        let turn = self.follows.acquire().await;
-        let _turn = turn.map_err(|error| error.to_string())?;
+        let permit = self.long_poll_permits.acquire().await;
+        let _permit = permit.map_err(|error| error.to_string())?;
         let within_ms = match number {
             // The first poll only locates a node and returns immediately, so that earlier changes are noticed without waiting for
             // the next event.
             0 => 0,
-            _ if self.follows.available_permits() == 0 => FOLLOW_CROWDED_MS,
+            _ if self.long_poll_permits.available_permits() == 0 => FOLLOW_CROWDED_MS,
             _ => FOLLOW_MS,
         };
         let row = RequestRow::Follow {
@@ -79,9 +79,9 @@ impl<C: GroupTypes> Requests<C> {
         let place = self
             .likely_leader(group, number)
             .ok_or_else(|| "no healthy replica".to_owned())?;
-        let within = Duration::from_millis(within_ms + ATTEMPT_MS);
+        let timeout = Duration::from_millis(within_ms + ATTEMPT_MS);
         let frame = rpc::write_request(&row, &[]);
-        let reply = self.peers.call_place(place, Class::Log, frame, within).await;
+        let reply = self.peers.call_place(place, Class::Log, frame, timeout).await;
         let reply = reply.map_err(|error| error.to_string())?;
         match rpc::read_reply(&reply).map_err(|error| error.to_string())? {
             (ReplyRow::Events { events }, mut rest) => events
@@ -100,13 +100,13 @@ impl<C: GroupTypes> Requests<C> {
     /// Answers a long poll for events from a local replica.
     pub(crate) async fn answer_follow(&self, group: GroupId, topic: u64, within_ms: u64) -> Bytes {
         let (sender, mut feed) = Feed::new();
-        if self.replicas.follow(group, topic, sender).is_err() {
+        if self.replicas.subscribe(group, topic, sender).is_err() {
             return refused(format!("no replica of group {group} here"));
         }
-        let within = Duration::from_millis(within_ms.min(FOLLOW_MS));
+        let timeout = Duration::from_millis(within_ms.min(FOLLOW_MS));
         let mut events = Vec::new();
         let mut rest = BytesMut::new();
-        let mut next = C::timeout(within, feed.next()).await.ok().flatten();
+        let mut next = C::timeout(timeout, feed.next()).await.ok().flatten();
         while let Some(event) = next {
             if let FeedEvent::Event { token, event } = event {
                 events.push((token.0, rpc::len_u32(&event)));

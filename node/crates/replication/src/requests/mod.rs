@@ -13,15 +13,15 @@
 //!
 //! Must not know: group maintenance (`members`).
 
-mod answers;
-mod asking;
 mod bodies;
 mod events;
-mod mend;
+mod handlers;
 mod proposals;
 mod queries;
 mod read_index;
+mod repair;
 mod rounds;
+mod routing;
 mod sessions;
 mod shared_reads;
 
@@ -40,10 +40,10 @@ use self::shared_reads::SharedReads;
 use crate::api::{BoxFuture, FeedEvent, ReadError};
 use crate::limits::{ATTEMPT_MS, FOLLOWS_MAX};
 use crate::peers::Peers;
-use crate::replicas::{Elsewhere, Replicas};
+use crate::replicas::{RemoteReplicas, Replicas};
 use crate::types::{CommandKind, GroupTypes, Incarnation, LogCommand, ReplicaPlace, RequestId};
 
-pub use self::mend::RepairPieceError;
+pub use self::repair::RepairPieceError;
 
 /// Sends requests to groups, and answers them for local replicas.
 pub(crate) struct Requests<C: GroupTypes> {
@@ -55,7 +55,7 @@ pub(crate) struct Requests<C: GroupTypes> {
     reads: ReadIndexes,
     shared_reads: SharedReads,
     /// Limits long polls at other nodes, so that they leave call slots for other requests.
-    follows: Semaphore,
+    long_poll_permits: Semaphore,
 }
 
 impl<C: GroupTypes> Requests<C> {
@@ -66,39 +66,39 @@ impl<C: GroupTypes> Requests<C> {
             hints: Mutex::default(),
             reads: ReadIndexes::default(),
             shared_reads: SharedReads::default(),
-            follows: Semaphore::new(FOLLOWS_MAX),
+            long_poll_permits: Semaphore::new(FOLLOWS_MAX),
             peers,
             replicas,
         }
     }
 
     /// An internal command for a group's local leader. It does not affect the application's state, and no outcome is stored.
-    pub(crate) fn command(&self, group: GroupId, kind: CommandKind) -> LogCommand {
+    pub(crate) fn internal_command(&self, group: GroupId, kind: CommandKind) -> LogCommand {
         LogCommand {
             log_time_ms: self.peers.timeline().stamp_ms(),
-            ..LogCommand::bare(kind, self.sessions.of(group).opener())
+            ..LogCommand::without_payload(kind, self.sessions.for_group(group).open_request())
         }
     }
 
     /// A no-op entry: it cancels a request that was never made.
-    pub(crate) fn nothing(&self) -> LogCommand {
-        let never = RequestId {
+    pub(crate) fn noop_command(&self) -> LogCommand {
+        let unused_request = RequestId {
             node: self.peers.node(),
             incarnation: Incarnation::default(),
             counter: 1,
             acked_below: 0,
         };
-        LogCommand::bare(CommandKind::Cancel, never)
+        LogCommand::without_payload(CommandKind::Cancel, unused_request)
     }
 }
 
-impl<C: GroupTypes> Elsewhere for Requests<C> {
+impl<C: GroupTypes> RemoteReplicas for Requests<C> {
     fn fetch_blob(&self, group: GroupId, index: LogIndex) -> BoxFuture<'_, Result<Bytes, ReadError>> {
-        let within = Duration::from_millis(ATTEMPT_MS);
-        Box::pin(self.fetch_blob(group, index, within))
+        let timeout = Duration::from_millis(ATTEMPT_MS);
+        Box::pin(self.fetch_blob(group, index, timeout))
     }
 
-    fn follow(self: Arc<Self>, group: GroupId, topic: u64, subscriber: Sender<FeedEvent>) {
-        self.follow_elsewhere(group, topic, subscriber);
+    fn subscribe_remote(self: Arc<Self>, group: GroupId, topic: u64, subscriber: Sender<FeedEvent>) {
+        self.forward_remote_events(group, topic, subscriber);
     }
 }

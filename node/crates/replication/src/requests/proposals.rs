@@ -11,8 +11,8 @@ use mail_model::{GroupId, Level};
 use openraft::type_config::TypeConfigExt;
 
 use super::Requests;
-use super::asking::Attempt;
-use super::sessions::{ClientSession, Ticket};
+use super::routing::Attempt;
+use super::sessions::{ClientSession, PendingRequest};
 use crate::api::{Applied, Command, ProposeError};
 use crate::limits::{BLOB_BYTES_MAX, PAYLOAD_BYTES_MAX, SETTLE_MS_MAX};
 use crate::peers::{Backoff, Deadline};
@@ -24,9 +24,9 @@ use crate::types::{CommandKind, GroupTypes, LogCommand, RequestId, RequestOutcom
 const NO_SPACE: &str = "most of its shelves are full";
 
 /// The result of all attempts at one request.
-enum Settled {
+enum RetryResult {
     RequestOutcome(RequestOutcome),
-    NotTaken(String),
+    NotAccepted(String),
     NoSpace,
     Unknown(String),
 }
@@ -40,58 +40,60 @@ impl<C: GroupTypes> Requests<C> {
         level: Level,
         request: impl Fn() -> RequestId,
         deadline: Deadline<C>,
-    ) -> Settled {
+    ) -> RetryResult {
         let mut command = command.clone();
-        let mut pauses = Backoff::new(command.request.counter ^ command.request.incarnation.random);
+        let mut backoff = Backoff::new(command.request.counter ^ command.request.incarnation.random);
         let mut may_be_done = false;
         for number in 0.. {
             command.request = request();
             let frame = rpc::propose_request(group, &command, level);
             let reason = match self
-                .attempt(group, Class::Log, frame, number, deadline.for_attempt())
+                .attempt(group, Class::Log, frame, number, deadline.attempt_timeout())
                 .await
             {
                 Attempt::Answer(ReplyRow::Proposed { outcome, committed }, rest) => {
                     self.replicas.record_committed(group, committed);
-                    return Settled::RequestOutcome(outcome.with_reply(rest));
+                    return RetryResult::RequestOutcome(outcome.with_reply(rest));
                 }
                 Attempt::Answer(..) => "the reply does not match the request".to_owned(),
-                Attempt::NotTaken(reason) => reason,
-                Attempt::NoSpace if !may_be_done => return Settled::NoSpace,
+                Attempt::NotAccepted(reason) => reason,
+                Attempt::NoSpace if !may_be_done => return RetryResult::NoSpace,
                 Attempt::NoSpace => NO_SPACE.to_owned(),
                 Attempt::Unknown(reason) => {
                     may_be_done = true;
-                    pauses.reset();
+                    backoff.reset();
                     reason
                 }
             };
             tracing::debug!(%group, number, reason, "the group has not accepted the command yet");
-            if deadline.is_over() {
+            if deadline.is_expired() {
                 return if may_be_done {
-                    Settled::Unknown(reason)
+                    RetryResult::Unknown(reason)
                 } else {
-                    Settled::NotTaken(reason)
+                    RetryResult::NotAccepted(reason)
                 };
             }
-            C::sleep(pauses.next().min(deadline.left())).await;
+            C::sleep(backoff.next().min(deadline.remaining())).await;
         }
         unreachable!("attempts go on until the deadline")
     }
 
     /// Opens this incarnation's session in the group. `Err` has the reason for a failure.
     async fn open_session(&self, group: GroupId, session: &ClientSession, deadline: Deadline<C>) -> Result<(), String> {
-        let _turn = C::timeout(deadline.left(), session.opening.lock())
+        let _guard = C::timeout(deadline.remaining(), session.opening.lock())
             .await
             .map_err(|_| "its client session is being opened".to_owned())?;
         while !session.is_open() {
-            let command = LogCommand::bare(CommandKind::OpenSession, session.opener());
-            let opened = self.retry_proposal(group, &command, Level::FIRST, || session.opener(), deadline);
+            let command = LogCommand::without_payload(CommandKind::OpenSession, session.open_request());
+            let opened = self.retry_proposal(group, &command, Level::FIRST, || session.open_request(), deadline);
             match opened.await {
-                Settled::RequestOutcome(RequestOutcome::Nothing) => session.set_open(true),
-                Settled::RequestOutcome(RequestOutcome::NoSession(Some(known))) => session.supersede(known),
-                Settled::RequestOutcome(odd) => return Err(format!("opening a lane was answered with {odd}")),
-                Settled::NotTaken(reason) | Settled::Unknown(reason) => return Err(reason),
-                Settled::NoSpace => return Err(NO_SPACE.to_owned()),
+                RetryResult::RequestOutcome(RequestOutcome::Nothing) => session.set_open(true),
+                RetryResult::RequestOutcome(RequestOutcome::NoSession(Some(known))) => session.supersede(known),
+                RetryResult::RequestOutcome(unexpected) => {
+                    return Err(format!("opening a lane was answered with {unexpected}"));
+                }
+                RetryResult::NotAccepted(reason) | RetryResult::Unknown(reason) => return Err(reason),
+                RetryResult::NoSpace => return Err(NO_SPACE.to_owned()),
             }
         }
         Ok(())
@@ -102,13 +104,13 @@ impl<C: GroupTypes> Requests<C> {
         &self,
         group: GroupId,
         command: Command,
-        within: Duration,
+        timeout: Duration,
     ) -> Result<Applied, ProposeError> {
         check_size(command.payload.len(), PAYLOAD_BYTES_MAX)?;
         check_size(command.blob.as_ref().map_or(0, Bytes::len), BLOB_BYTES_MAX)?;
-        let end = Deadline::after(within);
-        let deadline = end.earlier_by((within / 4).min(Duration::from_millis(SETTLE_MS_MAX)));
-        let session = self.sessions.of(group);
+        let end = Deadline::after(timeout);
+        let deadline = end.earlier_by((timeout / 4).min(Duration::from_millis(SETTLE_MS_MAX)));
+        let session = self.sessions.for_group(group);
         loop {
             if !session.is_open()
                 && let Err(reason) = Box::pin(self.open_session(group, &session, deadline)).await
@@ -120,56 +122,61 @@ impl<C: GroupTypes> Requests<C> {
                 blob_len: command.blob.as_deref().map(rpc::len_u32),
                 payload: command.payload.clone(),
                 blob: command.blob.clone(),
-                ..LogCommand::bare(CommandKind::App, ticket.request())
+                ..LogCommand::without_payload(CommandKind::App, ticket.request())
             };
             let settled = self.retry_proposal(group, &entry, command.level, || ticket.request(), deadline);
             match settled.await {
-                Settled::RequestOutcome(RequestOutcome::Reply { index, reply }) => return Ok(Applied { index, reply }),
-                // The group no longer knows this incarnation, so the request had no effect. Reopen the session and retry.
-                Settled::RequestOutcome(RequestOutcome::NoSession(_)) if !deadline.is_over() => session.set_open(false),
-                // An earlier attempt may have taken effect before the other process opened its session.
-                Settled::RequestOutcome(RequestOutcome::Stale) => {
-                    tracing::warn!(%group, "another process has run under the name of this node, will reopen the session");
-                    ticket.was_superseded();
-                    return Err(odd_outcome(group, &RequestOutcome::Stale));
+                RetryResult::RequestOutcome(RequestOutcome::Reply { index, reply }) => {
+                    return Ok(Applied { index, reply });
                 }
-                Settled::RequestOutcome(outcome) => return Err(odd_outcome(group, &outcome)),
-                Settled::NotTaken(reason) => return Err(ProposeError::NotDone { group, reason }),
-                Settled::NoSpace => return Err(ProposeError::NoSpace { group }),
-                Settled::Unknown(reason) => return Box::pin(self.settle(group, &ticket, reason, end)).await,
+                // The group no longer knows this incarnation, so the request had no effect. Reopen the session and retry.
+                RetryResult::RequestOutcome(RequestOutcome::NoSession(_)) if !deadline.is_expired() => {
+                    session.set_open(false)
+                }
+                // An earlier attempt may have taken effect before the other process opened its session.
+                RetryResult::RequestOutcome(RequestOutcome::Stale) => {
+                    tracing::warn!(%group, "another process has run under the name of this node, will reopen the session");
+                    ticket.mark_superseded();
+                    return Err(uncertain_outcome(group, &RequestOutcome::Stale));
+                }
+                RetryResult::RequestOutcome(outcome) => return Err(uncertain_outcome(group, &outcome)),
+                RetryResult::NotAccepted(reason) => return Err(ProposeError::NotDone { group, reason }),
+                RetryResult::NoSpace => return Err(ProposeError::NoSpace { group }),
+                RetryResult::Unknown(reason) => return Box::pin(self.settle(group, &ticket, reason, end)).await,
             }
         }
     }
 
     /// Commits a no-op entry. Returns whether it succeeded.
-    pub(crate) async fn propose_nothing(&self, group: GroupId, within: Duration) -> bool {
-        let command = self.nothing();
+    pub(crate) async fn propose_noop(&self, group: GroupId, timeout: Duration) -> bool {
+        let command = self.noop_command();
         let settled = self.retry_proposal(
             group,
             &command,
             Level::FIRST,
             || command.request,
-            Deadline::after(within),
+            Deadline::after(timeout),
         );
-        matches!(settled.await, Settled::RequestOutcome(_))
+        matches!(settled.await, RetryResult::RequestOutcome(_))
     }
 
     /// Finds the outcome of an unanswered request, or cancels it so that it never takes effect.
     async fn settle(
         &self,
         group: GroupId,
-        ticket: &Ticket,
+        ticket: &PendingRequest,
         reason: String,
         end: Deadline<C>,
     ) -> Result<Applied, ProposeError> {
-        let cancel = LogCommand::bare(CommandKind::Cancel, ticket.request());
+        let cancel = LogCommand::without_payload(CommandKind::Cancel, ticket.request());
         let settled = self.retry_proposal(group, &cancel, Level::FIRST, || ticket.request(), end);
         match settled.await {
-            Settled::RequestOutcome(RequestOutcome::Reply { index, reply }) => Ok(Applied { index, reply }),
-            Settled::RequestOutcome(RequestOutcome::Cancelled) => Err(ProposeError::NotDone { group, reason }),
-            Settled::RequestOutcome(_) | Settled::NotTaken(_) | Settled::NoSpace | Settled::Unknown(_) => {
-                Err(ProposeError::Uncertain { group, reason })
-            }
+            RetryResult::RequestOutcome(RequestOutcome::Reply { index, reply }) => Ok(Applied { index, reply }),
+            RetryResult::RequestOutcome(RequestOutcome::Cancelled) => Err(ProposeError::NotDone { group, reason }),
+            RetryResult::RequestOutcome(_)
+            | RetryResult::NotAccepted(_)
+            | RetryResult::NoSpace
+            | RetryResult::Unknown(_) => Err(ProposeError::Uncertain { group, reason }),
         }
     }
 }
@@ -182,7 +189,7 @@ fn check_size(bytes: usize, limit: usize) -> Result<(), ProposeError> {
 }
 
 /// A later run of this node closed the session, or the session dropped the request. The outcome cannot be known here.
-fn odd_outcome(group: GroupId, outcome: &RequestOutcome) -> ProposeError {
+fn uncertain_outcome(group: GroupId, outcome: &RequestOutcome) -> ProposeError {
     let reason = format!("the group answered {outcome}");
     ProposeError::Uncertain { group, reason }
 }

@@ -8,7 +8,7 @@ use openraft::type_config::TypeConfigExt;
 use shelf::ShelfError;
 
 use super::Requests;
-use super::asking::Attempt;
+use super::routing::Attempt;
 use crate::api::{QueryReply, ReadError, Token};
 use crate::limits::{LOCAL_READ_MS, LOCAL_WAIT_MS};
 use crate::peers::{Backoff, Deadline};
@@ -26,10 +26,10 @@ impl<C: GroupTypes> Requests<C> {
         request: Bytes,
         deadline: Deadline<C>,
     ) -> Result<QueryReply, ReadError> {
-        let mut pauses = Backoff::new(at_least.0);
+        let mut backoff = Backoff::new(at_least.0);
         for number in 0.. {
             if let Some(reply) = self
-                .query_local(group, at_least, request.clone(), deadline.left())
+                .query_local(group, at_least, request.clone(), deadline.remaining())
                 .await
             {
                 return Ok(reply);
@@ -37,42 +37,48 @@ impl<C: GroupTypes> Requests<C> {
             let row = RequestRow::Query {
                 group,
                 at_least: at_least.0,
-                within_ms: millis(deadline.left()),
+                within_ms: millis(deadline.remaining()),
             };
             let frame = rpc::write_request(&row, &request);
             // A long deadline implies a slow query, such as the check of a large account.
-            let within = deadline.for_attempt().max(deadline.left() / 2);
-            let reason = match Box::pin(self.attempt(group, Class::Log, frame, number, within)).await {
+            let timeout = deadline.attempt_timeout().max(deadline.remaining() / 2);
+            let reason = match Box::pin(self.attempt(group, Class::Log, frame, number, timeout)).await {
                 Attempt::Answer(ReplyRow::Answer { index }, reply) => {
                     let token = Token(index);
                     return Ok(QueryReply { token, reply });
                 }
                 Attempt::Answer(..) | Attempt::NoSpace => "the reply does not match the request".to_owned(),
-                Attempt::NotTaken(reason) | Attempt::Unknown(reason) => {
+                Attempt::NotAccepted(reason) | Attempt::Unknown(reason) => {
                     // That node may no longer have a replica, so try another one next.
                     self.set_hint(group, None);
                     reason
                 }
             };
-            if deadline.is_over() {
+            if deadline.is_expired() {
                 return Err(ReadError::Unavailable { group, reason });
             }
-            C::sleep(pauses.next().min(deadline.left())).await;
+            C::sleep(backoff.next().min(deadline.remaining())).await;
         }
         unreachable!("attempts go on until the deadline")
     }
 
     /// Queries a local replica, if there is one that is not far behind.
-    async fn query_local(&self, group: GroupId, at_least: Token, request: Bytes, left: Duration) -> Option<QueryReply> {
-        for replica in self.replicas.furthest_first(group) {
+    async fn query_local(
+        &self,
+        group: GroupId,
+        at_least: Token,
+        request: Bytes,
+        remaining: Duration,
+    ) -> Option<QueryReply> {
+        for replica in self.replicas.most_applied_first(group) {
             if !replica
-                .wait_applied(at_least, left.min(Duration::from_millis(LOCAL_WAIT_MS)))
+                .wait_applied(at_least, remaining.min(Duration::from_millis(LOCAL_WAIT_MS)))
                 .await
             {
                 continue;
             }
-            let asked = ask(&replica, request.clone());
-            match self.unless_slow(replica.place(), asked).await {
+            let query = query_replica(&replica, request.clone());
+            match self.with_local_timeout(replica.place(), query).await {
                 Some(Ok((token, reply))) => return Some(QueryReply { token, reply }),
                 Some(Err(error)) => tracing::warn!(%group, %error, "local query failed, trying another replica"),
                 None => {}
@@ -82,7 +88,7 @@ impl<C: GroupTypes> Requests<C> {
     }
 
     /// Awaits a read from a local shelf. Returns `None` if the disk is slow, because other replicas will then answer sooner.
-    pub(super) async fn unless_slow<T: Send>(
+    pub(super) async fn with_local_timeout<T: Send>(
         &self,
         place: ReplicaPlace,
         reading: impl Future<Output = T> + Send,
@@ -95,7 +101,10 @@ impl<C: GroupTypes> Requests<C> {
 }
 
 /// Queries a local replica's current state.
-pub(super) async fn ask<C: GroupTypes>(replica: &Replica<C>, request: Bytes) -> Result<(Token, Bytes), ShelfError> {
+pub(super) async fn query_replica<C: GroupTypes>(
+    replica: &Replica<C>,
+    request: Bytes,
+) -> Result<(Token, Bytes), ShelfError> {
     if let Some(answer) = replica.machine().query_in_memory(&request) {
         return Ok(answer);
     }

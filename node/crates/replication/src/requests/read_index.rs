@@ -11,8 +11,8 @@ use openraft::type_config::TypeConfigExt;
 use tokio::sync::oneshot;
 
 use super::Requests;
-use super::asking::Attempt;
 use super::rounds::Rounds;
+use super::routing::Attempt;
 use crate::api::{ReadError, Token};
 use crate::limits::ATTEMPT_MS;
 use crate::peers::{Backoff, Deadline};
@@ -27,33 +27,33 @@ pub(super) type ReadIndexes = Rounds<GroupId, Waiter>;
 
 impl<C: GroupTypes> Requests<C> {
     /// See [`crate::GroupClient::read_index`].
-    pub(crate) async fn read_index(self: &Arc<Self>, group: GroupId, within: Duration) -> Result<Token, ReadError> {
-        let here = self.replicas.of_group(group);
-        if let Some(token) = here.iter().find_map(|replica| replica.acknowledged_alone()) {
+    pub(crate) async fn read_index(self: &Arc<Self>, group: GroupId, timeout: Duration) -> Result<Token, ReadError> {
+        let local = self.replicas.of_group(group);
+        if let Some(token) = local.iter().find_map(|replica| replica.sole_voter_read_index()) {
             return Ok(token);
         }
-        let deadline = Deadline::<C>::after(within);
-        if let Some(token) = self.shared_read(group, &here, within).await {
+        let deadline = Deadline::<C>::after(timeout);
+        if let Some(token) = self.shared_read(group, &local, timeout).await {
             return Ok(token);
         }
         let (waiter, answer) = oneshot::channel();
         if self.reads.join(group, waiter) {
             drop(C::spawn(run_rounds(self.clone(), group)));
         }
-        match C::timeout(deadline.left(), answer).await {
+        match C::timeout(deadline.remaining(), answer).await {
             Ok(Ok(answer)) => answer,
             Ok(Err(_)) => Err(unavailable(group, "the node is stopping")),
             Err(_) => Err(unavailable(group, "timed out waiting for a leader to confirm the read")),
         }
     }
 
-    async fn ask_read_index(&self, group: GroupId, deadline: Deadline<C>) -> Result<Token, ReadError> {
-        let mut pauses = Backoff::new(u64::from(group.0));
+    async fn request_read_index(&self, group: GroupId, deadline: Deadline<C>) -> Result<Token, ReadError> {
+        let mut backoff = Backoff::new(u64::from(group.0));
         for number in 0.. {
             let votes = self.vote_rows(group);
             let frame = rpc::write_request(&RequestRow::ReadIndex { group, votes }, &[]);
             let reason = match self
-                .attempt(group, Class::Vote, frame, number, deadline.for_attempt())
+                .attempt(group, Class::Vote, frame, number, deadline.attempt_timeout())
                 .await
             {
                 Attempt::Answer(ReplyRow::At { index, committed }, _) => {
@@ -61,12 +61,12 @@ impl<C: GroupTypes> Requests<C> {
                     return Ok(Token(index));
                 }
                 Attempt::Answer(..) | Attempt::NoSpace => "the reply does not match the request".to_owned(),
-                Attempt::NotTaken(reason) | Attempt::Unknown(reason) => reason,
+                Attempt::NotAccepted(reason) | Attempt::Unknown(reason) => reason,
             };
-            if deadline.is_over() {
+            if deadline.is_expired() {
                 return Err(ReadError::Unavailable { group, reason });
             }
-            C::sleep(pauses.next().min(deadline.left())).await;
+            C::sleep(backoff.next().min(deadline.remaining())).await;
         }
         unreachable!("attempts go on until the deadline")
     }
@@ -84,7 +84,7 @@ async fn run_rounds<C: GroupTypes>(requests: Arc<Requests<C>>, group: GroupId) {
             return;
         }
         let answer = requests
-            .ask_read_index(group, Deadline::after(Duration::from_millis(ATTEMPT_MS)))
+            .request_read_index(group, Deadline::after(Duration::from_millis(ATTEMPT_MS)))
             .await;
         for waiter in waiting {
             // The caller may have stopped waiting.

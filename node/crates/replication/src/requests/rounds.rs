@@ -24,10 +24,10 @@ impl<K: Ord, W> Rounds<K, W> {
     }
 
     /// Begins a round for the first `limit` waiters. If there are none, the rounds end.
-    pub(super) fn begin(&self, key: K, most: usize) -> Vec<W> {
+    pub(super) fn begin(&self, key: K, limit: usize) -> Vec<W> {
         let mut rounds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         match rounds.get_mut(&key).filter(|waiting| !waiting.is_empty()) {
-            Some(waiting) => waiting.drain(..most.min(waiting.len())).collect(),
+            Some(waiting) => waiting.drain(..limit.min(waiting.len())).collect(),
             None => rounds.remove(&key).unwrap_or_default(),
         }
     }
@@ -38,7 +38,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_comes_during_a_round_waits_for_the_next_one() {
+    fn caller_arriving_during_a_round_waits_for_the_next() {
         let rounds = Rounds::default();
         assert!(rounds.join((), 1));
         assert_eq!(rounds.begin((), 2), [1]);

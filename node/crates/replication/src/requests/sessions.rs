@@ -17,7 +17,7 @@ struct State {
     incarnation: Incarnation,
     is_open: bool,
     next: u64,
-    under_way: BTreeSet<u64>,
+    in_flight: BTreeSet<u64>,
 }
 
 /// The session of this process in one group.
@@ -34,7 +34,7 @@ impl ClientSession {
             incarnation,
             is_open: false,
             next: 1,
-            under_way: BTreeSet::new(),
+            in_flight: BTreeSet::new(),
         };
         Self {
             node,
@@ -57,7 +57,7 @@ impl ClientSession {
     }
 
     /// The request that opens the session.
-    pub(crate) fn opener(&self) -> RequestId {
+    pub(crate) fn open_request(&self) -> RequestId {
         RequestId {
             node: self.node,
             incarnation: self.lock().incarnation,
@@ -75,13 +75,13 @@ impl ClientSession {
     }
 
     /// Starts a new request.
-    pub(crate) fn begin(self: &Arc<Self>) -> Ticket {
+    pub(crate) fn begin(self: &Arc<Self>) -> PendingRequest {
         let mut state = self.lock();
         let (incarnation, counter) = (state.incarnation, state.next);
         state.next += 1;
-        state.under_way.insert(counter);
+        state.in_flight.insert(counter);
         drop(state);
-        Ticket {
+        PendingRequest {
             session: self.clone(),
             incarnation,
             counter,
@@ -90,13 +90,13 @@ impl ClientSession {
 }
 
 /// A request in flight. Dropping it ends the request.
-pub(crate) struct Ticket {
+pub(crate) struct PendingRequest {
     session: Arc<ClientSession>,
     incarnation: Incarnation,
     counter: u64,
 }
 
-impl Ticket {
+impl PendingRequest {
     /// The request id, with the current acked-below.
     pub(crate) fn request(&self) -> RequestId {
         let state = self.session.lock();
@@ -104,12 +104,12 @@ impl Ticket {
             node: self.session.node,
             incarnation: self.incarnation,
             counter: self.counter,
-            acked_below: state.under_way.first().copied().unwrap_or(self.counter),
+            acked_below: state.in_flight.first().copied().unwrap_or(self.counter),
         }
     }
 
     /// Records that another process has opened a session under this node's name. The next request opens a later one.
-    pub(crate) fn was_superseded(&self) {
+    pub(crate) fn mark_superseded(&self) {
         let mut state = self.session.lock();
         if state.incarnation == self.incarnation {
             state.is_open = false;
@@ -117,9 +117,9 @@ impl Ticket {
     }
 }
 
-impl Drop for Ticket {
+impl Drop for PendingRequest {
     fn drop(&mut self) {
-        self.session.lock().under_way.remove(&self.counter);
+        self.session.lock().in_flight.remove(&self.counter);
     }
 }
 
@@ -139,7 +139,7 @@ impl ClientSessions {
         }
     }
 
-    pub(crate) fn of(&self, group: GroupId) -> Arc<ClientSession> {
+    pub(crate) fn for_group(&self, group: GroupId) -> Arc<ClientSession> {
         let mut sessions = self.sessions.lock().unwrap_or_else(PoisonError::into_inner);
         let new = || Arc::new(ClientSession::new(self.node, self.incarnation));
         sessions.entry(group).or_insert_with(new).clone()
@@ -153,7 +153,7 @@ mod tests {
     #[test]
     fn acked_below_never_passes_a_request_under_way() {
         let sessions = ClientSessions::new(NodeId([1; 16]), Incarnation::default());
-        let session = sessions.of(GroupId(1));
+        let session = sessions.for_group(GroupId(1));
         let (first, second) = (session.begin(), session.begin());
         assert_eq!((first.request().counter, first.request().acked_below), (1, 1));
         assert_eq!((second.request().counter, second.request().acked_below), (2, 1));
@@ -165,12 +165,12 @@ mod tests {
     }
 
     #[test]
-    fn a_request_keeps_its_name_when_the_session_is_reopened() {
-        let session = ClientSessions::new(NodeId([1; 16]), Incarnation::default()).of(GroupId(1));
+    fn request_keeps_its_id_when_the_session_is_reopened() {
+        let session = ClientSessions::new(NodeId([1; 16]), Incarnation::default()).for_group(GroupId(1));
         session.set_open(true);
         let (first, late) = (session.begin(), session.begin());
         let name = late.request();
-        first.was_superseded();
+        first.mark_superseded();
         assert!(!session.is_open());
         session.supersede(Incarnation {
             started_ms: 7,
@@ -178,12 +178,12 @@ mod tests {
         });
         session.set_open(true);
         assert_eq!(late.request(), name);
-        late.was_superseded();
+        late.mark_superseded();
         assert!(session.is_open());
     }
 
     #[test]
-    fn a_session_that_was_superseded_goes_above() {
+    fn superseded_session_reopens_with_a_higher_incarnation() {
         let sessions = ClientSessions::new(
             NodeId([1; 16]),
             Incarnation {
@@ -191,16 +191,16 @@ mod tests {
                 random: 9,
             },
         );
-        let session = sessions.of(GroupId(1));
+        let session = sessions.for_group(GroupId(1));
         session.supersede(Incarnation {
             started_ms: 4,
             random: 1,
         });
-        assert_eq!(session.opener().incarnation.started_ms, 5);
+        assert_eq!(session.open_request().incarnation.started_ms, 5);
         session.supersede(Incarnation {
             started_ms: 7,
             random: 1,
         });
-        assert_eq!(session.opener().incarnation.started_ms, 8);
+        assert_eq!(session.open_request().incarnation.started_ms, 8);
     }
 }

@@ -39,10 +39,10 @@ impl<C: GroupTypes> Requests<C> {
     pub(super) async fn shared_read(
         self: &Arc<Self>,
         group: GroupId,
-        here: &[Arc<Replica<C>>],
-        within: Duration,
+        local: &[Arc<Replica<C>>],
+        timeout: Duration,
     ) -> Option<Token> {
-        let partner = here.iter().find_map(|replica| self.partner_of(replica))?;
+        let partner = local.iter().find_map(|replica| self.partner_of(replica))?;
         let read = async {
             if partner == self.peers.node() {
                 return self.confirm(group, Vec::new()).await;
@@ -57,8 +57,8 @@ impl<C: GroupTypes> Requests<C> {
                 None => self.confirm(group, answer.votes).await,
             }
         };
-        let within = within.min(Duration::from_millis(SHARED_READ_MS));
-        let committed = C::timeout(within, read).await.ok()??;
+        let timeout = timeout.min(Duration::from_millis(SHARED_READ_MS));
+        let committed = C::timeout(timeout, read).await.ok()??;
         self.replicas.record_committed(group, Some((&committed).into()));
         Some(Token(committed.index))
     }
@@ -84,7 +84,7 @@ impl<C: GroupTypes> Requests<C> {
     }
 
     async fn exchange_with(self: Arc<Self>, node: NodeId) {
-        let within = Duration::from_millis(SHARED_READ_MS);
+        let timeout = Duration::from_millis(SHARED_READ_MS);
         loop {
             let mut waiting = self.shared_reads.begin(node, GROUPS_PER_FRAME_MAX);
             if waiting.is_empty() {
@@ -99,7 +99,7 @@ impl<C: GroupTypes> Requests<C> {
                 .map(|(group, _)| (*group, self.vote_rows(*group)))
                 .collect();
             let frame = rpc::write_request(&RequestRow::Confirm { groups }, &[]);
-            if let Ok(reply) = self.peers.call(node, Class::Vote, frame, within).await
+            if let Ok(reply) = self.peers.call(node, Class::Vote, frame, timeout).await
                 && let Ok((ReplyRow::Confirmed { groups }, _)) = rpc::read_reply(&reply)
             {
                 for ((_, waiter), answer) in waiting.into_iter().zip(groups) {
@@ -134,7 +134,7 @@ impl<C: GroupTypes> Requests<C> {
     /// The last votes of the group's local replicas, encoded for a frame. Votes for a retired leader are omitted.
     pub(super) fn vote_rows(&self, group: GroupId) -> VoteRows {
         let votes = self.replicas.last_votes(group).into_iter();
-        let votes = votes.filter(|(_, vote)| !self.replicas.retired.has(vote.leader_id.node_id));
+        let votes = votes.filter(|(_, vote)| !self.replicas.retired.contains(vote.leader_id.node_id));
         votes.map(|(id, vote)| (id, (&vote).into())).collect()
     }
 }

@@ -16,25 +16,25 @@ use minicbor::Encode;
 use openraft::EntryPayload;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, VoteResponse};
 
-use crate::record::{Record, RecordError, VoteRow, open, seal, seal_parts};
+use crate::record::{Record, RecordError, VoteRow, decode_record, encode_record, encode_record_parts};
 use crate::types::{Entry, GroupTypes, LogCommand, LogId, RequestOutcome};
 
 pub(crate) use self::rows::{AppendRow, ConfirmedRow, OutcomeRow, ReplyRow, RequestRow, SeenRow};
 
 pub(crate) fn write_request(row: &RequestRow, rest: &[u8]) -> Bytes {
-    seal(row, rest)
+    encode_record(row, rest)
 }
 
 pub(crate) fn read_request(frame: &Bytes) -> Result<(RequestRow, Bytes), RecordError> {
-    open("request", frame)
+    decode_record("request", frame)
 }
 
 pub(crate) fn write_reply(row: &ReplyRow, rest: &[u8]) -> Bytes {
-    seal(row, rest)
+    encode_record(row, rest)
 }
 
 pub(crate) fn read_reply(frame: &Bytes) -> Result<(ReplyRow, Bytes), RecordError> {
-    open("reply", frame)
+    decode_record("reply", frame)
 }
 
 /// The reply for a request that had no effect, with the reason.
@@ -44,7 +44,7 @@ pub(crate) fn refused(reason: impl ToString) -> Bytes {
 }
 
 /// The reply for a request that had no effect because its level is above `upto`.
-pub(crate) fn newer(upto: Level) -> Bytes {
+pub(crate) fn too_new_reply(upto: Level) -> Bytes {
     write_reply(&ReplyRow::Newer { upto }, &[])
 }
 
@@ -102,7 +102,7 @@ pub(crate) fn append_request<C: GroupTypes>(
         lengths,
         synced: synced.as_ref().map(Into::into),
     };
-    seal_parts(&row, &parts)
+    encode_record_parts(&row, &parts)
 }
 
 /// The entries that follow an `Append` row.
@@ -141,17 +141,17 @@ pub(crate) fn append_reply<C: GroupTypes>(reply: &AppendEntriesResponse<C>) -> B
 }
 
 /// Encodes a row built from the lengths of `frames`, followed by the frames.
-fn together<T: Encode<()>>(frames: &[Bytes], row: impl FnOnce(Vec<u32>) -> T) -> Bytes {
+fn encode_batch<T: Encode<()>>(frames: &[Bytes], row: impl FnOnce(Vec<u32>) -> T) -> Bytes {
     let parts: Vec<&[u8]> = frames.iter().map(AsRef::as_ref).collect();
-    seal_parts(&row(parts.iter().map(|part| len_u32(part)).collect()), &parts)
+    encode_record_parts(&row(parts.iter().map(|part| len_u32(part)).collect()), &parts)
 }
 
 pub(crate) fn shared_request(requests: &[Bytes]) -> Bytes {
-    together(requests, |lengths| RequestRow::Shared { lengths })
+    encode_batch(requests, |lengths| RequestRow::Shared { lengths })
 }
 
 pub(crate) fn shared_reply(replies: &[Bytes]) -> Bytes {
-    together(replies, |lengths| ReplyRow::Shared { lengths })
+    encode_batch(replies, |lengths| ReplyRow::Shared { lengths })
 }
 
 /// The frames that follow a `Shared` row of either kind.
@@ -180,7 +180,7 @@ pub(crate) fn propose_request(group: GroupId, command: &LogCommand, level: Level
         blob_len: command.blob.as_deref().map(len_u32),
         level,
     };
-    seal_parts(&row, &[&command.payload, command.blob.as_deref().unwrap_or_default()])
+    encode_record_parts(&row, &[&command.payload, command.blob.as_deref().unwrap_or_default()])
 }
 
 /// Payload and blob that follow a `Propose` row.

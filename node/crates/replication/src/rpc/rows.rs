@@ -2,7 +2,7 @@
 
 use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
-use placement::Room;
+use placement::FreeSpaceClass;
 
 use crate::record::{LeaderRow, LogIdRow, StoredMembershipRow, VoteRow};
 use crate::types::{CommandKind, Incarnation, ReplicaPlace, RequestId};
@@ -178,7 +178,7 @@ pub(crate) enum RequestRow {
         /// These shelves are low on free space (DESIGN D12).
         #[n(1)]
         #[cbor(default)]
-        short_of_room: Vec<(ShelfId, Room)>,
+        low_space_shelves: Vec<(ShelfId, FreeSpaceClass)>,
         /// These shelves are in use but should not lead (DESIGN D8).
         #[n(2)]
         #[cbor(default)]
@@ -385,7 +385,7 @@ pub(crate) enum ReplyRow {
     },
     /// To [`RequestRow::Digest`]: the digest is still being computed. Retry.
     #[n(17)]
-    DigestUnderWay,
+    DigestInProgress,
     /// To [`RequestRow::Shared`]. Replies follow, in order, with these lengths. An empty one is not ready yet.
     #[n(18)]
     Shared {

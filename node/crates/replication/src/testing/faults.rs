@@ -73,8 +73,8 @@ pub struct Counts {
 
 #[derive(Default)]
 struct Group {
-    lasting: Option<Fault>,
-    planned: VecDeque<Option<Fault>>,
+    persistent: Option<Fault>,
+    queued: VecDeque<Option<Fault>>,
     counts: Counts,
 }
 
@@ -104,7 +104,7 @@ impl<G: GroupClient> FaultyGroups<G> {
 
     /// Injects this fault into all further calls to a group. `None` clears it.
     pub fn set(&self, group: GroupId, fault: impl Into<Option<Fault>>) {
-        self.with(group, |group| group.lasting = fault.into());
+        self.with(group, |group| group.persistent = fault.into());
     }
 
     /// Like `set`, for every mail group.
@@ -117,14 +117,14 @@ impl<G: GroupClient> FaultyGroups<G> {
     /// Injects these faults into a group's next proposals, one each. `None` lets one succeed. They take precedence over a
     /// persistent fault.
     pub fn plan(&self, group: GroupId, faults: impl IntoIterator<Item = Option<Fault>>) {
-        self.with(group, |group| group.planned.extend(faults));
+        self.with(group, |group| group.queued.extend(faults));
     }
 
     /// Clears all faults, persistent and queued. A call that hangs or is held keeps waiting.
     pub fn heal(&self) {
         for group in lock(&self.groups).values_mut() {
-            group.lasting = None;
-            group.planned.clear();
+            group.persistent = None;
+            group.queued.clear();
         }
     }
 
@@ -147,8 +147,8 @@ impl<G: GroupClient> FaultyGroups<G> {
         visit(lock(&self.groups).entry(group).or_default())
     }
 
-    fn lasting(&self, group: GroupId) -> Option<Fault> {
-        self.with(group, |group| group.lasting)
+    fn persistent_fault(&self, group: GroupId) -> Option<Fault> {
+        self.with(group, |group| group.persistent)
     }
 
     fn count(&self, group: GroupId, count: impl Fn(&mut Counts)) {
@@ -162,13 +162,18 @@ impl<G: GroupClient> FaultyGroups<G> {
         Box::pin(ready(Err(ReadError::Unavailable { group, reason })))
     }
 
-    async fn pass_on(&self, group: GroupId, command: Command, within: Duration) -> Result<Applied, ProposeError> {
+    async fn forward_proposal(
+        &self,
+        group: GroupId,
+        command: Command,
+        timeout: Duration,
+    ) -> Result<Applied, ProposeError> {
         let bytes = command.blob.as_ref().map_or(0, Bytes::len);
         self.count(group, |counts| {
             counts.in_flight_bytes += bytes;
             counts.in_flight_bytes_max = counts.in_flight_bytes_max.max(counts.in_flight_bytes);
         });
-        let applied = self.inner.propose(group, command, within).await;
+        let applied = self.inner.propose(group, command, timeout).await;
         self.count(group, |counts| {
             counts.in_flight_bytes -= bytes;
             counts.applied += u64::from(applied.is_ok());
@@ -183,10 +188,10 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
         &self,
         group: GroupId,
         command: Command,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<Applied, ProposeError>> {
         Box::pin(async move {
-            let fault = self.with(group, |group| group.planned.pop_front().unwrap_or(group.lasting));
+            let fault = self.with(group, |group| group.queued.pop_front().unwrap_or(group.persistent));
             // As on a network, other tasks run before the proposal arrives.
             for _ in 0..if fault == Some(Fault::Slow) { 9 } else { 1 } {
                 tokio::task::yield_now().await;
@@ -199,28 +204,28 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
                 Some(Fault::NoLeader) => Err(ProposeError::Uncertain { group, reason }),
                 Some(Fault::Hangs) => pending().await,
                 Some(Fault::LostAnswer) => {
-                    self.pass_on(group, command, within).await?;
+                    self.forward_proposal(group, command, timeout).await?;
                     Err(ProposeError::Uncertain { group, reason })
                 }
                 Some(Fault::Twice) => {
-                    let reply = self.pass_on(group, command.clone(), within).await?.reply;
-                    let index = self.pass_on(group, command, within).await?.index;
+                    let reply = self.forward_proposal(group, command.clone(), timeout).await?.reply;
+                    let index = self.forward_proposal(group, command, timeout).await?.index;
                     Ok(Applied { index, reply })
                 }
                 Some(Fault::Held) => {
                     self.count(group, |counts| counts.held += 1);
                     self.released.acquire().await.expect("is never closed").forget();
-                    self.pass_on(group, command, within).await
+                    self.forward_proposal(group, command, timeout).await
                 }
-                _ => self.pass_on(group, command, within).await,
+                _ => self.forward_proposal(group, command, timeout).await,
             }
         })
     }
 
-    fn read_index(&self, group: GroupId, within: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
-        match self.lasting(group) {
+    fn read_index(&self, group: GroupId, timeout: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
+        match self.persistent_fault(group) {
             Some(Fault::NoLeader | Fault::Unreadable) => self.refuse_read(group),
-            _ => self.inner.read_index(group, within),
+            _ => self.inner.read_index(group, timeout),
         }
     }
 
@@ -229,21 +234,21 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
         group: GroupId,
         at_least: Token,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
-        match self.lasting(group) {
+        match self.persistent_fault(group) {
             Some(Fault::Hangs) => Box::pin(pending()),
             Some(Fault::Unreadable) => self.refuse_read(group),
-            Some(Fault::NoLeader) if self.inner.applied_here(group) < Some(at_least) => self.refuse_read(group),
+            Some(Fault::NoLeader) if self.inner.local_applied_index(group) < Some(at_least) => self.refuse_read(group),
             _ => {
                 self.count(group, |counts| counts.queries += 1);
-                self.inner.query(group, at_least, request, within)
+                self.inner.query(group, at_least, request, timeout)
             }
         }
     }
 
-    fn read_blob(&self, id: BlobId, within: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
-        let error = self.with(id.group, |group| match group.lasting.as_mut()? {
+    fn read_blob(&self, id: BlobId, timeout: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
+        let error = self.with(id.group, |group| match group.persistent.as_mut()? {
             Fault::BlobsGone { after: 0 } => Some(ReadError::NoSuchBlob(id)),
             Fault::BlobsDamaged { after: 0 } => Some(ReadError::Damaged(id)),
             Fault::BlobDamaged(index) if *index == id.index => Some(ReadError::Damaged(id)),
@@ -255,12 +260,12 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
         });
         match error {
             Some(error) => Box::pin(ready(Err(error))),
-            None => self.inner.read_blob(id, within),
+            None => self.inner.read_blob(id, timeout),
         }
     }
 
     fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> BoxFuture<'_, Vec<Option<CheckedPiece>>> {
-        match self.lasting(group) {
+        match self.persistent_fault(group) {
             // The caller then reads each blob alone, and meets the fault there.
             Some(Fault::BlobsGone { .. } | Fault::BlobsDamaged { .. } | Fault::BlobDamaged(_)) => {
                 Box::pin(ready(vec![None; indexes.len()]))
@@ -278,14 +283,14 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
     }
 
     fn leads(&self, group: GroupId) -> bool {
-        self.lasting(group) != Some(Fault::NoLeader) && self.inner.leads(group)
+        self.persistent_fault(group) != Some(Fault::NoLeader) && self.inner.leads(group)
     }
 
     fn level(&self, group: GroupId) -> Level {
         self.inner.level(group)
     }
 
-    fn applied_here(&self, group: GroupId) -> Option<Token> {
-        self.inner.applied_here(group)
+    fn local_applied_index(&self, group: GroupId) -> Option<Token> {
+        self.inner.local_applied_index(group)
     }
 }

@@ -130,7 +130,7 @@ impl<M: StateMachine> GroupClient for MemoryGroups<M> {
         self.group(group).replica.level
     }
 
-    fn applied_here(&self, group: GroupId) -> Option<Token> {
+    fn local_applied_index(&self, group: GroupId) -> Option<Token> {
         let group = self.group(group);
         let frozen = group.frozen.as_ref().map(|(token, _)| *token);
         frozen.or(Some(Token(group.replica.applied)))

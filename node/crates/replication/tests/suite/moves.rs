@@ -8,7 +8,7 @@ use mail_model::{ReplicaId, ShelfId};
 use replication::{MemberProgress, ReplicaPlace, ShelfLabel};
 use shelf::{MemDisk, Shelf};
 
-use crate::rig::{GROUP, Home, PATIENCE, Rig};
+use crate::rig::{GROUP, ReplicaHost, Rig, WAIT_TIMEOUT};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_move_of_a_leader_is_done_only_when_another_replica_leads() {
@@ -22,7 +22,7 @@ async fn the_move_of_a_leader_is_done_only_when_another_replica_leads() {
             .map(|status| status.replica)
     };
     let (old, new) = (leaders().next().expect("it has taken a write"), ReplicaId(9));
-    let home = Home {
+    let home = ReplicaHost {
         place: ReplicaPlace {
             shelf: ShelfId([9; 16]),
             ..rig.homes[0].place
@@ -31,7 +31,7 @@ async fn the_move_of_a_leader_is_done_only_when_another_replica_leads() {
         disk,
         replicator: node.clone(),
     };
-    home.begin(new).await;
+    home.start_replica(new).await;
     let homes = (1..).map(ReplicaId).zip(&rig.homes).chain([(new, &home)]);
     let mut wanted: BTreeMap<_, _> = homes.map(|(id, home)| (id, (home.place, true))).collect();
     wanted.remove(&old);
@@ -40,7 +40,7 @@ async fn the_move_of_a_leader_is_done_only_when_another_replica_leads() {
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
     };
-    tokio::time::timeout(PATIENCE, moving).await.expect("it moves");
+    tokio::time::timeout(WAIT_TIMEOUT, moving).await.expect("it moves");
     assert!(leaders().any(|leader| leader != old));
     node.stop().await;
 }

@@ -11,7 +11,7 @@ use replication::{
 };
 use shelf::{MemDisk, Shelf};
 
-use crate::rig::{Blobs, GROUP, PATIENCE, Rig, Wire, Wires, eventually, with_piece};
+use crate::rig::{Blobs, GROUP, Rig, TestNetwork, TestTransport, WAIT_TIMEOUT, eventually, with_piece};
 
 fn place(number: u8) -> ReplicaPlace {
     ReplicaPlace {
@@ -21,7 +21,7 @@ fn place(number: u8) -> ReplicaPlace {
 }
 
 /// A node that believes the directory to be on node `holder`.
-fn node(number: u8, holder: u8, wires: &Arc<Wires>) -> Replicator<TokioTypes> {
+fn node(number: u8, holder: u8, wires: &Arc<TestNetwork>) -> Replicator<TokioTypes> {
     let node = place(number).node;
     let replicator = Replicator::new(ReplicatorConfig {
         node,
@@ -37,16 +37,16 @@ fn node(number: u8, holder: u8, wires: &Arc<Wires>) -> Replicator<TokioTypes> {
         }],
         shelves: BTreeSet::new(),
         clock: Arc::new(SystemClock),
-        knows: Level::KNOWN,
+        max_level: Level::MAX_SUPPORTED,
     });
-    replicator.connect(Arc::new(Wire(node, wires.clone())));
+    replicator.connect(Arc::new(TestTransport(node, wires.clone())));
     replicator.watch_peers();
     replicator
 }
 
 #[tokio::test]
-async fn a_node_that_was_away_finds_the_directory_on_a_node_that_it_has_never_heard_of() {
-    let wires = Arc::new(Wires::default());
+async fn returning_node_finds_the_directory_on_an_unknown_node() {
+    let wires = Arc::new(TestNetwork::default());
     let (away, newcomer) = (node(1, 2, &wires), node(3, 3, &wires));
     let nodes = [(place(1).node, away.clone()), (place(3).node, newcomer.clone())];
     assert!(wires.nodes.set(nodes.into()).is_ok());
@@ -56,7 +56,7 @@ async fn a_node_that_was_away_finds_the_directory_on_a_node_that_it_has_never_he
         .start_replica(store, place(3), Arc::new(Blobs))
         .await
         .expect("it runs");
-    newcomer.found().await.expect("founded");
+    newcomer.bootstrap().await.expect("founded");
 
     newcomer.set_nodes([1, 2].map(|number| place(number).node).into());
     assert_eq!(
@@ -64,7 +64,7 @@ async fn a_node_that_was_away_finds_the_directory_on_a_node_that_it_has_never_he
         2,
         "no replica is planned for a node that has never answered"
     );
-    away.query(GroupId::SYSTEM, Token(0), Bytes::new(), PATIENCE)
+    away.query(GroupId::SYSTEM, Token(0), Bytes::new(), WAIT_TIMEOUT)
         .await
         .expect("it is found");
 
@@ -98,13 +98,13 @@ async fn a_node_proposes_again_after_another_process_has_run_under_its_name() {
         }],
         shelves: BTreeSet::new(),
         clock: Arc::new(SystemClock),
-        knows: Level::KNOWN,
+        max_level: Level::MAX_SUPPORTED,
     });
-    other.connect(Arc::new(Wire(node, rig.wires.clone())));
-    real.propose(GROUP, with_piece(1), PATIENCE).await.expect("taken");
-    other.propose(GROUP, with_piece(2), PATIENCE).await.expect("taken");
+    other.connect(Arc::new(TestTransport(node, rig.wires.clone())));
+    real.propose(GROUP, with_piece(1), WAIT_TIMEOUT).await.expect("taken");
+    other.propose(GROUP, with_piece(2), WAIT_TIMEOUT).await.expect("taken");
 
-    let stale = real.propose(GROUP, with_piece(3), PATIENCE).await;
+    let stale = real.propose(GROUP, with_piece(3), WAIT_TIMEOUT).await;
     assert!(matches!(stale, Err(ProposeError::Uncertain { .. })), "{stale:?}");
-    real.propose(GROUP, with_piece(4), PATIENCE).await.expect("taken");
+    real.propose(GROUP, with_piece(4), WAIT_TIMEOUT).await.expect("taken");
 }

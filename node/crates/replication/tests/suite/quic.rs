@@ -9,13 +9,13 @@ use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant};
 
 use crate::quic_nodes::{
-    Authority, KillableNode, LONG, Node, PATIENT, SHORT_DIAL, eventually, node_id, raw_client, raw_server,
-    stall_handshakes,
+    Authority, KillableNode, LONG_TIMEOUT, LONG_TIMEOUTS, Node, SHORT_DIAL, eventually, node_id, raw_client,
+    raw_server, stall_handshakes,
 };
 use bytes::Bytes;
 use replication::quic::Refusal;
 use replication::quic::limits::{BULK, CALLS_WAITING_MAX, CONNECTIONS_PER_PEER_AND_CLASS, LOG, VOTE};
-use replication::quic::{QuicTransport, Waits};
+use replication::quic::{QuicTimeouts, QuicTransport};
 use replication::{Class, Transport, TransportError};
 
 const CLASSES: [Class; 3] = [Class::Vote, Class::Log, Class::Bulk];
@@ -39,11 +39,11 @@ fn reason(reply: Result<Bytes, TransportError>) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_reply_comes_back_and_the_handler_knows_who_called() {
+async fn call_returns_a_reply_and_identifies_the_caller() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
-    b.knows(&a);
+    a.add_peer(&b);
+    b.add_peer(&a);
     for class in CLASSES {
         assert_eq!(
             a.call(2, class, request(b'w', 1)).await.as_deref(),
@@ -58,10 +58,10 @@ async fn a_reply_comes_back_and_the_handler_knows_who_called() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn frames_up_to_the_limit_of_their_class_pass_and_empty_ones_too() {
+async fn empty_and_maximum_size_frames_are_delivered() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
+    a.add_peer(&b);
     for (class, limits) in [(Class::Vote, VOTE), (Class::Log, LOG), (Class::Bulk, BULK)] {
         let largest = request(b'e', limits.request_bytes_max);
         assert_eq!(a.call(2, class, largest.clone()).await, Ok(largest));
@@ -73,7 +73,7 @@ async fn frames_up_to_the_limit_of_their_class_pass_and_empty_ones_too() {
 async fn a_request_over_the_limit_is_not_sent() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
+    a.add_peer(&b);
     for (class, limits) in [(Class::Vote, VOTE), (Class::Log, LOG), (Class::Bulk, BULK)] {
         let reply = a.call(2, class, request(b'e', limits.request_bytes_max + 1)).await;
         assert_eq!(reply, unreachable(2));
@@ -82,7 +82,7 @@ async fn a_request_over_the_limit_is_not_sent() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_peer_that_sends_a_frame_over_the_limit_or_of_another_version_is_refused_unseen() {
+async fn oversized_or_wrong_version_frame_never_reaches_the_handler() {
     let ca = Authority::new();
     let b = Node::start(&ca, 2);
     let (_client, connection) = raw_client(&ca, 1, b"holdfast-vote/2", &b).await;
@@ -99,7 +99,7 @@ async fn a_peer_that_sends_a_frame_over_the_limit_or_of_another_version_is_refus
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_request_that_ends_before_its_length_is_never_handled() {
+async fn truncated_request_is_never_handled() {
     let ca = Authority::new();
     let b = Node::start(&ca, 2);
     let (_client, connection) = raw_client(&ca, 1, b"holdfast-log/2", &b).await;
@@ -112,10 +112,10 @@ async fn a_request_that_ends_before_its_length_is_never_handled() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_reply_over_the_limit_is_refused_by_whoever_sees_it() {
+async fn oversized_reply_is_refused_by_server_and_client() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
+    a.add_peer(&b);
     let sent = a.call(2, Class::Vote, request(b'L', 1)).await;
     assert!(reason(sent).contains("error 17"));
 
@@ -127,11 +127,11 @@ async fn a_reply_over_the_limit_is_refused_by_whoever_sees_it() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_of_another_cluster_neither_calls_nor_is_called() {
+async fn node_of_another_cluster_is_refused_in_both_directions() {
     let (ours, theirs) = (Authority::new(), Authority::new());
     let (a, b) = (Node::start(&ours, 1), Node::start(&theirs, 2));
-    a.knows(&b);
-    b.knows(&a);
+    a.add_peer(&b);
+    b.add_peer(&a);
     assert_eq!(a.call(2, Class::Log, request(b'e', 9)).await, unreachable(2));
     assert_eq!(b.call(1, Class::Log, request(b'e', 9)).await, unreachable(1));
     assert_eq!((a.arrived(), b.arrived()), (0, 0));
@@ -142,11 +142,11 @@ async fn a_node_of_another_cluster_neither_calls_nor_is_called() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_caller_that_trusts_us_but_is_not_of_our_cluster_is_refused_and_counted() {
+async fn foreign_caller_that_trusts_our_ca_is_refused_and_counted() {
     let (ours, theirs) = (Authority::new(), Authority::new());
     let a = Node::start(&ours, 1);
     let b = Node::with(2, theirs.credentials(&[2]), &ours, &theirs);
-    b.knows(&a);
+    b.add_peer(&a);
     assert_eq!(b.call(1, Class::Vote, request(b'e', 9)).await, unreachable(1));
     assert_eq!(a.arrived(), 0);
     eventually("the refusal is counted", || a.transport.refused_handshakes() > 0).await;
@@ -162,12 +162,12 @@ async fn a_node_that_answers_at_the_address_of_another_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_expired_certificate_counts_neither_for_a_caller_nor_for_the_called() {
+async fn expired_certificate_is_refused_for_client_and_server() {
     let ca = Authority::new();
     let a = Node::start(&ca, 1);
     let b = Node::with(2, ca.expired(2), &ca, &ca);
-    a.knows(&b);
-    b.knows(&a);
+    a.add_peer(&b);
+    b.add_peer(&a);
     assert_eq!(a.call(2, Class::Vote, request(b'e', 9)).await, unreachable(2));
     assert_eq!(b.call(1, Class::Vote, request(b'e', 9)).await, unreachable(1));
     assert_eq!((a.arrived(), b.arrived()), (0, 0));
@@ -175,12 +175,12 @@ async fn an_expired_certificate_counts_neither_for_a_caller_nor_for_the_called()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_certificate_of_our_cluster_that_names_no_node_or_two_lets_nobody_in() {
+async fn certificate_naming_zero_or_two_nodes_is_refused() {
     let ca = Authority::new();
     let a = Node::start(&ca, 1);
     for names in [&[][..], &[2, 3]] {
         let b = Node::with(2, ca.credentials(names), &ca, &ca);
-        b.knows(&a);
+        b.add_peer(&a);
         assert_eq!(b.call(1, Class::Vote, request(b'e', 9)).await, unreachable(1));
     }
     assert_eq!(a.arrived(), 0);
@@ -191,7 +191,7 @@ async fn a_certificate_of_our_cluster_that_names_no_node_or_two_lets_nobody_in()
 async fn votes_pass_while_bulk_fills_every_slot_and_window() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
+    a.add_peer(&b);
     // Use up all bulk slots and bytes, and queue as many calls again.
     let size = BULK.bytes_max / BULK.calls_max;
     let bulk: Vec<_> = (0..2 * BULK.calls_max)
@@ -213,7 +213,7 @@ async fn votes_pass_while_bulk_fills_every_slot_and_window() {
 async fn votes_pass_while_bulk_streams_without_pause() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
+    a.add_peer(&b);
     let (stop, stopped) = tokio::sync::watch::channel(false);
     let streams: Vec<_> = (0..8)
         .map(|_| {
@@ -221,7 +221,9 @@ async fn votes_pass_while_bulk_streams_without_pause() {
             tokio::spawn(async move {
                 let mut replies = 0;
                 while !*stopped.borrow() {
-                    let reply = a.call(node_id(2), Class::Bulk, request(b'e', 2 << 20), LONG).await;
+                    let reply = a
+                        .call(node_id(2), Class::Bulk, request(b'e', 2 << 20), LONG_TIMEOUT)
+                        .await;
                     assert_eq!(reply.map(|reply| reply.len()), Ok(2 << 20));
                     replies += 1;
                 }
@@ -244,14 +246,17 @@ async fn votes_pass_while_bulk_streams_without_pause() {
 async fn calls_in_flight_and_calls_that_wait_are_bounded() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
+    a.add_peer(&b);
     let in_flight: Vec<_> = (0..BULK.calls_max)
         .map(|_| a.spawn(2, Class::Bulk, request(b's', 1)))
         .collect();
     b.wait_for_requests(BULK.calls_max).await;
 
     let mut context = Context::from_waker(Waker::noop());
-    let call = || a.transport.call(node_id(2), Class::Bulk, request(b's', 1), LONG);
+    let call = || {
+        a.transport
+            .call(node_id(2), Class::Bulk, request(b's', 1), LONG_TIMEOUT)
+    };
     let mut waiting: Vec<_> = (0..CALLS_WAITING_MAX).map(|_| call()).collect();
     for call in &mut waiting {
         assert!(call.as_mut().poll(&mut context).is_pending());
@@ -270,10 +275,10 @@ async fn calls_in_flight_and_calls_that_wait_are_bounded() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_call_whose_handler_never_answers_ends_at_its_deadline_and_so_does_the_handler() {
+async fn deadline_ends_both_the_call_and_its_hung_handler() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
+    a.add_peer(&b);
     assert!(a.call(2, Class::Log, request(b'e', 1)).await.is_ok());
     let within = Duration::from_millis(400);
     let start = Instant::now();
@@ -289,15 +294,15 @@ async fn a_call_whose_handler_never_answers_ends_at_its_deadline_and_so_does_the
 async fn a_handler_that_panics_ends_its_own_call_only() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
+    a.add_peer(&b);
     assert!(reason(a.call(2, Class::Log, request(b'p', 1)).await).contains("error 18"));
     assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, Ok(request(b'e', 1)));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_peer_that_is_not_there_or_not_known_is_unreachable() {
+async fn absent_or_unknown_peer_is_unreachable() {
     let ca = Authority::new();
-    let a = Node::waiting(&ca, 1, SHORT_DIAL);
+    let a = Node::with_timeouts(&ca, 1, SHORT_DIAL);
     let silent = UdpSocket::bind("127.0.0.1:0").expect("a port");
     a.peers.set(node_id(2), vec![silent.local_addr().expect("bound")]);
     assert_eq!(a.call(2, Class::Vote, request(b'e', 1)).await, unreachable(2));
@@ -320,31 +325,31 @@ async fn a_call_does_not_wait_for_a_dial_past_its_deadline() {
         .call(node_id(2), Class::Vote, request(b'e', 1), within)
         .await;
     assert_eq!(reply, unreachable(2));
-    assert!(start.elapsed() < PATIENT.dial);
+    assert!(start.elapsed() < LONG_TIMEOUTS.dial);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_peer_killed_in_the_middle_of_a_call_gives_no_reply_long_before_the_deadline() {
+async fn call_to_a_killed_peer_fails_with_no_reply_before_the_deadline() {
     let ca = Authority::new();
-    let idle = Waits::default().idle;
-    let a = Node::waiting(&ca, 1, Waits { idle, ..PATIENT });
+    let idle = QuicTimeouts::default().idle;
+    let a = Node::with_timeouts(&ca, 1, QuicTimeouts { idle, ..LONG_TIMEOUTS });
     let b = KillableNode::start(&ca, 2, "127.0.0.1:0".parse().expect("an address"));
-    a.knows(&b.node);
+    a.add_peer(&b.node);
     let call = a.spawn(2, Class::Log, request(b'h', 1));
     b.node.wait_for_requests(1).await;
     b.kill().await;
     let start = Instant::now();
     assert!(reason(call.await.expect("no panic")).contains("timed out"));
-    assert!(start.elapsed() < LONG / 2);
+    assert!(start.elapsed() < LONG_TIMEOUT / 2);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_peer_that_was_killed_and_started_again_on_its_port_is_reached_by_the_same_transport() {
+async fn transport_reconnects_to_a_peer_restarted_on_the_same_port() {
     let ca = Authority::new();
     let a = Node::start(&ca, 1);
     let b = KillableNode::start(&ca, 2, "127.0.0.2:0".parse().expect("an address"));
     let address = b.node.transport.local_addr();
-    a.knows(&b.node);
+    a.add_peer(&b.node);
     let mut current = b;
     for _ in 0..3 {
         for class in CLASSES {
@@ -358,20 +363,20 @@ async fn a_peer_that_was_killed_and_started_again_on_its_port_is_reached_by_the_
                 assert!(error.to_string().contains("reset"), "{error}");
             }
         }
-        current.node.knows(&a);
+        current.node.add_peer(&a);
         assert!(current.node.call(1, Class::Vote, request(b'e', 64)).await.is_ok());
     }
     current.kill().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_handler_ever_sees_a_request_that_was_called_unreachable() {
+async fn request_reported_as_unreachable_is_never_handled() {
     let ca = Authority::new();
     // Peers die without notice while they are being dialed.
-    let a = Node::waiting(&ca, 1, Waits::default());
+    let a = Node::with_timeouts(&ca, 1, QuicTimeouts::default());
     let mut b = KillableNode::start(&ca, 2, "127.0.0.3:0".parse().expect("an address"));
     let address = b.node.transport.local_addr();
-    a.knows(&b.node);
+    a.add_peer(&b.node);
     let next = Arc::new(AtomicU32::new(0));
     let (stop, stopped) = tokio::sync::watch::channel(false);
     let callers: Vec<_> = (0..16)
@@ -450,15 +455,15 @@ async fn call_until(
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_peer_that_closed_is_unreachable_and_is_reached_at_its_new_address() {
     let ca = Authority::new();
-    let (a, b) = (Node::waiting(&ca, 1, SHORT_DIAL), Node::start(&ca, 2));
-    a.knows(&b);
+    let (a, b) = (Node::with_timeouts(&ca, 1, SHORT_DIAL), Node::start(&ca, 2));
+    a.add_peer(&b);
     assert!(a.call(2, Class::Log, request(b'e', 1)).await.is_ok());
-    b.transport.close(LONG).await;
+    b.transport.close(LONG_TIMEOUT).await;
     assert!(a.call(2, Class::Log, request(b'e', 1)).await.is_err());
     assert_eq!(b.call(1, Class::Log, request(b'e', 1)).await, unreachable(1));
 
     let moved = Node::start(&ca, 2);
-    a.knows(&moved);
+    a.add_peer(&moved);
     wait_until_reached(&a, 2).await;
     assert!(moved.arrived() > 0);
 }
@@ -467,18 +472,18 @@ async fn a_peer_that_closed_is_unreachable_and_is_reached_at_its_new_address() {
 async fn wait_until_reached(from: &Node, to: u8) {
     let start = Instant::now();
     while from.call(to, Class::Log, request(b'e', 1)).await.is_err() {
-        assert!(start.elapsed() < LONG, "node {to} stays unreachable");
+        assert!(start.elapsed() < LONG_TIMEOUT, "node {to} stays unreachable");
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_address_that_is_no_longer_listed_gets_no_more_calls_though_it_still_answers() {
+async fn delisted_address_gets_no_more_calls() {
     let ca = Authority::new();
     let (a, old, new) = (Node::start(&ca, 1), Node::start(&ca, 2), Node::start(&ca, 2));
-    a.knows(&old);
+    a.add_peer(&old);
     assert!(a.call(2, Class::Log, request(b'e', 1)).await.is_ok());
-    a.knows(&new);
+    a.add_peer(&new);
     assert!(a.call(2, Class::Log, request(b'e', 1)).await.is_ok());
     assert_eq!((old.arrived(), new.arrived()), (1, 1));
     a.peers.remove(node_id(2));
@@ -489,7 +494,7 @@ async fn an_address_that_is_no_longer_listed_gets_no_more_calls_though_it_still_
 async fn the_second_address_is_tried_when_the_first_is_silent_or_another_node() {
     let ca = Authority::new();
     let (a, b, c) = (
-        Node::waiting(&ca, 1, SHORT_DIAL),
+        Node::with_timeouts(&ca, 1, SHORT_DIAL),
         Node::start(&ca, 2),
         Node::start(&ca, 3),
     );
@@ -505,19 +510,19 @@ async fn the_second_address_is_tried_when_the_first_is_silent_or_another_node() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_closing_node_answers_what_it_has_begun_and_takes_nothing_new() {
+async fn closing_node_finishes_running_requests_and_accepts_no_new_ones() {
     let ca = Authority::new();
-    let (a, b) = (Node::waiting(&ca, 1, SHORT_DIAL), Node::start(&ca, 2));
-    a.knows(&b);
+    let (a, b) = (Node::with_timeouts(&ca, 1, SHORT_DIAL), Node::start(&ca, 2));
+    a.add_peer(&b);
     let begun = a.spawn(2, Class::Log, request(b's', 7));
     b.wait_for_requests(1).await;
     let closing = tokio::spawn({
         let b = b.transport.clone();
-        async move { b.close(LONG).await }
+        async move { b.close(LONG_TIMEOUT).await }
     });
     eventually("the node closes", || {
         // Its own calls are refused from the first moment on.
-        let mut call = b.transport.call(node_id(9), Class::Vote, Bytes::new(), LONG);
+        let mut call = b.transport.call(node_id(9), Class::Vote, Bytes::new(), LONG_TIMEOUT);
         call.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_ready()
     })
     .await;
@@ -529,10 +534,10 @@ async fn a_closing_node_answers_what_it_has_begun_and_takes_nothing_new() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn garbage_on_the_port_changes_nothing() {
+async fn garbage_datagrams_are_ignored() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
+    a.add_peer(&b);
     let socket = UdpSocket::bind("127.0.0.1:0").expect("a port");
     let held = a.spawn(2, Class::Log, request(b's', 1));
     b.wait_for_requests(1).await;
@@ -555,7 +560,7 @@ async fn garbage_on_the_port_changes_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_peer_has_so_many_connections_and_the_oldest_goes() {
+async fn oldest_connection_is_closed_at_the_per_peer_limit() {
     let ca = Authority::new();
     let b = Node::start(&ca, 2);
     let mut connections = Vec::new();
@@ -582,14 +587,14 @@ async fn a_connection_of_another_protocol_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_peer_connects_while_strangers_hold_all_their_handshakes() {
+async fn peer_connects_while_unauthenticated_handshakes_are_exhausted() {
     let ca = Authority::new();
     let [a, b, c] = [1, 2, 3].map(|number| Node::start(&ca, number));
-    b.knows(&a);
-    c.knows(&a);
+    b.add_peer(&a);
+    c.add_peer(&a);
     stall_handshakes(&ca, &a).await;
     assert_eq!(c.call(1, Class::Vote, request(b'e', 9)).await, unreachable(1));
-    a.knows(&b);
+    a.add_peer(&b);
     assert_eq!(b.call(1, Class::Vote, request(b'e', 9)).await, Ok(request(b'e', 9)));
     // The address that it has called from is enough.
     a.peers.remove(node_id(2));
@@ -597,10 +602,10 @@ async fn a_peer_connects_while_strangers_hold_all_their_handshakes() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_barred_node_loses_its_connections_both_ways_gets_no_new_one_and_is_told() {
+async fn barred_node_is_disconnected_refused_and_notified() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    b.knows(&a);
+    b.add_peer(&a);
     let inward = b.spawn(1, Class::Log, request(b's', 7));
     a.wait_for_requests(1).await;
     // Its address is known only from its own call.
@@ -612,36 +617,36 @@ async fn a_barred_node_loses_its_connections_both_ways_gets_no_new_one_and_is_to
         let error = call.await.expect("it ends").expect_err("it is cut").to_string();
         assert!(error.contains("closed"), "{error}");
     }
-    a.knows(&b);
+    a.add_peer(&b);
     assert_eq!(a.call(2, Class::Vote, request(b'e', 1)).await, unreachable(2));
     assert_eq!(b.call(1, Class::Vote, request(b'e', 1)).await, unreachable(1));
     assert_eq!(
-        tokio::time::timeout(LONG, b.peers.barred_by()).await,
+        tokio::time::timeout(LONG_TIMEOUT, b.peers.wait_for_refusal()).await,
         Ok((node_id(1), Refusal::Removed))
     );
     assert_eq!((a.arrived(), b.arrived()), (1, 1));
 }
 
 #[tokio::test]
-async fn a_key_that_does_not_count_gets_no_connection_either_way_and_is_told() {
+async fn rejected_key_is_refused_both_ways_and_its_node_is_notified() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
-    b.knows(&a);
+    a.add_peer(&b);
+    b.add_peer(&a);
     a.peers.check_keys(|_| false);
     assert_eq!(a.call(2, Class::Vote, request(b'e', 1)).await, unreachable(2));
     assert_eq!(b.call(1, Class::Vote, request(b'e', 1)).await, unreachable(1));
-    let told = tokio::time::timeout(LONG, b.peers.barred_by()).await;
+    let told = tokio::time::timeout(LONG_TIMEOUT, b.peers.wait_for_refusal()).await;
     assert_eq!(told, Ok((node_id(1), Refusal::FormerKey)));
     assert_eq!((a.arrived(), b.arrived()), (0, 0));
 }
 
 #[tokio::test]
-async fn a_key_that_stops_counting_loses_its_connections_both_ways() {
+async fn revoked_key_loses_its_connections_in_both_directions() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
-    b.knows(&a);
+    a.add_peer(&b);
+    b.add_peer(&a);
     a.call(2, Class::Log, request(b'e', 1)).await.expect("it counts");
     let inward = b.spawn(1, Class::Log, request(b's', 7));
     a.wait_for_requests(1).await;
@@ -653,13 +658,13 @@ async fn a_key_that_stops_counting_loses_its_connections_both_ways() {
 }
 
 #[tokio::test]
-async fn a_key_that_stops_counting_during_the_dial_gets_no_call() {
+async fn key_revoked_during_the_dial_gets_no_call() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
-    a.knows(&b);
+    a.add_peer(&b);
     // The key is accepted only during the handshake. The key change came before the connection was up, and so missed it.
-    let counts = AtomicBool::new(true);
-    a.peers.check_keys(move |_| counts.swap(false, Ordering::Relaxed));
+    let is_accepted = AtomicBool::new(true);
+    a.peers.check_keys(move |_| is_accepted.swap(false, Ordering::Relaxed));
     assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, unreachable(2));
     assert_eq!(b.arrived(), 0);
 }

@@ -8,22 +8,24 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LogIndex, ReplicaId};
 use replication::{
-    Command, GivenUp, GroupClient, Handler, MemberChangeError, MemberProgress, ReadError, RecoveryError,
-    RepairPieceError, Room, ShelfLabel, StartError, Starting, Token,
+    Command, FreeSpaceClass, GivenUpReplicas, GroupClient, Handler, MemberChangeError, MemberProgress, ReadError,
+    RecoveryError, RepairPieceError, ReplicaSpec, ShelfLabel, StartError, Token,
 };
 use shelf::{Column, Crash, DamagedPiece, ErrorClass, MemFaults, ReplicaState, Shelf};
 
-use crate::rig::{Blobs, GROUP, Home, PATIENCE, PIECE, REPLICAS, Rig, eventually, says, with_piece};
+use crate::rig::{
+    Blobs, GROUP, PIECE_SIZE, REPLICAS, ReplicaHost, Rig, WAIT_TIMEOUT, eventually, reply_contains, with_piece,
+};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_piece_is_mended_on_the_very_replica_that_has_it_damaged() {
+async fn damaged_piece_is_repaired_on_the_affected_replica() {
     let rig = Rig::new(1).await;
     // Write enough that the first piece is read from disk.
     let index = rig.write(12).await[0];
     rig.damage(2, index);
     let replica = ReplicaId(REPLICAS.into());
     assert_eq!(rig.damaged(2), [DamagedPiece { replica, index }]);
-    let mended = rig.replicator().repair_piece(replica, index, PATIENCE).await;
+    let mended = rig.replicator().repair_piece(replica, index, WAIT_TIMEOUT).await;
     mended.expect("two others have it");
     assert_eq!(rig.damaged(2), []);
     let mended = rig.homes.iter().map(|home| home.shelf.repaired_recently());
@@ -68,15 +70,15 @@ async fn a_replica_that_stopped_by_itself_is_started_again_and_catches_up() {
         ..MemFaults::default()
     });
     let started = home.replicator.start_replica(store, home.place, Arc::new(Blobs)).await;
-    assert!(started.is_err() && !home.replicator.runs(new));
+    assert!(started.is_err() && !home.replicator.is_running(new));
     home.disk.set_faults(MemFaults::default());
     home.replicator.restart_stopped(home.place.shelf).await;
-    assert!(home.replicator.runs(new));
+    assert!(home.replicator.is_running(new));
     rig.replicator().stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn replicas_are_compared_at_one_entry_however_long_one_of_them_takes() {
+async fn comparison_stays_at_one_entry_while_a_digest_is_slow() {
     let rig = Rig::new(1).await;
     rig.write(1).await;
     // A shelf that is busy with another group's digest.
@@ -88,7 +90,7 @@ async fn replicas_are_compared_at_one_entry_however_long_one_of_them_takes() {
         compared.expect("it is led from here")
     };
     let first = compare().await;
-    assert!(first.under_way.iter().eq([&ReplicaId(REPLICAS.into())]) && first.digests.len() == 2);
+    assert!(first.in_progress.iter().eq([&ReplicaId(REPLICAS.into())]) && first.digests.len() == 2);
     drop(other);
     let second = compare().await;
     assert!(second.is_finished() && second.is_equal() && second.digests.len() == 3);
@@ -98,17 +100,17 @@ async fn replicas_are_compared_at_one_entry_however_long_one_of_them_takes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_replica_that_was_given_up_while_it_did_not_run_never_runs_again() {
+async fn replica_retired_while_stopped_never_runs_again() {
     let rig = Rig::new(REPLICAS).await;
     rig.write(1).await;
     let (replica, home) = (ReplicaId(REPLICAS.into()), &rig.homes[2]);
-    home.replicator.end_replica(replica).await;
+    home.replicator.stop_replica(replica).await;
     // Its own node does not know that it is retired.
     for other in &rig.homes[..2] {
-        let given_up = GivenUp {
+        let given_up = GivenUpReplicas {
             recovered_ms: 0,
             replicas: [replica].into(),
-            ..GivenUp::default()
+            ..GivenUpReplicas::default()
         };
         other.replicator.set_placement(Vec::new(), given_up);
     }
@@ -126,18 +128,18 @@ async fn a_replica_that_was_given_up_while_it_did_not_run_never_runs_again() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_replica_that_has_forgotten_what_others_saw_is_kept_and_does_not_run() {
+async fn replica_that_lost_acknowledged_data_is_kept_but_does_not_run() {
     let rig = Rig::new(REPLICAS).await;
     rig.write(4).await;
     let (replica, home) = (ReplicaId(REPLICAS.into()), &rig.homes[2]);
-    home.replicator.end_replica(replica).await;
+    home.replicator.stop_replica(replica).await;
     home.disk.crash(Crash::LoseSynced { batches: 3 });
     let shelf = Shelf::start(ShelfLabel::new("s", 2), Arc::new(home.disk.open())).expect("starts");
     let store = shelf.replica(replica).expect("it does not know");
     let started = home.replicator.start_replica(store, home.place, Arc::new(Blobs));
     let started = started.await;
     assert!(
-        matches!(started, Err(replication::StartError::Forgot { .. })),
+        matches!(started, Err(replication::StartError::LostData { .. })),
         "{started:?}"
     );
     assert!(home.replicator.status().is_empty());
@@ -149,7 +151,7 @@ async fn a_replica_that_has_forgotten_what_others_saw_is_kept_and_does_not_run()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn bodies_that_a_lost_replica_has_left_on_its_shelf_do_not_cross_the_network_again() {
+async fn successor_reuses_bodies_left_on_its_shelf() {
     const PIECES: u8 = 40;
     let rig = Rig::new(REPLICAS).await;
     rig.write(PIECES).await;
@@ -158,9 +160,9 @@ async fn bodies_that_a_lost_replica_has_left_on_its_shelf_do_not_cross_the_netwo
     // It must not run again, and its data is intact.
     let before = rig.wires.bytes.load(Ordering::Relaxed);
     let new = ReplicaId(4);
-    rig.succeed(ReplicaId(3), new).await;
+    rig.replace_replica(ReplicaId(3), new).await;
     let crossed = rig.wires.bytes.load(Ordering::Relaxed) - before;
-    let all = usize::from(PIECES) * PIECE;
+    let all = usize::from(PIECES) * PIECE_SIZE;
     assert!(crossed < all / 10, "{crossed} bytes crossed the network for {all}");
     assert_eq!(rig.homes[2].keys_of(new, Column::Blob), PIECES.into());
     for home in &rig.homes {
@@ -169,7 +171,7 @@ async fn bodies_that_a_lost_replica_has_left_on_its_shelf_do_not_cross_the_netwo
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_replica_that_begins_with_nothing_gets_a_snapshot_however_far_logs_reach_back() {
+async fn empty_replica_gets_a_snapshot_regardless_of_log_retention() {
     const PIECES: u8 = 12;
     let rig = Rig::new(REPLICAS).await;
     rig.write(PIECES).await;
@@ -181,7 +183,7 @@ async fn a_replica_that_begins_with_nothing_gets_a_snapshot_however_far_logs_rea
     eventually(|| rig.entries().into_iter().zip(&before).all(has_shrunk)).await;
 
     let new = ReplicaId(4);
-    rig.succeed(ReplicaId(3), new).await;
+    rig.replace_replica(ReplicaId(3), new).await;
     assert_eq!(rig.homes[2].keys_of(new, Column::Blob), PIECES.into());
     assert!(rig.homes[2].keys_of(new, Column::Log) < PIECES.into());
     for home in &rig.homes {
@@ -190,13 +192,13 @@ async fn a_replica_that_begins_with_nothing_gets_a_snapshot_however_far_logs_rea
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_piece_that_is_lost_everywhere_keeps_nobody_from_getting_all_the_rest() {
+async fn piece_lost_on_all_replicas_does_not_block_replication() {
     const PIECES: u8 = 12;
     let rig = Rig::new(REPLICAS).await;
     let (replica, last) = (ReplicaId(REPLICAS.into()), &rig.homes[2]);
     // Through the log: it was unavailable when the piece was written, and then both other copies were damaged.
     let store = last.shelf.replica(replica).expect("it is there");
-    last.replicator.end_replica(replica).await;
+    last.replicator.stop_replica(replica).await;
     let mut written = Vec::new();
     for number in 0..PIECES {
         written.push(rig.propose(number).await);
@@ -211,13 +213,13 @@ async fn a_piece_that_is_lost_everywhere_keeps_nobody_from_getting_all_the_rest(
             group: GROUP,
             index: first,
         };
-        let read = home.replicator.read_blob(id, PATIENCE).await;
+        let read = home.replicator.read_blob(id, WAIT_TIMEOUT).await;
         assert!(matches!(read, Err(ReadError::Damaged(lost)) if lost == id), "{read:?}");
     }
     // Through a snapshot.
     rig.purge_logs(PIECES).await;
     let new = ReplicaId(4);
-    rig.succeed(replica, new).await;
+    rig.replace_replica(replica, new).await;
     assert_eq!(last.keys_of(new, Column::Blob), PIECES.into());
     assert_eq!(
         rig.damaged(2),
@@ -232,7 +234,7 @@ async fn a_piece_that_is_lost_everywhere_keeps_nobody_from_getting_all_the_rest(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_shelf_that_fills_up_is_rid_of_deleted_bodies_although_hardly_anything_is_written() {
+async fn filling_shelf_frees_deleted_bodies_despite_few_writes() {
     let rig = Rig::new(REPLICAS).await;
     let written = rig.write(3).await;
     let command = Command {
@@ -240,14 +242,14 @@ async fn a_shelf_that_fills_up_is_rid_of_deleted_bodies_although_hardly_anything
         blob: None,
         level: Level::FIRST,
     };
-    let deleted = rig.replicator().propose(GROUP, command, PATIENCE).await;
+    let deleted = rig.replicator().propose(GROUP, command, WAIT_TIMEOUT).await;
     deleted.expect("taken");
     for home in &rig.homes {
         home.replicator.start_log_retention(u64::MAX);
         home.replicator
-            .set_short_of_room(vec![(home.place.shelf, Room::NoReplicas)]);
+            .set_low_space_shelves(vec![(home.place.shelf, FreeSpaceClass::NoReplicas)]);
     }
-    let bodies = |(number, home): (u64, &Home)| home.keys_of(ReplicaId(number), Column::Blob);
+    let bodies = |(number, home): (u64, &ReplicaHost)| home.keys_of(ReplicaId(number), Column::Blob);
     eventually(|| (1..).zip(&rig.homes).map(bodies).eq([2; 3])).await;
     for home in &rig.homes {
         home.replicator.stop().await;
@@ -262,13 +264,13 @@ async fn a_new_replica_does_not_fill_its_shelf_up() {
     rig.purge_logs(PIECES).await;
     let (new, home) = (ReplicaId(4), &rig.homes[2]);
     home.replicator
-        .set_short_of_room(vec![(home.place.shelf, Room::NoGrowth)]);
+        .set_low_space_shelves(vec![(home.place.shelf, FreeSpaceClass::NoGrowth)]);
     let make_room = async {
         tokio::time::sleep(Duration::from_secs(1)).await;
         assert_eq!(home.keys_of(new, Column::Blob), 0);
-        home.replicator.set_short_of_room(Vec::new());
+        home.replicator.set_low_space_shelves(Vec::new());
     };
-    tokio::join!(rig.succeed(ReplicaId(3), new), make_room);
+    tokio::join!(rig.replace_replica(ReplicaId(3), new), make_room);
     assert_eq!(home.keys_of(new, Column::Blob), PIECES.into());
     for home in &rig.homes {
         home.replicator.stop().await;
@@ -276,13 +278,13 @@ async fn a_new_replica_does_not_fill_its_shelf_up() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn members_are_what_they_ought_to_be_only_once_that_is_committed() {
+async fn membership_change_is_done_only_once_committed() {
     let rig = Rig::new(REPLICAS).await;
     rig.write(1).await;
     let leader = rig.homes.iter().position(|home| home.replicator.leads(GROUP));
     let leader = leader.expect("it was written by one");
     for (number, home) in (1..).zip(&rig.homes).filter(|(number, _)| *number != leader as u64 + 1) {
-        home.replicator.end_replica(ReplicaId(number)).await;
+        home.replicator.stop_replica(ReplicaId(number)).await;
     }
     let places = rig.homes.iter().map(|home| (home.place, true));
     let mut wanted: BTreeMap<_, _> = (1..).map(ReplicaId).zip(places).collect();
@@ -290,13 +292,13 @@ async fn members_are_what_they_ought_to_be_only_once_that_is_committed() {
     let replicator = &rig.homes[leader].replicator;
     let proposed = replicator.reconcile_members(GROUP, &wanted, async { true }).await;
     assert!(
-        matches!(proposed, Err(MemberChangeError::NotTaken { .. })),
+        matches!(proposed, Err(MemberChangeError::NotAccepted { .. })),
         "{proposed:?}"
     );
     // The entry is only in its own log.
     assert_eq!(
         replicator.reconcile_members(GROUP, &wanted, async { true }).await,
-        Ok(MemberProgress::UnderWay)
+        Ok(MemberProgress::InProgress)
     );
     for home in &rig.homes {
         home.replicator.stop().await;
@@ -304,7 +306,7 @@ async fn members_are_what_they_ought_to_be_only_once_that_is_committed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn whoever_asked_for_a_write_hears_with_the_reply_that_it_is_committed() {
+async fn proposer_learns_the_commit_index_from_the_reply() {
     let rig = Rig::new(REPLICAS).await;
     rig.write(1).await;
     let (leading, following): (Vec<_>, Vec<_>) = rig.homes.iter().partition(|home| home.replicator.leads(GROUP));
@@ -316,7 +318,7 @@ async fn whoever_asked_for_a_write_hears_with_the_reply_that_it_is_committed() {
         blob: None,
         level: Level::FIRST,
     };
-    let written = asker.replicator.propose(GROUP, command, PATIENCE).await;
+    let written = asker.replicator.propose(GROUP, command, WAIT_TIMEOUT).await;
     let written = Token(written.expect("taken").index.0);
     eventually(|| asker.replicator.applied(GROUP) >= Some(written)).await;
     for home in &rig.homes {
@@ -330,11 +332,11 @@ async fn a_leader_that_is_started_again_leads_only_after_an_election() {
     rig.write(1).await;
     let (replica, home) = rig.leader();
     let term = home.replicator.status()[0].term;
-    home.replicator.end_replica(replica).await;
+    home.replicator.stop_replica(replica).await;
     let store = home.shelf.replica(replica).expect("it was only stopped");
     let started = home.replicator.start_replica(store, home.place, Arc::new(Blobs));
     started.await.expect("it runs");
-    let leads = |home: &Home| home.replicator.leads(GROUP);
+    let leads = |home: &ReplicaHost| home.replicator.leads(GROUP);
     eventually(|| rig.homes.iter().any(leads)).await;
     // Entries of the term before may be on both other disks, and not on its own.
     let (_, leader) = rig.leader();
@@ -345,15 +347,15 @@ async fn a_leader_that_is_started_again_leads_only_after_an_election() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_shelf_that_has_forgotten_something_of_one_group_is_believed_for_none() {
+async fn data_loss_in_one_group_makes_the_whole_shelf_doubtful() {
     let rig = Rig::new(REPLICAS).await;
     let (replica, other, home) = (ReplicaId(REPLICAS.into()), ReplicaId(9), &rig.homes[2]);
     home.shelf.create_replica(other, GroupId(2)).expect("created");
     rig.write(4).await;
-    home.replicator.end_replica(replica).await;
+    home.replicator.stop_replica(replica).await;
     home.disk.crash(Crash::LoseSynced { batches: 3 });
     let shelf = Shelf::start(ShelfLabel::new("s", 2), Arc::new(home.disk.open())).expect("starts");
-    let starting = [replica, other].map(|id| Starting {
+    let starting = [replica, other].map(|id| ReplicaSpec {
         store: shelf.replica(id).expect("it does not know"),
         place: home.place,
         app: Arc::new(Blobs),
@@ -362,7 +364,7 @@ async fn a_shelf_that_has_forgotten_something_of_one_group_is_believed_for_none(
     assert!(
         matches!(
             started.as_slice(),
-            [Err(StartError::Forgot { .. }), Err(StartError::ShelfForgot { .. })]
+            [Err(StartError::LostData { .. }), Err(StartError::ShelfLostData { .. })]
         ),
         "{started:?}"
     );
@@ -373,16 +375,16 @@ async fn a_shelf_that_has_forgotten_something_of_one_group_is_believed_for_none(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nobody_gets_a_vote_while_replicas_differ() {
+async fn no_learner_is_promoted_while_replicas_differ() {
     let rig = Rig::new(REPLICAS).await;
     let index = rig.write(1).await[0];
     let disk = &rig.homes[1].disk;
     let keys = disk.keys(Column::State);
     let row = keys.iter().find(|key| key.ends_with(&index.0.to_be_bytes()));
     disk.alter(Column::State, row.expect("written"), |row| row.push(1));
-    let succeeded = rig.try_to_succeed(ReplicaId(3), ReplicaId(4)).await;
+    let succeeded = rig.try_replace_replica(ReplicaId(3), ReplicaId(4)).await;
     assert!(
-        matches!(succeeded, Err(MemberChangeError::Differ { .. })),
+        matches!(succeeded, Err(MemberChangeError::Diverged { .. })),
         "{succeeded:?}"
     );
     for home in &rig.homes {
@@ -391,14 +393,14 @@ async fn nobody_gets_a_vote_while_replicas_differ() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_piece_whose_entry_may_be_cut_off_is_shown_to_nobody() {
+async fn piece_of_an_uncommitted_entry_is_not_served() {
     let rig = Rig::new(REPLICAS).await;
     rig.write(1).await;
     let (leader, home) = rig.leader();
-    let taken = home.replicator.propose(GROUP, with_piece(1), PATIENCE).await;
+    let taken = home.replicator.propose(GROUP, with_piece(1), WAIT_TIMEOUT).await;
     let index = LogIndex(taken.expect("taken").index.0 + 1);
     for (id, other) in (1..).map(ReplicaId).zip(&rig.homes).filter(|(id, _)| *id != leader) {
-        other.replicator.end_replica(id).await;
+        other.replicator.stop_replica(id).await;
     }
     let within = Duration::from_secs(1);
     let proposed = home.replicator.propose(GROUP, with_piece(2), within).await;
@@ -413,14 +415,14 @@ async fn a_piece_whose_entry_may_be_cut_off_is_shown_to_nobody() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_piece_of_a_later_program_is_neither_called_damaged_nor_replaced() {
+async fn piece_from_a_newer_version_is_not_reported_damaged_or_replaced() {
     let rig = Rig::new(REPLICAS).await;
     let mut command = with_piece(1);
     let record = command.blob.take().expect("it has one");
     // Every record begins with its version.
     let newer = [&[record[0] + 1], &record[1..]].concat();
     command.blob = Some(Bytes::from(newer));
-    let taken = rig.replicator().propose(GROUP, command, PATIENCE).await;
+    let taken = rig.replicator().propose(GROUP, command, WAIT_TIMEOUT).await;
     let index = taken.expect("taken").index;
     let id = BlobId { group: GROUP, index };
     let read = rig.replicator().read_blob(id, Duration::from_secs(1)).await;
@@ -432,7 +434,7 @@ async fn a_piece_of_a_later_program_is_neither_called_damaged_nor_replaced() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn entries_for_a_replica_that_runs_elsewhere_are_refused_and_so_are_those_of_one_that_was_given_up() {
+async fn entries_for_a_remote_replica_or_from_a_retired_one_are_refused() {
     let rig = Rig::new(REPLICAS).await;
     rig.write(1).await;
     let (leader, home) = rig.leader();
@@ -440,16 +442,16 @@ async fn entries_for_a_replica_that_runs_elsewhere_are_refused_and_so_are_those_
     let frame = rig.wires.frames.lock().expect("not poisoned")[&from].clone();
     // The frame was addressed to another replica.
     let answer = home.replicator.handle(from, frame.clone()).await;
-    assert!(says(&answer, "does not run here"), "{answer:?}");
+    assert!(reply_contains(&answer, "does not run here"), "{answer:?}");
     for other in rig.homes.iter().filter(|other| other.place.node != from) {
-        let given_up = GivenUp {
+        let given_up = GivenUpReplicas {
             recovered_ms: 0,
             replicas: [leader].into(),
-            ..GivenUp::default()
+            ..GivenUpReplicas::default()
         };
         other.replicator.set_placement(Vec::new(), given_up);
         let answer = other.replicator.handle(from, frame.clone()).await;
-        assert!(says(&answer, "is retired"), "{answer:?}");
+        assert!(reply_contains(&answer, "is retired"), "{answer:?}");
     }
     for home in &rig.homes {
         home.replicator.stop().await;
@@ -457,28 +459,31 @@ async fn entries_for_a_replica_that_runs_elsewhere_are_refused_and_so_are_those_
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_group_goes_on_alone_only_without_a_majority_and_from_the_replica_that_has_most() {
+async fn recovery_requires_quorum_loss_and_the_longest_log() {
     let rig = Rig::new(REPLICAS).await;
     rig.write(1).await;
-    let refused = rig.replicator().survivor(GROUP).await;
+    let refused = rig.replicator().find_survivor(GROUP).await;
     assert!(matches!(refused, Err(RecoveryError::HasMajority(_))), "{refused:?}");
 
     let [most, gone, behind] = &rig.homes[..] else {
         panic!("three replicas");
     };
-    behind.replicator.end_replica(ReplicaId(3)).await;
+    behind.replicator.stop_replica(ReplicaId(3)).await;
     rig.propose(1).await;
-    most.replicator.end_replica(ReplicaId(1)).await;
-    gone.replicator.end_replica(ReplicaId(2)).await;
-    let copy = |id, home: &Home| Starting {
+    most.replicator.stop_replica(ReplicaId(1)).await;
+    gone.replicator.stop_replica(ReplicaId(2)).await;
+    let copy = |id, home: &ReplicaHost| ReplicaSpec {
         store: home.shelf.replica(id).expect("it was only stopped"),
         place: home.place,
         app: Arc::new(Blobs),
     };
-    most.replicator.keep_doubtful(vec![copy(ReplicaId(1), most)]).await;
+    most.replicator.register_doubtful(vec![copy(ReplicaId(1), most)]).await;
     let started = behind.replicator.start_replicas(vec![copy(ReplicaId(3), behind)]).await;
     assert!(matches!(started.as_slice(), [Ok(())]), "{started:?}");
-    let (of_most, of_behind) = tokio::join!(most.replicator.survivor(GROUP), behind.replicator.survivor(GROUP));
+    let (of_most, of_behind) = tokio::join!(
+        most.replicator.find_survivor(GROUP),
+        behind.replicator.find_survivor(GROUP)
+    );
     assert_eq!(of_most.expect("it has most").replica, ReplicaId(1));
     assert!(matches!(of_behind, Err(RecoveryError::NotHere(_))), "{of_behind:?}");
     for home in &rig.homes {

@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
-use replication::piece::{self, PiecePlace};
+use replication::piece::{self, PiecePosition};
 use replication::{
-    AppliedAt, BoxFuture, Class, Command, GivenUp, GroupClient, GroupPlan, Handler, Incarnation, KeyRange,
+    AppliedAt, BoxFuture, Class, Command, GivenUpReplicas, GroupClient, GroupPlan, Handler, Incarnation, KeyRange,
     MemberChangeError, MemberProgress, ReplicaPlace, Replicator, ReplicatorConfig, ShelfError, ShelfLabel,
     StateMachine, StateTxn, StateView, SystemClock, TokioTypes, Transport, TransportError,
 };
@@ -18,9 +18,9 @@ use shelf::{Column, DamagedPiece, MemDisk, ScrubStep, Shelf};
 
 pub(crate) const GROUP: GroupId = GroupId(1);
 pub(crate) const REPLICAS: u8 = 3;
-pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
+pub(crate) const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 /// The piece size. Pieces are random bytes, so that they do not compress.
-pub(crate) const PIECE: usize = 250_000;
+pub(crate) const PIECE_SIZE: usize = 250_000;
 
 /// A state machine with a row per blob, until a command names that entry. It replies with the level at which it was called.
 pub(crate) struct Blobs;
@@ -63,21 +63,21 @@ impl StateMachine for Blobs {
 
 /// The network between nodes of this process.
 #[derive(Default)]
-pub(crate) struct Wires {
+pub(crate) struct TestNetwork {
     pub(crate) nodes: OnceLock<BTreeMap<NodeId, Replicator<TokioTypes>>>,
     pub(crate) bytes: AtomicUsize,
     /// From the first node to the second, only frames with entries or a request are delivered.
     pub(crate) quiet: OnceLock<(NodeId, NodeId)>,
     /// Nodes that are partitioned from all others.
-    pub(crate) away: Mutex<BTreeSet<NodeId>>,
+    pub(crate) partitioned: Mutex<BTreeSet<NodeId>>,
     /// The last frame with entries that each node has sent.
     pub(crate) frames: Mutex<BTreeMap<NodeId, Bytes>>,
 }
 
 /// One node's end of the network.
-pub(crate) struct Wire(pub(crate) NodeId, pub(crate) Arc<Wires>);
+pub(crate) struct TestTransport(pub(crate) NodeId, pub(crate) Arc<TestNetwork>);
 
-impl Transport for Wire {
+impl Transport for TestTransport {
     fn call(
         &self,
         to: NodeId,
@@ -86,7 +86,7 @@ impl Transport for Wire {
         within: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         Box::pin(async move {
-            let away = self.1.away.lock().expect("not poisoned").clone();
+            let away = self.1.partitioned.lock().expect("not poisoned").clone();
             if away.contains(&self.0) || away.contains(&to) {
                 return Err(TransportError::Unreachable(to));
             }
@@ -109,15 +109,15 @@ impl Transport for Wire {
 }
 
 /// A replica's location and the components there.
-pub(crate) struct Home {
+pub(crate) struct ReplicaHost {
     pub(crate) place: ReplicaPlace,
     pub(crate) disk: MemDisk,
     pub(crate) shelf: Shelf,
     pub(crate) replicator: Replicator<TokioTypes>,
 }
 
-impl Home {
-    pub(crate) async fn begin(&self, replica: ReplicaId) {
+impl ReplicaHost {
+    pub(crate) async fn start_replica(&self, replica: ReplicaId) {
         let store = self.shelf.create_replica(replica, GROUP).expect("created");
         let started = self.replicator.start_replica(store, self.place, Arc::new(Blobs));
         started.await.expect("it runs");
@@ -131,18 +131,18 @@ impl Home {
 }
 
 pub(crate) struct Rig {
-    pub(crate) homes: Vec<Home>,
-    pub(crate) wires: Arc<Wires>,
+    pub(crate) homes: Vec<ReplicaHost>,
+    pub(crate) wires: Arc<TestNetwork>,
 }
 
 impl Rig {
     /// A rig on three nodes or on one.
     pub(crate) async fn new(nodes: u8) -> Self {
-        Self::of_programs(nodes, |_| Level::KNOWN).await
+        Self::with_max_levels(nodes, |_| Level::MAX_SUPPORTED).await
     }
 
     /// Like `new`, with nodes that support the given levels.
-    pub(crate) async fn of_programs(nodes: u8, knows: impl Fn(u8) -> Level) -> Self {
+    pub(crate) async fn with_max_levels(nodes: u8, knows: impl Fn(u8) -> Level) -> Self {
         let place = |number: u8| ReplicaPlace {
             node: NodeId([number.min(nodes); 16]),
             shelf: ShelfId([number; 16]),
@@ -154,7 +154,7 @@ impl Rig {
             learners: Vec::new(),
             level: Level::FIRST,
         };
-        let wires = Arc::new(Wires::default());
+        let wires = Arc::new(TestNetwork::default());
         let replicator = |number: u8| {
             let node = NodeId([number; 16]);
             let replicator = Replicator::new(ReplicatorConfig {
@@ -166,15 +166,15 @@ impl Rig {
                 groups: vec![plan.clone()],
                 shelves: BTreeSet::new(),
                 clock: Arc::new(SystemClock),
-                knows: knows(number),
+                max_level: knows(number),
             });
-            replicator.connect(Arc::new(Wire(node, wires.clone())));
+            replicator.connect(Arc::new(TestTransport(node, wires.clone())));
             (node, replicator)
         };
         let replicators: BTreeMap<_, _> = (1..=nodes).map(replicator).collect();
         let home = |(number, (_, place)): (u8, &(ReplicaId, ReplicaPlace))| {
             let disk = MemDisk::new(&number.to_string());
-            Home {
+            ReplicaHost {
                 place: *place,
                 shelf: Shelf::start(ShelfLabel::new("s", 1), Arc::new(disk.open())).expect("starts"),
                 disk,
@@ -184,10 +184,10 @@ impl Rig {
         let homes: Vec<_> = (1..).zip(&plan.voters).map(home).collect();
         assert!(wires.nodes.set(replicators.clone()).is_ok());
         for (home, (replica, _)) in homes.iter().zip(&plan.voters) {
-            home.begin(*replica).await;
+            home.start_replica(*replica).await;
         }
         for replicator in replicators.values() {
-            replicator.found().await.expect("founded");
+            replicator.bootstrap().await.expect("founded");
         }
         Self { homes, wires }
     }
@@ -197,7 +197,7 @@ impl Rig {
     }
 
     /// The group's leader and its location. The group must have accepted an entry.
-    pub(crate) fn leader(&self) -> (ReplicaId, &Home) {
+    pub(crate) fn leader(&self) -> (ReplicaId, &ReplicaHost) {
         let mut homes = (1..).map(ReplicaId).zip(&self.homes);
         let leader = homes.find(|(_, home)| home.replicator.leads(GROUP));
         leader.expect("somebody leads")
@@ -205,7 +205,7 @@ impl Rig {
 
     /// Commits an entry with a piece.
     pub(crate) async fn propose(&self, number: u8) -> LogIndex {
-        let applied = self.replicator().propose(GROUP, with_piece(number), PATIENCE).await;
+        let applied = self.replicator().propose(GROUP, with_piece(number), WAIT_TIMEOUT).await;
         applied.expect("taken").index
     }
 
@@ -237,31 +237,31 @@ impl Rig {
     }
 
     /// Replaces the third shelf's lost replica with a new one, which becomes a member.
-    pub(crate) async fn succeed(&self, lost: ReplicaId, new: ReplicaId) {
-        let succeeded = self.try_to_succeed(lost, new).await;
+    pub(crate) async fn replace_replica(&self, lost: ReplicaId, new: ReplicaId) {
+        let succeeded = self.try_replace_replica(lost, new).await;
         succeeded.expect("all have the same");
     }
 
     /// Like `replace_replica`, but if the replicas differ, none is promoted.
-    pub(crate) async fn try_to_succeed(&self, lost: ReplicaId, new: ReplicaId) -> Result<(), MemberChangeError> {
+    pub(crate) async fn try_replace_replica(&self, lost: ReplicaId, new: ReplicaId) -> Result<(), MemberChangeError> {
         let home = &self.homes[2];
-        home.replicator.end_replica(lost).await;
+        home.replicator.stop_replica(lost).await;
         home.shelf.retire_replica(lost).expect("retired");
         for home in &self.homes {
-            let given_up = GivenUp {
+            let given_up = GivenUpReplicas {
                 recovered_ms: 0,
                 replicas: [lost].into(),
-                ..GivenUp::default()
+                ..GivenUpReplicas::default()
             };
             home.replicator.set_placement(Vec::new(), given_up);
         }
-        home.begin(new).await;
+        home.start_replica(new).await;
         let wanted: BTreeMap<_, _> = [(1, 0), (2, 1), (new.0, 2)]
             .map(|(id, home): (u64, usize)| (ReplicaId(id), (self.homes[home].place, true)))
             .into();
         let began = std::time::Instant::now();
         loop {
-            assert!(began.elapsed() < PATIENCE, "it is no member yet");
+            assert!(began.elapsed() < WAIT_TIMEOUT, "it is no member yet");
             let mut mended = Vec::new();
             for home in &self.homes {
                 mended.push(home.replicator.reconcile_members(GROUP, &wanted, async { true }).await);
@@ -270,7 +270,7 @@ impl Rig {
                 return Ok(());
             }
             let mut errors = mended.into_iter().filter_map(Result::err);
-            if let Some(differ) = errors.find(|error| matches!(error, MemberChangeError::Differ { .. })) {
+            if let Some(differ) = errors.find(|error| matches!(error, MemberChangeError::Diverged { .. })) {
                 return Err(differ);
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -282,13 +282,13 @@ impl Rig {
         self.homes
             .iter()
             .for_each(|home| home.replicator.start_log_retention(1));
-        let entries = |home: &Home| home.disk.keys(Column::Log).len();
+        let entries = |home: &ReplicaHost| home.disk.keys(Column::Log).len();
         eventually(|| self.homes.iter().all(|home| entries(home) < pieces.into())).await;
     }
 
     /// The number of log rows of each initial replica.
     pub(crate) fn entries(&self) -> Vec<usize> {
-        let of_home = |(number, home): (u64, &Home)| home.keys_of(ReplicaId(number), Column::Log);
+        let of_home = |(number, home): (u64, &ReplicaHost)| home.keys_of(ReplicaId(number), Column::Log);
         (1..).zip(&self.homes).map(of_home).collect()
     }
 
@@ -304,24 +304,24 @@ impl Rig {
 
 /// A command with a piece that no other number has.
 pub(crate) fn with_piece(number: u8) -> Command {
-    let mut plain = vec![0; PIECE];
+    let mut plain = vec![0; PIECE_SIZE];
     blake3::Hasher::new().update(&[number]).finalize_xof().fill(&mut plain);
     Command {
         payload: Bytes::new(),
-        blob: Some(piece::encode(&plain, PiecePlace::Whole).expect("fits").record),
+        blob: Some(piece::encode(&plain, PiecePosition::Whole).expect("fits").record),
         level: Level::FIRST,
     }
 }
 
 /// Whether a reply contains this text.
-pub(crate) fn says(answer: &Bytes, words: &str) -> bool {
-    answer.windows(words.len()).any(|part| part == words.as_bytes())
+pub(crate) fn reply_contains(answer: &Bytes, text: &str) -> bool {
+    answer.windows(text.len()).any(|part| part == text.as_bytes())
 }
 
 pub(crate) async fn eventually(holds: impl Fn() -> bool) {
     let began = std::time::Instant::now();
     while !holds() {
-        assert!(began.elapsed() < PATIENCE, "it never came to that");
+        assert!(began.elapsed() < WAIT_TIMEOUT, "it never came to that");
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
 }

@@ -8,7 +8,7 @@ use placement::{VoteChange, WantedVotes};
 use replication::{MemberChangeError, MemberProgress};
 use shelf::Column;
 
-use crate::rig::{GROUP, PATIENCE, REPLICAS, Rig, eventually};
+use crate::rig::{GROUP, REPLICAS, Rig, WAIT_TIMEOUT, eventually};
 
 const ALL: [ReplicaId; 3] = [ReplicaId(1), ReplicaId(2), ReplicaId(3)];
 
@@ -20,7 +20,7 @@ fn wanted(rig: &Rig, voters: &[ReplicaId], is_called_off: bool) -> WantedVotes {
     WantedVotes {
         change: VoteChange {
             number: 1,
-            is_called_off,
+            is_cancelled: is_called_off,
         },
         members: members.collect(),
     }
@@ -34,11 +34,11 @@ async fn change(
 ) -> Result<BTreeSet<ReplicaId>, MemberChangeError> {
     let (wanted, began) = (wanted(rig, voters, is_called_off), Instant::now());
     loop {
-        assert!(began.elapsed() < PATIENCE, "the change does not end");
+        assert!(began.elapsed() < WAIT_TIMEOUT, "the change does not end");
         for home in &rig.homes {
             match home.replicator.change_votes(GROUP, &wanted, async { true }).await {
                 Ok(MemberProgress::Voting(_, voters)) => return Ok(voters),
-                Err(differ @ MemberChangeError::Differ { .. }) => return Err(differ),
+                Err(differ @ MemberChangeError::Diverged { .. }) => return Err(differ),
                 _ => tokio::time::sleep(Duration::from_millis(5)).await,
             }
         }
@@ -46,7 +46,7 @@ async fn change(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_leader_that_loses_its_vote_hands_over_and_a_learner_that_differs_gets_none() {
+async fn demoted_leader_hands_over_and_divergent_learner_is_not_promoted() {
     let rig = Rig::new(REPLICAS).await;
     let index = rig.write(1).await[0];
     let (leader, home) = rig.leader();
@@ -64,22 +64,22 @@ async fn a_leader_that_loses_its_vote_hands_over_and_a_learner_that_differs_gets
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_the_directory_no_longer_wants_changes_no_vote() {
+async fn cancelled_vote_change_has_no_effect() {
     let rig = Rig::new(REPLICAS).await;
     rig.write(1).await;
     let (leader, home) = rig.leader();
     assert_eq!(change(&rig, &[leader], false).await, Ok([leader].into()));
     let (replicator, old) = (&home.replicator, wanted(&rig, &ALL, false));
-    eventually(|| replicator.caught_up(GROUP).len() == 3).await;
+    eventually(|| replicator.caught_up_members(GROUP).len() == 3).await;
     let stepped = replicator.change_votes(GROUP, &old, async { false }).await;
-    assert_eq!(stepped, Ok(MemberProgress::UnderWay));
+    assert_eq!(stepped, Ok(MemberProgress::InProgress));
     let stepped = replicator.reconcile_members(GROUP, &old.members, async { false }).await;
-    assert_eq!(stepped, Ok(MemberProgress::UnderWay));
+    assert_eq!(stepped, Ok(MemberProgress::InProgress));
     // The directory confirms, but the change is cancelled and ended before that reply arrives.
     let late = Box::pin(async { change(&rig, &ALL, true).await.is_ok() });
     let stepped = replicator.change_votes(GROUP, &old, late).await;
     assert!(
-        matches!(stepped, Err(MemberChangeError::NotTaken { .. })),
+        matches!(stepped, Err(MemberChangeError::NotAccepted { .. })),
         "{stepped:?}"
     );
     assert_eq!(change(&rig, &ALL, true).await, Ok([leader].into()));

@@ -7,12 +7,13 @@ use std::sync::{Arc, mpsc};
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex};
-use shelf::piece::{self, PiecePlace};
+use shelf::piece::{self, PiecePosition};
 use shelf::{
-    Column, Engine, KeyRange, LogEntry, Next, ReplicaStore, RocksEngine, ScrubStep, Shelf, ShelfLabel, Verdict, judge,
+    Column, Engine, KeyRange, LogEntry, NextAction, ReplicaStore, RocksEngine, ScrubStep, Shelf, ShelfLabel, Verdict,
+    judge,
 };
 
-use crate::rig::{PATIENCE, REPLICA, Rig};
+use crate::rig::{REPLICA, Rig, TIMEOUT};
 
 /// The offset of the byte that names the compression.
 const COMPRESSION: usize = 13;
@@ -20,7 +21,7 @@ const COMPRESSION: usize = 13;
 const PIECES: [u64; 2] = [300, 700];
 
 fn record(index: u64) -> Bytes {
-    piece::encode(&index.to_be_bytes(), PiecePlace::Whole)
+    piece::encode(&index.to_be_bytes(), PiecePosition::Whole)
         .expect("fits")
         .record
 }
@@ -41,7 +42,7 @@ fn after_a_misread(read: impl FnOnce(&Shelf, &ReplicaStore)) {
     let rig = Rig::new();
     let mut next = 0;
     for last in PIECES {
-        let (shelf, _) = rig.sound();
+        let (shelf, _) = rig.open_trusted();
         let store = match next {
             0 => shelf.create_replica(REPLICA, GroupId(1)),
             _ => shelf.replica(REPLICA),
@@ -51,15 +52,15 @@ fn after_a_misread(read: impl FnOnce(&Shelf, &ReplicaStore)) {
         store
             .expect("opens")
             .append(entries, Box::new(|done| done.expect("durable")));
-        assert!(shelf.close(PATIENCE));
+        assert!(shelf.close(TIMEOUT));
         next = last + 1;
     }
-    assert!(rig.sound().0.close(PATIENCE));
+    assert!(rig.open_trusted().0.close(TIMEOUT));
 
     let (label, database) = (ShelfLabel::new("s", 1), rig.path("shelf/db"));
     flip(&database);
     let engine = RocksEngine::open(&label, &database, &rig.pool).expect("opens");
-    let scan = || engine.scan_once(Column::Blob, &KeyRange::all(), &mut |_, _| ControlFlow::Continue(()));
+    let scan = || engine.scan_uncached(Column::Blob, &KeyRange::all(), &mut |_, _| ControlFlow::Continue(()));
     scan().expect_err("the header is wrong");
     flip(&database);
     scan().expect_err("the wrong header is cached");
@@ -70,14 +71,14 @@ fn after_a_misread(read: impl FnOnce(&Shelf, &ReplicaStore)) {
     let judged = judge(&incidents, &[]);
     assert_eq!(
         (judged.verdict, judged.next),
-        (Verdict::TransientLink, Next::Use),
+        (Verdict::TransientLink, NextAction::Use),
         "{incidents:?}"
     );
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
 }
 
 #[test]
-fn the_log_has_its_pieces() {
+fn log_read_returns_pieces_after_a_header_misread() {
     after_a_misread(|_, store| {
         let log = store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true);
         let pieces = log.expect("reads").into_iter().filter_map(|entry| entry.blob);
@@ -86,7 +87,7 @@ fn the_log_has_its_pieces() {
 }
 
 #[test]
-fn a_scrub_finds_no_damage() {
+fn scrub_finds_no_damage_after_a_header_misread() {
     after_a_misread(|shelf, _| {
         let mut scrub = shelf.scrub(u64::MAX).expect("begins");
         while let ScrubStep::Page(damaged) = scrub.step().expect("reads") {

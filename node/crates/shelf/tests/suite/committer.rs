@@ -6,34 +6,34 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{GroupId, LevelMark, LogIndex, ReplicaId};
 use shelf::{
-    Batch, BatchOp, Column, Done, Engine, EngineSnapshot, ErrorClass, LogEntry, MemDisk, MemEngine, ReplicaStore,
+    Batch, BatchOp, Column, Completion, Engine, EngineSnapshot, ErrorClass, LogEntry, MemDisk, MemEngine, ReplicaStore,
     Shelf, ShelfError, ShelfLabel, StateTxn,
 };
 
 #[derive(Default)]
-struct Seen {
+struct GateState {
     /// Writes of log entries alone.
     entries_held: bool,
     syncs_held: bool,
     syncs: usize,
     /// Calls that are blocked at a closed gate.
-    standing: usize,
+    blocked_calls: usize,
 }
 
 /// Gates in front of a memory engine.
-struct Gated {
+struct GatedEngine {
     inner: MemEngine,
-    seen: Mutex<Seen>,
+    seen: Mutex<GateState>,
     changed: Condvar,
 }
 
-impl Gated {
-    fn change(&self, change: impl FnOnce(&mut Seen)) {
+impl GatedEngine {
+    fn change(&self, change: impl FnOnce(&mut GateState)) {
         change(&mut self.seen.lock().expect("not poisoned"));
         self.changed.notify_all();
     }
 
-    fn wait(&self, until: impl Fn(&Seen) -> bool) {
+    fn wait(&self, until: impl Fn(&GateState) -> bool) {
         let seen = self.seen.lock().expect("not poisoned");
         drop(
             self.changed
@@ -43,17 +43,17 @@ impl Gated {
     }
 
     /// Counts only blocked calls: the others return before a test could see them.
-    fn pass(&self, held: impl Fn(&Seen) -> bool) {
+    fn pass_gate(&self, held: impl Fn(&GateState) -> bool) {
         if !held(&self.seen.lock().expect("not poisoned")) {
             return;
         }
-        self.change(|seen| seen.standing += 1);
+        self.change(|seen| seen.blocked_calls += 1);
         self.wait(|seen| !held(seen));
-        self.change(|seen| seen.standing -= 1);
+        self.change(|seen| seen.blocked_calls -= 1);
     }
 }
 
-impl Engine for Gated {
+impl Engine for GatedEngine {
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
         let is_entry = |op: &BatchOp| {
             matches!(
@@ -65,12 +65,12 @@ impl Engine for Gated {
             )
         };
         let has_entries = batch.ops().iter().any(is_entry);
-        self.pass(|seen| seen.entries_held && has_entries);
+        self.pass_gate(|seen| seen.entries_held && has_entries);
         self.inner.write(batch)
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
-        self.pass(|seen| seen.syncs_held);
+        self.pass_gate(|seen| seen.syncs_held);
         self.change(|seen| seen.syncs += 1);
         self.inner.sync()
     }
@@ -99,8 +99,8 @@ impl Engine for Gated {
         self.inner.snapshot()
     }
 
-    fn level_found(&self) -> LevelMark {
-        self.inner.level_found()
+    fn level_at_open(&self) -> LevelMark {
+        self.inner.level_at_open()
     }
 
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
@@ -108,16 +108,16 @@ impl Engine for Gated {
     }
 }
 
-fn rig() -> (Arc<Gated>, Shelf, ReplicaStore) {
+fn rig() -> (Arc<GatedEngine>, Shelf, ReplicaStore) {
     let inner = MemDisk::new("gated").open();
-    let gated = Arc::new(Gated {
+    let gated = Arc::new(GatedEngine {
         inner,
         seen: Mutex::default(),
         changed: Condvar::new(),
     });
     let shelf = Shelf::start(ShelfLabel::new("gated", 1), gated.clone()).expect("starts");
     let store = shelf.create_replica(ReplicaId(1), GroupId(1)).expect("created");
-    gated.change(|seen| *seen = Seen::default());
+    gated.change(|seen| *seen = GateState::default());
     (gated, shelf, store)
 }
 
@@ -128,9 +128,9 @@ fn entry(index: u64) -> LogEntry {
 type CallbackResults = mpsc::Receiver<(&'static str, Result<(), ShelfError>)>;
 
 /// Callbacks that report their name.
-fn callbacks() -> (impl Fn(&'static str) -> Done, CallbackResults) {
+fn callbacks() -> (impl Fn(&'static str) -> Completion, CallbackResults) {
     let (sender, receiver) = mpsc::channel();
-    let done = move |name| -> Done {
+    let done = move |name| -> Completion {
         let sender = sender.clone();
         Box::new(move |result| {
             // The test may have dropped the receiver.
@@ -141,12 +141,12 @@ fn callbacks() -> (impl Fn(&'static str) -> Done, CallbackResults) {
 }
 
 #[test]
-fn what_is_queued_during_one_sync_shares_the_next() {
+fn writes_queued_during_a_sync_share_the_next_sync() {
     let (gated, shelf, store) = rig();
     let (done, told) = callbacks();
     gated.change(|seen| seen.syncs_held = true);
     store.append(vec![entry(0)], done("first"));
-    gated.wait(|seen| seen.standing == 1);
+    gated.wait(|seen| seen.blocked_calls == 1);
     for index in 1..50 {
         store.append(vec![entry(index)], done("later"));
     }
@@ -158,13 +158,13 @@ fn what_is_queued_during_one_sync_shares_the_next() {
 }
 
 #[test]
-fn a_vote_goes_before_the_bulk_of_other_replicas() {
+fn vote_is_written_before_bulk_data_of_other_replicas() {
     let (gated, shelf, store) = rig();
     let other = shelf.create_replica(ReplicaId(2), GroupId(2)).expect("created");
     let (done, told) = callbacks();
     gated.change(|seen| seen.syncs_held = true);
     store.append(vec![entry(0)], done("first"));
-    gated.wait(|seen| seen.standing == 1);
+    gated.wait(|seen| seen.blocked_calls == 1);
     let bulk = |index| LogEntry::new(LogIndex(index), Bytes::new(), Some(Bytes::from(vec![0; 1 << 20])));
     for index in 1..9 {
         store.append(vec![bulk(index)], done("bulk"));
@@ -176,13 +176,13 @@ fn a_vote_goes_before_the_bulk_of_other_replicas() {
 }
 
 #[test]
-fn applied_state_waits_for_its_log_entries_however_much_else_is_written() {
+fn applied_state_waits_for_its_log_entries_despite_other_writes() {
     let (gated, shelf, store) = rig();
     let other = shelf.create_replica(ReplicaId(2), GroupId(2)).expect("created");
     let (done, told) = callbacks();
     gated.change(|seen| seen.entries_held = true);
     store.append(vec![entry(0)], done("append"));
-    gated.wait(|seen| seen.standing == 1);
+    gated.wait(|seen| seen.blocked_calls == 1);
     let apply = |store: &ReplicaStore| {
         let view = store.state_view().expect("opens");
         let mut txn = StateTxn::new(&view, LogIndex(0));
@@ -209,16 +209,16 @@ fn applied_state_waits_for_its_log_entries_however_much_else_is_written() {
 }
 
 #[test]
-fn a_shelf_that_hangs_lets_go_of_everybody_when_it_is_failed() {
+fn failing_a_hung_shelf_releases_all_waiters() {
     let (gated, shelf, store) = rig();
     let (done, told) = callbacks();
     gated.change(|seen| seen.syncs_held = true);
     store.append(vec![entry(0)], done("in the disk"));
-    gated.wait(|seen| seen.standing == 1);
+    gated.wait(|seen| seen.blocked_calls == 1);
     store.append(vec![entry(1)], done("queued"));
     let hangs = gated.clone();
     let read = shelf.run_io(move || hangs.sync());
-    gated.wait(|seen| seen.standing == 2);
+    gated.wait(|seen| seen.blocked_calls == 2);
     assert_eq!(shelf.oldest_in_flight().map(|call| call.operation), Some("sync log"));
 
     shelf.fail(ErrorClass::Stalled, "a sync takes longer than 10 s");
@@ -243,7 +243,7 @@ fn a_shelf_that_hangs_lets_go_of_everybody_when_it_is_failed() {
 }
 
 #[test]
-fn calls_run_on_threads_and_a_panic_ends_one_call_alone() {
+fn calls_run_on_io_threads_and_a_panic_fails_only_that_call() {
     let (_gated, shelf, _store) = rig();
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("runtime");
     let here = std::thread::current().id();
@@ -257,7 +257,7 @@ fn calls_run_on_threads_and_a_panic_ends_one_call_alone() {
 }
 
 #[test]
-fn long_work_takes_turns_holds_up_no_call_and_ends_with_the_shelf() {
+fn background_jobs_run_serially_block_no_call_and_stop_on_close() {
     let (gated, shelf, _store) = rig();
     let (begun, begins) = mpsc::channel();
     for number in 0..2 * shelf::limits::IO_THREADS {

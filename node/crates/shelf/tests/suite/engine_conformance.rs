@@ -69,7 +69,7 @@ fn rows(view: &dyn EngineSnapshot, column: Column, range: &KeyRange, reverse: bo
 }
 
 #[test]
-fn steps_of_a_batch_count_in_their_order() {
+fn batch_operations_apply_in_order() {
     for rig in Rig::both() {
         let engine = rig.open();
         let mut batch = Batch::new();
@@ -95,7 +95,7 @@ fn steps_of_a_batch_count_in_their_order() {
 }
 
 #[test]
-fn blobs_past_the_log_are_durable_after_a_flush_and_not_after_a_sync() {
+fn unlogged_blobs_are_durable_after_a_flush_but_not_a_sync() {
     for rig in Rig::both() {
         let engine = rig.open();
         let blobs = |keys: &[&str]| {
@@ -121,7 +121,7 @@ fn blobs_past_the_log_are_durable_after_a_flush_and_not_after_a_sync() {
 }
 
 #[test]
-fn a_snapshot_does_not_see_what_comes_later() {
+fn snapshot_does_not_see_later_writes() {
     for rig in Rig::both() {
         let engine = rig.open();
         let put = |value: &'static str| {
@@ -160,7 +160,7 @@ fn a_snapshot_does_not_see_what_comes_later() {
 }
 
 #[test]
-fn long_scans_are_complete_in_both_directions_and_stop_when_told() {
+fn long_scans_are_complete_in_both_directions_and_stop_on_break() {
     for rig in Rig::both() {
         let engine = rig.open();
         let mut batch = Batch::new();
@@ -190,7 +190,7 @@ fn long_scans_are_complete_in_both_directions_and_stop_when_told() {
         );
         let mut once = Vec::new();
         let range = KeyRange::starting_at(7_u32.to_be_bytes());
-        let scanned = engine.scan_once(Column::State, &range, &mut |key, value| {
+        let scanned = engine.scan_uncached(Column::State, &range, &mut |key, value| {
             once.push((key.to_vec(), value.to_vec()));
             ControlFlow::Continue(())
         });
@@ -211,7 +211,7 @@ fn long_scans_are_complete_in_both_directions_and_stop_when_told() {
 }
 
 #[test]
-fn what_was_synced_is_there_after_opening_again() {
+fn synced_data_survives_reopening() {
     for rig in Rig::both() {
         let engine = rig.open();
         for column in Column::ALL {

@@ -10,15 +10,15 @@ use bytes::Bytes;
 use mail_model::{GroupId, LogIndex};
 use shelf::{ErrorClass, LogEntry};
 
-use crate::rig::{PATIENCE, REPLICA, Rig};
+use crate::rig::{REPLICA, Rig, TIMEOUT};
 
 const INSIDE: &str = "ON_SMALL_DISK";
 const SMALL: &str = r#"mount -t tmpfs -o size=16m small "$TMPDIR" && exec "$0" --nocapture full_disk::"#;
 
 #[test]
-fn a_flush_without_room_ends_the_opening_and_loses_nothing() {
+fn flush_on_a_full_disk_fails_the_shelf_and_loses_nothing() {
     if env::var_os(INSIDE).is_some() {
-        return flush_without_room();
+        return flush_on_full_disk();
     }
     let dir = tempfile::tempdir().expect("temporary directory");
     let mut again = Command::new("unshare");
@@ -35,9 +35,9 @@ fn a_flush_without_room_ends_the_opening_and_loses_nothing() {
     );
 }
 
-fn flush_without_room() {
+fn flush_on_full_disk() {
     let rig = Rig::new();
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     let store = shelf.create_replica(REPLICA, GroupId(1)).expect("created");
     let body = Bytes::from(vec![7; 1 << 20]);
     let append = |index, blob| {
@@ -63,7 +63,7 @@ fn flush_without_room() {
     assert_eq!(shelf.failure().map(|error| error.class()), Some(ErrorClass::Full));
 
     fs::remove_file(rig.path("filler")).expect("removed");
-    assert!(shelf.close(PATIENCE));
-    let store = rig.sound().0.replica(REPLICA).expect("opens");
+    assert!(shelf.close(TIMEOUT));
+    let store = rig.open_trusted().0.replica(REPLICA).expect("opens");
     assert!(store.blob(LogIndex(0)).expect("reads") == Some(body));
 }

@@ -7,14 +7,14 @@ use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
 use shelf::{CollectStep, Collector, DamagedPiece, LogEntry, Shelf};
 
-use crate::rig::{PATIENCE, REPLICA, Rig};
+use crate::rig::{REPLICA, Rig, TIMEOUT};
 
 const PIECES: u8 = 8;
 const PIECE_BYTES: usize = 10_000;
-const ROTTEN: u8 = 3;
+const CORRUPT_PIECE: u8 = 3;
 const DAMAGED: DamagedPiece = DamagedPiece {
     replica: REPLICA,
-    index: LogIndex(ROTTEN as u64),
+    index: LogIndex(CORRUPT_PIECE as u64),
 };
 
 fn body(number: u8) -> Bytes {
@@ -30,9 +30,9 @@ fn blob_files(rig: &Rig) -> Vec<PathBuf> {
 }
 
 /// A shelf with one blob file, half of which is garbage.
-fn half_deleted(is_rotten: bool) -> (Rig, Shelf) {
+fn half_deleted(is_corrupt: bool) -> (Rig, Shelf) {
     let (rig, removed) = (Rig::new(), ReplicaId(REPLICA.0 + 1));
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     for id in [REPLICA, removed] {
         let entry = |number: u8| LogEntry::new(LogIndex(number.into()), Bytes::new(), Some(body(number)));
         let store = shelf.create_replica(id, GroupId(1)).expect("created");
@@ -41,14 +41,14 @@ fn half_deleted(is_rotten: bool) -> (Rig, Shelf) {
             Box::new(|done| done.expect("durable")),
         );
     }
-    assert!(shelf.close(PATIENCE));
-    let (shelf, _) = rig.sound();
+    assert!(shelf.close(TIMEOUT));
+    let (shelf, _) = rig.open_trusted();
     shelf.retire_replica(removed).expect("retired");
     shelf.remove_retired(removed).expect("removed");
-    if is_rotten {
+    if is_corrupt {
         let file = blob_files(&rig).remove(0);
         let mut bytes = fs::read(&file).expect("reads");
-        bytes[usize::from(ROTTEN) * PIECE_BYTES + PIECE_BYTES / 2] ^= 1;
+        bytes[usize::from(CORRUPT_PIECE) * PIECE_BYTES + PIECE_BYTES / 2] ^= 1;
         fs::write(file, bytes).expect("written");
     }
     (rig, shelf)
@@ -75,7 +75,7 @@ fn unreadable(shelf: &Shelf) -> Vec<u8> {
 /// Closes the shelf, which has to take writes until then. Returns how many pieces its files hold, deleted ones included.
 fn pieces_on_disk(rig: &Rig, shelf: &Shelf) -> u8 {
     shelf.request_scrub().expect("it takes writes");
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
     let sizes = blob_files(rig)
         .into_iter()
         .map(|file| fs::metadata(file).expect("there").len());
@@ -83,46 +83,46 @@ fn pieces_on_disk(rig: &Rig, shelf: &Shelf) -> u8 {
 }
 
 #[test]
-fn a_rotten_piece_is_reported_and_its_file_goes_once_it_is_replaced() {
+fn corrupt_piece_is_reported_and_its_file_deleted_after_repair() {
     let (rig, shelf) = half_deleted(true);
     let mut collector = shelf.collector(u64::MAX, 1_000);
     assert_eq!(collect(&mut collector), CollectStep::Damaged(DAMAGED));
     let store = shelf.replica(REPLICA).expect("opens");
-    store.restore_blob(DAMAGED.index, body(ROTTEN)).expect("written");
+    store.restore_blob(DAMAGED.index, body(CORRUPT_PIECE)).expect("written");
     assert_eq!(collect(&mut collector), CollectStep::Idle);
     assert_eq!(unreadable(&shelf), []);
     assert_eq!(pieces_on_disk(&rig, &shelf), PIECES);
 }
 
 #[test]
-fn a_rotten_piece_without_a_good_copy_keeps_its_file_and_is_tried_once() {
+fn unrepaired_corrupt_piece_keeps_its_file_and_is_not_retried() {
     let (rig, shelf) = half_deleted(true);
     let mut collector = shelf.collector(u64::MAX, 1_000);
     assert_eq!(collect(&mut collector), CollectStep::Damaged(DAMAGED));
     assert_eq!(collect(&mut collector), CollectStep::Idle);
     assert_eq!(collector.step().expect("looks"), CollectStep::Idle);
-    assert_eq!(unreadable(&shelf), [ROTTEN]);
+    assert_eq!(unreadable(&shelf), [CORRUPT_PIECE]);
     assert_eq!(pieces_on_disk(&rig, &shelf), 3 * PIECES - 1);
 }
 
 #[test]
-fn a_rotten_piece_behind_an_installed_snapshot_is_kept_aside_and_can_be_replaced() {
+fn corrupt_piece_past_an_installed_snapshot_is_quarantined_and_repairable() {
     let (rig, shelf) = half_deleted(true);
     let store = shelf.replica(REPLICA).expect("opens");
     let (done, is_done) = std::sync::mpsc::channel();
     let snapshot = store.stage(b"empty").expect("begun").complete().expect("flushed");
     snapshot.install(LogIndex(0), Box::new(move |outcome| drop(done.send(outcome))));
     is_done.recv().expect("answered").expect("installed");
-    assert_eq!(unreadable(&shelf), [0, ROTTEN]);
-    let kept = fs::read(rig.path(&format!("shelf/damaged/piece-{REPLICA}-{ROTTEN}")));
+    assert_eq!(unreadable(&shelf), [0, CORRUPT_PIECE]);
+    let kept = fs::read(rig.path(&format!("shelf/damaged/piece-{REPLICA}-{CORRUPT_PIECE}")));
     assert_eq!(kept.expect("kept").len(), PIECE_BYTES);
-    store.restore_blob(DAMAGED.index, body(ROTTEN)).expect("written");
+    store.restore_blob(DAMAGED.index, body(CORRUPT_PIECE)).expect("written");
     assert_eq!(unreadable(&shelf), [0]);
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
 }
 
 #[test]
-fn nobody_is_asked_to_replace_a_piece_of_a_retired_replica() {
+fn corrupt_piece_of_a_retired_replica_is_not_reported() {
     let (rig, shelf) = half_deleted(true);
     shelf.retire_replica(REPLICA).expect("retired");
     assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), CollectStep::Idle);
@@ -130,7 +130,7 @@ fn nobody_is_asked_to_replace_a_piece_of_a_retired_replica() {
 }
 
 #[test]
-fn a_round_ends_only_after_the_views_that_see_its_old_files() {
+fn round_waits_for_views_that_see_its_old_files() {
     let (rig, shelf) = half_deleted(false);
     let store = shelf.replica(REPLICA).expect("opens");
     let older = store.state_view().expect("taken");
@@ -144,13 +144,13 @@ fn a_round_ends_only_after_the_views_that_see_its_old_files() {
 }
 
 #[test]
-fn the_next_opening_gets_the_room_back_wherever_a_round_was_interrupted() {
+fn space_is_reclaimed_after_reopening_an_interrupted_round() {
     for steps in 2..=4 {
         let (rig, shelf) = half_deleted(false);
         let mut collector = shelf.collector(u64::MAX, 1_000);
         (0..steps).for_each(|_| assert_eq!(collector.step().expect("goes on"), CollectStep::More));
-        assert!(shelf.close(PATIENCE));
-        let (shelf, _) = rig.sound();
+        assert!(shelf.close(TIMEOUT));
+        let (shelf, _) = rig.open_trusted();
         assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), CollectStep::Idle);
         assert_eq!(unreadable(&shelf), []);
         assert_eq!(pieces_on_disk(&rig, &shelf), PIECES, "after {steps} steps");

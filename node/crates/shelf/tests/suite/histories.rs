@@ -12,8 +12,8 @@ use mail_model::{ClusterId, GroupId, LogIndex, NodeId, ReplicaId, ShelfId};
 use proptest::prelude::*;
 use proptest::test_runner::FileFailurePersistence;
 use shelf::{
-    Crash, Done, KeyRange, LogEntry, MemDisk, Opened, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity,
-    StateTxn, StateView,
+    Completion, Crash, KeyRange, LogEntry, MemDisk, OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfConfig,
+    ShelfIdentity, StateTxn, StateView,
 };
 
 const REPLICA: ReplicaId = ReplicaId(1);
@@ -140,7 +140,7 @@ impl Driver {
         }
     }
 
-    fn done(&self) -> Done {
+    fn done(&self) -> Completion {
         let (acknowledged, image) = (self.acknowledged.clone(), self.images.len());
         Box::new(move |result| {
             result.expect("durable");
@@ -148,7 +148,7 @@ impl Driver {
         })
     }
 
-    fn keep(&mut self) {
+    fn record_image(&mut self) {
         self.images.push(self.image.clone());
     }
 
@@ -168,7 +168,7 @@ impl Driver {
                 let vote = Bytes::from(vec![vote; 3]);
                 self.store.save_vote(vote.clone(), self.done());
                 self.image.vote = Some(vote);
-                self.keep();
+                self.record_image();
             }
             Step::Apply(count) => self.apply(count),
             Step::Install(ahead) => self.install(self.image.applied() + ahead),
@@ -189,7 +189,7 @@ impl Driver {
             self.image.blobs.extend(blob.map(|blob| (index, blob)));
         }
         self.store.append(entries, self.done());
-        self.keep();
+        self.record_image();
     }
 
     fn truncate(&mut self, count: u64) {
@@ -206,7 +206,7 @@ impl Driver {
             .truncate_after(keep.checked_sub(1).map(LogIndex), self.done());
         self.image.entries.retain(|index, _| *index < keep);
         self.image.blobs.retain(|index, _| *index < keep);
-        self.keep();
+        self.record_image();
     }
 
     fn purge(&mut self, upto: u64) {
@@ -219,7 +219,7 @@ impl Driver {
         gone.iter().for_each(|(_, blob)| {
             self.image.blobs.remove(blob);
         });
-        self.keep();
+        self.record_image();
     }
 
     /// Applies the next entries. Each sets a key, and every fourth frees the blob of two entries earlier.
@@ -259,7 +259,7 @@ impl Driver {
             &self.image.state,
         );
         check_state(&self.store.state_view().expect("opens"), &self.image.state);
-        self.keep();
+        self.record_image();
     }
 
     fn install(&mut self, upto: u64) {
@@ -293,7 +293,7 @@ impl Driver {
         let first_image = self.images.len();
         if upto < self.image.end() {
             gathered.install(LogIndex(upto), Box::new(told));
-            self.keep();
+            self.record_image();
             self.shelf.pump();
             assert!(receiver.recv().expect("told"));
             self.purge(upto);
@@ -308,7 +308,7 @@ impl Driver {
             between.purged = Some(upto);
             between.entries.clear();
             self.images.push(between);
-            self.keep();
+            self.record_image();
             self.shelf.pump();
             assert!(receiver.recv().expect("told"));
         }
@@ -345,13 +345,13 @@ fn config(cases: u32) -> ProptestConfig {
     }
 }
 
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 proptest! {
     #![proptest_config(config(200))]
 
     #[test]
-    fn after_a_power_cut_nothing_acknowledged_is_missing_and_nothing_is_out_of_order(
+    fn power_cut_preserves_acknowledged_writes_and_their_order(
         history in proptest::collection::vec(step(), 1..40),
         seed: u64,
     ) {
@@ -373,7 +373,7 @@ proptest! {
     }
 
     #[test]
-    fn any_history_reads_as_the_model_in_a_simulation(history in proptest::collection::vec(step(), 1..40)) {
+    fn random_history_matches_the_model_in_simulation(history in proptest::collection::vec(step(), 1..40)) {
         let disk = MemDisk::new("m");
         let (_, _, image) = matches_model(Shelf::simulated(disk.open()).expect("opens"), &history);
         disk.crash(Crash::LoseUnsynced);
@@ -387,7 +387,7 @@ proptest! {
     #![proptest_config(config(12))]
 
     #[test]
-    fn any_history_reads_as_the_model_on_a_disk(history in proptest::collection::vec(step(), 1..40)) {
+    fn random_history_matches_the_model_on_disk(history in proptest::collection::vec(step(), 1..40)) {
         let root = tempfile::tempdir().expect("temporary directory");
         let pool = SharedPool::new(1, 8 << 20).expect("pool");
         let identity = ShelfIdentity { cluster: ClusterId([1; 16]), node: NodeId([2; 16]), shelf: ShelfId([3; 16]) };
@@ -399,20 +399,20 @@ proptest! {
             state_dir: root.path().to_path_buf(),
             siblings: Vec::new(),
             epoch: 1,
-            knows: mail_model::Level::KNOWN,
+            max_level: mail_model::Level::MAX_SUPPORTED,
         };
         std::fs::create_dir(&config.dir).expect("made");
         shelf::init("disk", &config.dir, &identity, &pool).expect("made");
         let open = || match shelf::open(&config, &pool).expect("opens") {
-            Opened::Sound(shelf, _) => shelf,
-            Opened::Doubtful(doubtful) => panic!("doubtful: {:?}", doubtful.verdict()),
+            OpenOutcome::Trusted(shelf, _) => shelf,
+            OpenOutcome::Doubtful(doubtful) => panic!("doubtful: {:?}", doubtful.verdict()),
         };
         let (shelf, store, image) = matches_model(open(), &history);
         drop(store);
-        assert!(shelf.close(PATIENCE), "released");
+        assert!(shelf.close(TIMEOUT), "released");
         let shelf = open();
         prop_assert_eq!(Image::read(&shelf.replica(REPLICA).expect("opens")), image);
-        assert!(shelf.close(PATIENCE), "released");
+        assert!(shelf.close(TIMEOUT), "released");
     }
 }
 

@@ -10,7 +10,7 @@ use std::process::{Command, Stdio};
 
 use bytes::Bytes;
 use mail_model::{ClusterId, GroupId, LogIndex, NodeId, ReplicaId, ShelfId};
-use shelf::{LogEntry, Opened, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity, StateTxn};
+use shelf::{LogEntry, OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity, StateTxn};
 
 const ROUNDS: u64 = 12;
 const REPLICAS: u64 = 3;
@@ -27,8 +27,8 @@ const IDENTITY: ShelfIdentity = ShelfIdentity {
 #[test]
 fn what_was_durable_survives_sigkill() {
     match std::env::var_os(DIR) {
-        Some(dir) => write_for_ever(&PathBuf::from(dir)),
-        None => kill_again_and_again(),
+        Some(dir) => write_forever(&PathBuf::from(dir)),
+        None => kill_repeatedly(),
     }
 }
 
@@ -45,11 +45,11 @@ fn open(root: &Path, pool: &SharedPool) -> Shelf {
         state_dir: root.join("state"),
         siblings: Vec::new(),
         epoch: 1,
-        knows: mail_model::Level::KNOWN,
+        max_level: mail_model::Level::MAX_SUPPORTED,
     };
     match shelf::open(&config, pool).expect("opens") {
-        Opened::Sound(shelf, _) => shelf,
-        Opened::Doubtful(doubtful) => panic!("SIGKILL loses nothing, yet {:?}", doubtful.verdict()),
+        OpenOutcome::Trusted(shelf, _) => shelf,
+        OpenOutcome::Doubtful(doubtful) => panic!("SIGKILL loses nothing, yet {:?}", doubtful.verdict()),
     }
 }
 
@@ -83,7 +83,7 @@ fn end(store: &ReplicaStore) -> u64 {
 }
 
 /// The writer: appends, votes, applies and purges as fast as it can, and says on standard output what is durable.
-fn write_for_ever(root: &Path) {
+fn write_forever(root: &Path) {
     let shelf = open(root, &pool());
     let threads: Vec<_> = (1..=REPLICAS)
         .map(|id| {
@@ -104,12 +104,12 @@ fn write_replica(store: &ReplicaStore, id: u64) {
         let upto = next + 1 + next % 7;
         store.append(
             (next..upto).map(|index| entry(id, index)).collect(),
-            tell(id, "log", upto, sender.clone()),
+            report_when_durable(id, "log", upto, sender.clone()),
         );
         if next.is_multiple_of(5) {
             store.save_vote(
                 Bytes::copy_from_slice(&next.to_be_bytes()),
-                tell(id, "vote", next, sender.clone()),
+                report_when_durable(id, "vote", next, sender.clone()),
             );
         }
         let view = store.state_view().expect("opens");
@@ -123,7 +123,7 @@ fn write_replica(store: &ReplicaStore, id: u64) {
             store.purge(
                 LogIndex(next - 50),
                 marker,
-                tell(id, "purge", next - 50, sender.clone()),
+                report_when_durable(id, "purge", next - 50, sender.clone()),
             );
         }
         drop(sender);
@@ -132,7 +132,12 @@ fn write_replica(store: &ReplicaStore, id: u64) {
     }
 }
 
-fn tell(id: u64, what: &'static str, value: u64, finished: std::sync::mpsc::Sender<()>) -> shelf::Done {
+fn report_when_durable(
+    id: u64,
+    what: &'static str,
+    value: u64,
+    finished: std::sync::mpsc::Sender<()>,
+) -> shelf::Completion {
     Box::new(move |result| {
         result.expect("durable");
         // One write, so that a line is there whole or not at all.
@@ -152,7 +157,7 @@ struct Durable {
     purge: u64,
 }
 
-fn kill_again_and_again() {
+fn kill_repeatedly() {
     let seed: u64 = std::env::var(SEED).map_or(1, |seed| seed.parse().expect("a number"));
     println!("{ROUNDS} rounds of SIGKILL, {SEED}={seed}");
     let root = tempfile::tempdir().expect("temporary directory");

@@ -7,11 +7,11 @@ use std::{fs, thread};
 
 use mail_model::{GroupId, Level, LevelMark};
 use shelf::{
-    Crash, ErrorClass, MemDisk, MemFaults, Opened, RestartVerdict, Shelf, ShelfConfig, ShelfError, ShelfLabel, Trial,
-    Verdict, examine, judge, keep_copy, probe, read_level,
+    Crash, ErrorClass, MemDisk, MemFaults, OpenOutcome, RecoveryEvent, RestartVerdict, Shelf, ShelfConfig, ShelfError,
+    ShelfLabel, Verdict, examine, judge, probe, read_level, store_copy,
 };
 
-use crate::rig::{PATIENCE, REPLICA, Rig};
+use crate::rig::{REPLICA, Rig, TIMEOUT};
 
 fn mark(level: u32) -> LevelMark {
     LevelMark {
@@ -49,7 +49,7 @@ impl Rig {
     /// The configuration of a program that knows the levels up to `knows`.
     fn up_to(&self, knows: u32) -> ShelfConfig {
         ShelfConfig {
-            knows: Level(knows),
+            max_level: Level(knows),
             ..self.config()
         }
     }
@@ -60,7 +60,7 @@ impl Rig {
 }
 
 /// Asserts that no operation of this program changes the shelf. Returns the error text.
-fn assert_left_alone(rig: &Rig, config: &ShelfConfig) -> String {
+fn assert_unmodified(rig: &Rig, config: &ShelfConfig) -> String {
     // A process died while opening the shelf. Only a program that knows the level may clean up.
     fs::create_dir(rig.path("shelf/db.before.new")).expect("made");
     fs::write(rig.path("shelf/db.before.new/CURRENT"), "a name").expect("written");
@@ -68,19 +68,19 @@ fn assert_left_alone(rig: &Rig, config: &ShelfConfig) -> String {
     dir.set_modified(UNIX_EPOCH).expect("the directory is ours");
     let before = image(&config.dir);
     let error = shelf::open(config, &rig.pool).err().expect("refused");
-    let judgement = judge(&[], &[Trial::NotOpened(error.clone())]);
+    let judgement = judge(&[], &[RecoveryEvent::OpenFailed(error.clone())]);
     assert_eq!(judgement.verdict, Verdict::NewerProgram, "{error}");
     let errors = [
         error.clone(),
         shelf::renew(config, &rig.pool).expect_err("refused"),
-        keep_copy(config, "ca.pem", b"a copy").expect_err("refused"),
+        store_copy(config, "ca.pem", b"a copy").expect_err("refused"),
     ];
     for error in errors {
         assert_eq!(error.class(), ErrorClass::Newer, "{error}");
     }
     for found in [examine(config), probe(config, false), probe(config, true)] {
-        let judgement = judge(&[], &[Trial::Looked(found)]);
-        assert_eq!(judgement.verdict, Verdict::NewerProgram, "{}", judgement.because);
+        let judgement = judge(&[], &[RecoveryEvent::Examined(found)]);
+        assert_eq!(judgement.verdict, Verdict::NewerProgram, "{}", judgement.reason);
     }
     rig.init().expect_err("it is a shelf already");
     shelf::reserve(&ShelfLabel::new("sun0", 0), &config.dir).expect_err("it is a shelf already");
@@ -91,20 +91,20 @@ fn assert_left_alone(rig: &Rig, config: &ShelfConfig) -> String {
 }
 
 #[test]
-fn a_shelf_above_what_a_program_knows_stays_as_it_is_and_is_whole_for_one_that_knows_it() {
+fn shelf_at_an_unknown_level_is_untouched_and_opens_in_a_newer_program() {
     let rig = Rig::new();
     assert_eq!(rig.level().expect("reads"), LevelMark::default());
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     shelf.create_replica(REPLICA, GroupId(1)).expect("created");
     shelf.raise_level(&mark(2)).expect("noted");
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
 
-    let said = assert_left_alone(&rig, &rig.up_to(1));
+    let said = assert_unmodified(&rig, &rig.up_to(1));
     let reason = "the shelf is at level 2, which needs holdfast 0.2.0 or later";
     assert!(said.ends_with(reason), "{said}");
 
     assert_eq!(rig.level().expect("reads"), mark(2));
-    let Ok(Opened::Sound(shelf, _)) = shelf::open(&rig.up_to(2), &rig.pool) else {
+    let Ok(OpenOutcome::Trusted(shelf, _)) = shelf::open(&rig.up_to(2), &rig.pool) else {
         panic!("this program knows it")
     };
     assert_eq!(shelf.level(), mark(2));
@@ -112,45 +112,50 @@ fn a_shelf_above_what_a_program_knows_stays_as_it_is_and_is_whole_for_one_that_k
 }
 
 #[test]
-fn a_shelf_of_a_newer_format_stays_as_it_is() {
+fn shelf_of_a_newer_format_is_untouched() {
     let rig = Rig::new();
     fs::write(rig.path("shelf/holdfast-shelf"), identity(3)).expect("written");
-    let said = assert_left_alone(&rig, &rig.config());
+    let said = assert_unmodified(&rig, &rig.config());
     assert!(said.contains("the shelf has format 3, this program knows 2"), "{said}");
     assert_eq!(rig.level().expect_err("newer").class(), ErrorClass::Newer);
 }
 
 #[test]
-fn a_shelf_whose_level_nobody_can_read_is_neither_opened_nor_damaged() {
+fn unreadable_level_is_refused_but_not_classified_as_damage() {
     let rig = Rig::new();
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     shelf.raise_level(&mark(1)).expect("noted");
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
     fs::write(rig.path("shelf/level"), [0; 99]).expect("written");
     let before = image(&rig.path("shelf"));
     let error = shelf::open(&rig.up_to(1), &rig.pool).err().expect("refused");
     assert_eq!(error.class(), ErrorClass::Refused, "{error}");
     assert!(error.to_string().contains("remove the file"), "{error}");
     let trials: Vec<_> = (0..9)
-        .flat_map(|_| [Trial::NotOpened(error.clone()), Trial::Looked(examine(&rig.up_to(1)))])
+        .flat_map(|_| {
+            [
+                RecoveryEvent::OpenFailed(error.clone()),
+                RecoveryEvent::Examined(examine(&rig.up_to(1))),
+            ]
+        })
         .collect();
     let judgement = judge(&[], &trials);
     assert_eq!(
         (judgement.verdict, judgement.next),
-        (Verdict::Unknown, shelf::Next::Look)
+        (Verdict::Unknown, shelf::NextAction::Examine)
     );
-    assert!(judgement.because.contains("remove the file"), "{}", judgement.because);
+    assert!(judgement.reason.contains("remove the file"), "{}", judgement.reason);
     assert!(image(&rig.path("shelf")) == before, "something was written");
 
     fs::remove_file(rig.path("shelf/level")).expect("removed");
-    assert_eq!(rig.sound().0.level(), LevelMark::default());
+    assert_eq!(rig.open_trusted().0.level(), LevelMark::default());
 }
 
 #[test]
-fn a_level_only_grows_whoever_raises_it() {
+fn level_never_decreases() {
     const LAST: u32 = 20;
     let rig = Rig::new();
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     thread::scope(|threads| {
         for first in [1, 2] {
             let shelf = &shelf;
@@ -168,7 +173,7 @@ fn a_level_only_grows_whoever_raises_it() {
 }
 
 #[test]
-fn a_shelf_of_the_first_release_is_kept_from_that_program_once_it_is_open() {
+fn opening_a_first_release_shelf_locks_out_that_release() {
     let rig = Rig::new();
     let file = rig.path("shelf/holdfast-shelf");
     assert_eq!(fs::read(&file).expect("reads"), identity(2));
@@ -178,19 +183,19 @@ fn a_shelf_of_the_first_release_is_kept_from_that_program_once_it_is_open() {
     assert_eq!(rig.level().expect("reads"), LevelMark::default());
 
     let found_before = fs::File::open(&file).expect("opens");
-    let (shelf, verdict) = rig.sound();
+    let (shelf, verdict) = rig.open_trusted();
     assert_eq!(verdict, RestartVerdict::CleanStop);
     assert_eq!(fs::read(&file).expect("reads"), identity(2));
     // Both the new file and the old one are locked.
     let error = rig.open().err().expect("in use").to_string();
     assert!(error.contains("something else holds its lock"), "{error}");
     assert!(found_before.try_lock().is_err());
-    assert!(shelf.close(PATIENCE));
-    assert_eq!(rig.sound().1, RestartVerdict::CleanStop);
+    assert!(shelf.close(TIMEOUT));
+    assert_eq!(rig.open_trusted().1, RestartVerdict::CleanStop);
 }
 
 #[test]
-fn a_shelf_that_cannot_be_opened_is_not_kept_from_the_program_before() {
+fn failed_open_does_not_lock_out_the_older_program() {
     let rig = Rig::new();
     let file = rig.path("shelf/holdfast-shelf");
     fs::write(&file, identity(1)).expect("written");
@@ -207,12 +212,12 @@ fn a_shelf_that_cannot_be_opened_is_not_kept_from_the_program_before() {
     assert_eq!(fs::read(&file).expect("reads"), identity(1));
 
     fs::write(&manifest, good).expect("written");
-    drop(rig.sound());
+    drop(rig.open_trusted());
     assert_eq!(fs::read(&file).expect("reads"), identity(2));
 }
 
 #[test]
-fn a_mark_in_memory_outlives_crashes_as_a_synced_file_does() {
+fn simulated_level_mark_survives_crashes() {
     let disk = MemDisk::new("m");
     let shelf = Shelf::simulated(disk.open()).expect("opens");
     assert_eq!(

@@ -6,9 +6,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{ClusterId, GroupId, LogIndex, NodeId, ReplicaId};
-use shelf::{ErrorClass, LogEntry, Opened, ReplicaState, ReplicaStore, RestartVerdict, Shelf, ShelfConfig, ShelfError};
+use shelf::{
+    ErrorClass, LogEntry, OpenOutcome, ReplicaState, ReplicaStore, RestartVerdict, Shelf, ShelfConfig, ShelfError,
+};
 
-use crate::rig::{IDENTITY, PATIENCE, REPLICA, Rig, copy_dir};
+use crate::rig::{IDENTITY, REPLICA, Rig, TIMEOUT, copy_dir};
 
 impl Rig {
     fn refusal(&self, config: &ShelfConfig) -> String {
@@ -71,14 +73,14 @@ fn only_the_right_directory_on_the_right_node_is_opened() {
     assert!(rig.refusal(&other).contains("belongs to another cluster"));
     let again = rig.init().expect_err("a shelf already");
     assert_eq!(again.class(), ErrorClass::Refused);
-    let (shelf, verdict) = rig.sound();
+    let (shelf, verdict) = rig.open_trusted();
     assert_eq!(verdict, RestartVerdict::CleanStop);
     assert!(rig.refusal(&rig.config()).contains("lock"), "one process at a time");
     drop(shelf);
 }
 
 #[test]
-fn an_init_that_did_not_finish_can_be_started_over_and_others_files_are_safe() {
+fn interrupted_init_can_be_retried_and_foreign_files_are_untouched() {
     let rig = Rig::empty();
     fs::write(rig.path("shelf").join("holdfast-shelf.new"), b"").expect("written");
     fs::create_dir(rig.path("shelf").join("db")).expect("made");
@@ -86,7 +88,7 @@ fn an_init_that_did_not_finish_can_be_started_over_and_others_files_are_safe() {
     fs::write(rig.path("shelf").join("clean-stop"), b"").expect("written");
     fs::write(rig.path("shelf").join("holdfast-shelf.new.tmp"), b"").expect("written");
     rig.init().expect("made");
-    drop(rig.sound());
+    drop(rig.open_trusted());
 
     let rig = Rig::empty();
     fs::write(rig.path("shelf").join("thesis.txt"), b"mine").expect("written");
@@ -103,22 +105,22 @@ fn a_damaged_identity_is_damage_and_not_a_new_shelf() {
     let half = bytes.len() / 2;
     bytes[half - 1] ^= 1;
     fs::write(&file, &bytes).expect("written");
-    assert!(rig.sound().0.close(PATIENCE), "the other copy is good");
+    assert!(rig.open_trusted().0.close(TIMEOUT), "the other copy is good");
     bytes[half] ^= 1;
     fs::write(&file, &bytes).expect("written");
     assert_eq!(rig.open().err().expect("damaged").class(), ErrorClass::Medium);
 }
 
 #[test]
-fn an_orderly_stop_is_believed_and_a_sudden_one_is_checked_against_the_mark() {
+fn clean_shutdown_is_trusted_and_a_crash_is_checked_against_the_mark() {
     let rig = Rig::new();
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     let store = shelf.create_replica(REPLICA, GroupId(1)).expect("created");
     append(&store, 0..3).expect("durable");
     drop(store);
-    assert!(shelf.close(PATIENCE), "released");
+    assert!(shelf.close(TIMEOUT), "released");
 
-    let (shelf, verdict) = rig.sound();
+    let (shelf, verdict) = rig.open_trusted();
     assert_eq!(verdict, RestartVerdict::CleanStop);
     let store = shelf.replica(REPLICA).expect("opens");
     append(&store, 3..5).expect("durable");
@@ -130,8 +132,8 @@ fn an_orderly_stop_is_believed_and_a_sudden_one_is_checked_against_the_mark() {
     drop((shelf, store));
     let verdict = loop {
         match rig.open() {
-            Ok(Opened::Sound(_, verdict)) => break verdict,
-            Ok(Opened::Doubtful(doubtful)) => panic!("doubtful: {:?}", doubtful.verdict()),
+            Ok(OpenOutcome::Trusted(_, verdict)) => break verdict,
+            Ok(OpenOutcome::Doubtful(doubtful)) => panic!("doubtful: {:?}", doubtful.verdict()),
             Err(error) => assert_eq!(error.class(), ErrorClass::Refused, "{error}"),
         }
     };
@@ -142,26 +144,26 @@ fn an_orderly_stop_is_believed_and_a_sudden_one_is_checked_against_the_mark() {
 }
 
 #[test]
-fn a_shelf_in_use_does_not_say_that_it_was_stopped_in_order() {
+fn open_shelf_has_no_clean_shutdown_marker() {
     let rig = Rig::new();
     let says_so = || rig.path("shelf/clean-stop").exists();
     assert!(says_so(), "nobody has used it yet");
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     assert!(!says_so());
-    assert!(shelf.close(PATIENCE) && says_so());
+    assert!(shelf.close(TIMEOUT) && says_so());
 }
 
 /// Lets a shelf acknowledge entries 0..10, and puts back the database as it was after 0..5.
 fn rolled_back() -> Rig {
     let rig = Rig::new();
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     let store = shelf.create_replica(REPLICA, GroupId(1)).expect("created");
     append(&store, 0..5).expect("durable");
     drop(store);
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
     copy_dir(&rig.path("shelf/db"), &rig.path("old"));
 
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     let store = shelf.replica(REPLICA).expect("opens");
     append(&store, 5..10).expect("durable");
     drop(store);
@@ -169,16 +171,16 @@ fn rolled_back() -> Rig {
     while !rig.mark_is(shelf.high_water()) {
         std::thread::yield_now();
     }
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
     fs::remove_dir_all(rig.path("shelf/db")).expect("removed");
     fs::rename(rig.path("old"), rig.path("shelf/db")).expect("renamed");
     rig
 }
 
 #[test]
-fn a_shelf_that_lost_what_it_acknowledged_doubts_its_replicas_and_keeps_what_they_have() {
+fn lost_acknowledged_writes_make_replicas_doubtful_but_keep_their_data() {
     let rig = rolled_back();
-    let Ok(Opened::Doubtful(doubtful)) = rig.open() else {
+    let Ok(OpenOutcome::Doubtful(doubtful)) = rig.open() else {
         panic!("it forgot five entries")
     };
     assert!(matches!(doubtful.verdict(), RestartVerdict::LostAcknowledged { mark, recovered } if mark > recovered));
@@ -186,12 +188,12 @@ fn a_shelf_that_lost_what_it_acknowledged_doubts_its_replicas_and_keeps_what_the
     drop(doubtful);
     let doubtful = loop {
         match rig.open() {
-            Ok(Opened::Doubtful(doubtful)) => break doubtful,
-            Ok(Opened::Sound(..)) => panic!("the doubt is forgotten"),
+            Ok(OpenOutcome::Doubtful(doubtful)) => break doubtful,
+            Ok(OpenOutcome::Trusted(..)) => panic!("the doubt is forgotten"),
             Err(error) => assert_eq!(error.class(), ErrorClass::Refused, "{error}"),
         }
     };
-    let shelf = doubtful.doubt_replicas().expect("noted");
+    let shelf = doubtful.mark_replicas_doubtful().expect("noted");
     let state = |shelf: &Shelf| {
         let replicas = shelf.replicas().expect("lists").into_iter();
         let mut states = replicas.filter(|info| info.id == REPLICA).map(|info| info.state);
@@ -201,8 +203,8 @@ fn a_shelf_that_lost_what_it_acknowledged_doubts_its_replicas_and_keeps_what_the
     let store = shelf.create_replica(ReplicaId(6), GroupId(1)).expect("a new id");
     append(&store, 0..2).expect("durable");
     drop(store);
-    assert!(shelf.close(PATIENCE));
-    let (shelf, _) = rig.sound();
+    assert!(shelf.close(TIMEOUT));
+    let (shelf, _) = rig.open_trusted();
     assert_eq!(state(&shelf), ReplicaState::Doubtful, "as often as it is opened");
     assert!(shelf.replica(REPLICA).is_ok() && shelf.replica(ReplicaId(6)).is_ok());
     shelf.trust_replica(REPLICA).expect("an administrator says so");
@@ -213,26 +215,26 @@ fn a_shelf_that_lost_what_it_acknowledged_doubts_its_replicas_and_keeps_what_the
 }
 
 #[test]
-fn without_any_mark_a_sudden_stop_is_not_believed() {
+fn crash_without_any_mark_makes_the_shelf_doubtful() {
     let rig = Rig::new();
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     let store = shelf.create_replica(REPLICA, GroupId(1)).expect("created");
     append(&store, 0..5).expect("durable");
     drop(store);
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
     fs::remove_file(rig.path("shelf/clean-stop")).expect("removed");
     fs::remove_dir_all(rig.path("state")).expect("removed");
     fs::create_dir(rig.path("state")).expect("made");
-    let Ok(Opened::Doubtful(doubtful)) = rig.open() else {
+    let Ok(OpenOutcome::Doubtful(doubtful)) = rig.open() else {
         panic!("nothing proves what it acknowledged")
     };
     assert!(matches!(doubtful.verdict(), RestartVerdict::NoMark { .. }));
 }
 
 #[test]
-fn closing_waits_for_views_and_says_when_they_are_still_held() {
+fn close_waits_for_views_and_reports_if_they_are_still_held() {
     let rig = Rig::new();
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     let store = shelf.create_replica(REPLICA, GroupId(1)).expect("created");
     let view = store.state_view().expect("opens");
     assert!(!shelf.close(Duration::from_millis(50)), "a view holds the database");
@@ -242,17 +244,17 @@ fn closing_waits_for_views_and_says_when_they_are_still_held() {
     );
     assert!(append(&store, 0..1).is_err_and(|error| error.class() == ErrorClass::Closed));
     drop(view);
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
     while rig.open().is_err() {
         std::thread::yield_now();
     }
 }
 
 #[test]
-fn a_shelf_whose_disk_was_unmounted_ends_and_leaves_the_mount_point_empty() {
+fn unmounted_shelf_stops_and_leaves_the_mount_point_empty() {
     for is_checked in [true, false] {
         let rig = Rig::new();
-        let (shelf, _) = rig.sound();
+        let (shelf, _) = rig.open_trusted();
         shelf.check_access().expect("it is there");
         fs::rename(rig.path("shelf"), rig.path("away")).expect("moved");
         fs::create_dir(rig.path("shelf")).expect("the mount point stays");
@@ -260,7 +262,7 @@ fn a_shelf_whose_disk_was_unmounted_ends_and_leaves_the_mount_point_empty() {
             assert!(shelf.check_access().is_err());
             assert_eq!(shelf.failure().map(|error| error.class()), Some(ErrorClass::Link));
         }
-        assert!(shelf.close(PATIENCE));
+        assert!(shelf.close(TIMEOUT));
         assert_eq!(fs::read_dir(rig.path("shelf")).expect("listed").count(), 0);
     }
 }

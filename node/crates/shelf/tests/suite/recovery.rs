@@ -7,23 +7,23 @@ use std::sync::mpsc;
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
-use shelf::piece::{self, PiecePlace};
-use shelf::{DamagedPiece, ErrorClass, LogEntry, Opened, RestartVerdict, ScrubStep, Shelf, examine};
+use shelf::piece::{self, PiecePosition};
+use shelf::{DamagedPiece, ErrorClass, LogEntry, OpenOutcome, RestartVerdict, ScrubStep, Shelf, examine};
 
-use crate::rig::{PATIENCE, REPLICA, Rig, copy_dir};
+use crate::rig::{REPLICA, Rig, TIMEOUT, copy_dir};
 
 const ENTRIES: u64 = 20;
 
 impl Rig {
     /// A shelf that acknowledged entries and whose machine then died: the files are as they were at that moment.
-    fn stopped_suddenly() -> Self {
+    fn crashed() -> Self {
         let rig = Self::new();
-        let (shelf, _) = rig.sound();
+        let (shelf, _) = rig.open_trusted();
         let store = shelf.create_replica(REPLICA, GroupId(1)).expect("created");
         for index in 0..ENTRIES {
             let (sender, receiver) = mpsc::channel();
             let text = format!("entry {index}");
-            let piece = piece::encode(text.repeat(99).as_bytes(), PiecePlace::Whole).expect("small");
+            let piece = piece::encode(text.repeat(99).as_bytes(), PiecePosition::Whole).expect("small");
             let entry = LogEntry::new(LogIndex(index), Bytes::from(text), Some(piece.record));
             store.append(
                 vec![entry],
@@ -37,7 +37,7 @@ impl Rig {
         }
         copy_dir(&rig.path("shelf/db"), &rig.path("as it was"));
         drop(store);
-        assert!(shelf.close(PATIENCE));
+        assert!(shelf.close(TIMEOUT));
         fs::remove_file(rig.path("shelf/clean-stop")).expect("removed");
         fs::remove_dir_all(rig.path("shelf/db")).expect("removed");
         fs::rename(rig.path("as it was"), rig.path("shelf/db")).expect("renamed");
@@ -96,13 +96,13 @@ fn entries(shelf: &Shelf) -> usize {
 }
 
 #[test]
-fn a_log_that_ends_in_the_middle_of_a_record_loses_that_and_nothing_else() {
-    let rig = Rig::stopped_suddenly();
+fn torn_log_loses_only_its_last_record() {
+    let rig = Rig::crashed();
     let mut log = fs::OpenOptions::new().append(true).open(rig.log()).expect("opens");
     // A record header that announces more data than follows.
     log.write_all(&[1, 2, 3, 4, 0xFF, 0x10, 1, 7, 7, 7]).expect("written");
     drop(log);
-    let (shelf, verdict) = rig.sound();
+    let (shelf, verdict) = rig.open_trusted();
     assert!(matches!(verdict, RestartVerdict::Intact { .. }), "{verdict}");
     assert_eq!(entries(&shelf), 20);
     let names = fs::read_dir(rig.path("shelf")).expect("lists");
@@ -114,8 +114,8 @@ fn a_log_that_ends_in_the_middle_of_a_record_loses_that_and_nothing_else() {
 }
 
 #[test]
-fn what_was_acknowledged_is_not_cut_off_with_a_damaged_record() {
-    let rig = Rig::stopped_suddenly();
+fn damaged_record_does_not_truncate_acknowledged_writes() {
+    let rig = Rig::crashed();
     let log = rig.log();
     let mut bytes = fs::read(&log).expect("reads");
     let middle = bytes.len() / 2;
@@ -134,17 +134,17 @@ fn what_was_acknowledged_is_not_cut_off_with_a_damaged_record() {
     );
     assert_eq!(texts[0], texts[1], "the same damage reads the same");
     assert!(contents(&rig.path("shelf/db")) == before, "nothing was written");
-    assert!(examine(&rig.config()).is_fine(), "it says the same twice");
+    assert!(examine(&rig.config()).all_passed(), "it says the same twice");
 
     // The bit flips back: everything is there.
     bytes[middle] ^= 1;
     fs::write(&log, &bytes).expect("written");
-    assert_eq!(entries(&rig.sound().0), 20);
+    assert_eq!(entries(&rig.open_trusted().0), 20);
 }
 
 #[test]
-fn a_log_ends_at_a_hole_of_zeros_unless_that_loses_what_was_acknowledged() {
-    let rig = Rig::stopped_suddenly();
+fn log_is_truncated_at_zeroed_hole_unless_acknowledged_writes_follow() {
+    let rig = Rig::crashed();
     let log = rig.log();
     let bytes = fs::read(&log).expect("reads");
     let records = record_starts(&bytes);
@@ -161,19 +161,19 @@ fn a_log_ends_at_a_hole_of_zeros_unless_that_loses_what_was_acknowledged() {
 
     // No record of an acknowledgement survives.
     fs::remove_dir_all(rig.path("state/marks")).expect("removed");
-    let Ok(Opened::Doubtful(doubtful)) = rig.open() else {
+    let Ok(OpenOutcome::Doubtful(doubtful)) = rig.open() else {
         panic!("it opens, without a mark")
     };
-    assert_eq!(entries(&doubtful.doubt_replicas().expect("noted")), 18);
+    assert_eq!(entries(&doubtful.mark_replicas_doubtful().expect("noted")), 18);
 }
 
 #[test]
-fn a_manifest_that_lacks_edits_of_its_opening_is_refused_also_without_recorded_lengths() {
-    let rig = Rig::stopped_suddenly();
-    let (shelf, _) = rig.sound();
+fn incomplete_manifest_is_refused_even_without_recorded_lengths() {
+    let rig = Rig::crashed();
+    let (shelf, _) = rig.open_trusted();
     // The batch number is then right without any table.
     shelf.create_replica(ReplicaId(6), GroupId(1)).expect("created");
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
     fs::remove_file(rig.path("shelf/log-lengths")).expect("removed");
     let manifest = rig.file("MANIFEST");
     let whole = fs::read(&manifest).expect("reads");
@@ -183,8 +183,8 @@ fn a_manifest_that_lacks_edits_of_its_opening_is_refused_also_without_recorded_l
         match rig.open() {
             Err(error) => assert_eq!(error.class(), ErrorClass::Medium, "{error}"),
             // At most compactions are missing whose inputs are still there.
-            Ok(Opened::Sound(shelf, _)) => return assert_eq!(entries(&shelf), 20, "cut at {cut}"),
-            Ok(Opened::Doubtful(doubtful)) => panic!("cut at {cut}: {}", doubtful.verdict()),
+            Ok(OpenOutcome::Trusted(shelf, _)) => return assert_eq!(entries(&shelf), 20, "cut at {cut}"),
+            Ok(OpenOutcome::Doubtful(doubtful)) => panic!("cut at {cut}: {}", doubtful.verdict()),
         }
         assert!(contents(&rig.path("shelf/db")) == before, "nothing was written");
     }
@@ -193,20 +193,20 @@ fn a_manifest_that_lacks_edits_of_its_opening_is_refused_also_without_recorded_l
 
 #[test]
 fn a_manifest_whose_last_write_has_a_lost_sector_opens() {
-    let rig = Rig::stopped_suddenly();
+    let rig = Rig::crashed();
     let manifest = rig.file("MANIFEST");
     let mut bytes = fs::read(&manifest).expect("reads");
     // RocksDB calls this corruption: a record of 1,024 bytes with a wrong checksum.
     bytes.extend([1, 2, 3, 4, 0, 4, 1]);
     bytes.resize(bytes.len() + 1_024, 0);
     fs::write(&manifest, bytes).expect("written");
-    assert_eq!(entries(&rig.sound().0), 20);
+    assert_eq!(entries(&rig.open_trusted().0), 20);
 }
 
 #[test]
-fn a_lost_file_of_bodies_is_refused_until_an_administrator_accepts_that() {
-    let rig = Rig::stopped_suddenly();
-    assert!(rig.sound().0.close(PATIENCE));
+fn missing_blob_file_is_refused_until_an_administrator_accepts_the_loss() {
+    let rig = Rig::crashed();
+    assert!(rig.open_trusted().0.close(TIMEOUT));
     let bodies = rig.file(".blob");
     let size = fs::metadata(&bodies).expect("there").len();
     fs::remove_file(&bodies).expect("removed");
@@ -218,75 +218,75 @@ fn a_lost_file_of_bodies_is_refused_until_an_administrator_accepts_that() {
     fs::File::create(&bodies)
         .and_then(|file| file.set_len(size))
         .expect("made");
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     let store = shelf.replica(REPLICA).expect("opens");
     assert!(store.blob(LogIndex(0)).is_err() && shelf.failure().is_none());
 }
 
 #[test]
-fn a_missing_file_is_the_links_fault_and_nothing_is_opened() {
-    let rig = Rig::stopped_suddenly();
+fn missing_file_is_a_link_error_and_prevents_opening() {
+    let rig = Rig::crashed();
     fs::rename(rig.path("shelf/db/CURRENT"), rig.path("kept")).expect("renamed");
     let before = contents(&rig.path("shelf/db"));
     let error = rig.open().err().expect("not all is there");
     assert_eq!(error.class(), ErrorClass::Link, "{error}");
     assert!(contents(&rig.path("shelf/db")) == before, "nothing was written");
     fs::rename(rig.path("kept"), rig.path("shelf/db/CURRENT")).expect("renamed");
-    assert_eq!(entries(&rig.sound().0), 20);
+    assert_eq!(entries(&rig.open_trusted().0), 20);
 }
 
 #[test]
-fn an_opening_that_did_not_end_is_taken_back() {
-    let rig = Rig::stopped_suddenly();
+fn interrupted_open_is_rolled_back() {
+    let rig = Rig::crashed();
     copy_dir(&rig.path("shelf/db"), &rig.path("shelf/db.before"));
     for (path, _) in contents(&rig.path("shelf/db")) {
         fs::remove_file(path).expect("removed");
     }
-    assert_eq!(entries(&rig.sound().0), 20);
+    assert_eq!(entries(&rig.open_trusted().0), 20);
 }
 
 #[test]
-fn a_renewed_shelf_is_empty_sound_and_keeps_what_it_was() {
-    let rig = Rig::stopped_suddenly();
+fn renewed_shelf_is_empty_and_trusted_and_keeps_its_old_database() {
+    let rig = Rig::crashed();
     let before = contents(&rig.path("shelf/db")).len();
     let old = shelf::renew(&rig.config(), &rig.pool).expect("renewed");
     assert_eq!(contents(&old).len(), before);
-    let (shelf, verdict) = rig.sound();
+    let (shelf, verdict) = rig.open_trusted();
     assert_eq!(verdict, RestartVerdict::CleanStop);
     assert_eq!(shelf.replicas().expect("listed"), []);
     shelf.create_replica(ReplicaId(6), GroupId(1)).expect("created");
     let error = shelf::renew(&rig.config(), &rig.pool).expect_err("in use");
     assert_eq!(error.class(), ErrorClass::Refused, "{error}");
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
 
     let again = shelf::renew(&rig.config(), &rig.pool).expect("renewed");
     assert!(again != old && old.is_dir() && again.is_dir());
     // It crashes immediately, and no other disk has a mark of it.
     fs::remove_file(rig.path("shelf/clean-stop")).expect("removed");
-    assert_eq!(rig.sound().0.replicas().expect("listed"), []);
+    assert_eq!(rig.open_trusted().0.replicas().expect("listed"), []);
 }
 
 #[test]
-fn a_renewal_that_died_is_ended_by_whoever_comes_next() {
+fn interrupted_renewal_is_completed_by_the_next_open_or_renewal() {
     for by_renewal in [false, true] {
-        let rig = Rig::stopped_suddenly();
+        let rig = Rig::crashed();
         shelf::renew(&rig.config(), &rig.pool).expect("renewed");
         // As it is between the two renames.
         fs::rename(rig.path("shelf/db"), rig.path("shelf/db.new")).expect("renamed");
         if by_renewal {
             shelf::renew(&rig.config(), &rig.pool).expect("renewed");
         }
-        assert_eq!(rig.sound().0.replicas().expect("listed"), []);
+        assert_eq!(rig.open_trusted().0.replicas().expect("listed"), []);
     }
     // A new database that was never finished is not looked at.
-    let rig = Rig::stopped_suddenly();
+    let rig = Rig::crashed();
     fs::create_dir(rig.path("shelf/db.new")).expect("made");
-    assert_eq!(entries(&rig.sound().0), 20);
+    assert_eq!(entries(&rig.open_trusted().0), 20);
 }
 
 #[test]
-fn an_examination_says_what_is_wrong_and_leaves_nothing() {
-    let rig = Rig::stopped_suddenly();
+fn examination_reports_problems_and_leaves_no_files() {
+    let rig = Rig::crashed();
     let names = || fs::read_dir(rig.path("shelf")).expect("lists").count();
     let before = names();
     let trouble = || {
@@ -317,30 +317,32 @@ fn an_examination_says_what_is_wrong_and_leaves_nothing() {
 }
 
 #[test]
-fn a_scrub_finds_what_rots_in_a_file_of_bodies() {
-    let rig = Rig::stopped_suddenly();
+fn scrub_finds_corruption_in_a_blob_file() {
+    let rig = Rig::crashed();
     // Recovery writes the bodies to a file of their own.
-    assert!(rig.sound().0.close(PATIENCE));
+    assert!(rig.open_trusted().0.close(TIMEOUT));
     let files = fs::read_dir(rig.path("shelf/db")).expect("lists");
     let mut files = files.map(|file| file.expect("listed").path());
     let bodies = files.find(|path| path.extension().is_some_and(|end| end == "blob"));
     let bodies = bodies.expect("a file of bodies");
     let index = LogIndex(ENTRIES / 2);
     let text = format!("entry {index}").repeat(99);
-    let good = piece::encode(text.as_bytes(), PiecePlace::Whole).expect("small").record;
+    let good = piece::encode(text.as_bytes(), PiecePosition::Whole)
+        .expect("small")
+        .record;
     let mut bytes = fs::read(&bodies).expect("reads");
     let at = bytes.windows(good.len()).position(|part| part == good);
     bytes[at.expect("it is there") + good.len() / 2] ^= 1;
     fs::write(&bodies, &bytes).expect("written");
 
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     let scrub = || {
         let mut scrub = shelf.scrub(u64::MAX).expect("begins");
         let mut damaged = Vec::new();
         loop {
             match scrub.step().expect("goes on") {
                 ScrubStep::Page(found) => damaged.extend(found),
-                ScrubStep::Whole(report) => return (damaged, report),
+                ScrubStep::Finished(report) => return (damaged, report),
             }
         }
     };

@@ -6,7 +6,8 @@ use std::sync::{Arc, Mutex};
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
 use shelf::{
-    Batch, Crash, Done, ErrorClass, KeyRange, LogEntry, MemDisk, MemFaults, ReplicaStore, Shelf, ShelfError, StateTxn,
+    Batch, Completion, Crash, ErrorClass, KeyRange, LogEntry, MemDisk, MemFaults, ReplicaStore, Shelf, ShelfError,
+    StateTxn,
 };
 
 type NamedResult = (&'static str, Result<(), ShelfError>);
@@ -16,7 +17,7 @@ type NamedResult = (&'static str, Result<(), ShelfError>);
 struct CallbackResults(Arc<Mutex<Vec<NamedResult>>>);
 
 impl CallbackResults {
-    fn done(&self, name: &'static str) -> Done {
+    fn done(&self, name: &'static str) -> Completion {
         let told = self.0.clone();
         Box::new(move |result| told.lock().expect("not poisoned").push((name, result)))
     }
@@ -70,7 +71,7 @@ fn read(store: &ReplicaStore, range: std::ops::Range<u64>) -> Vec<(u64, String)>
     entries.iter().map(|entry| (entry.index.0, text(&entry.head))).collect()
 }
 
-fn ignore() -> Done {
+fn ignore() -> Completion {
     Box::new(|result| result.expect("durable"))
 }
 
@@ -109,7 +110,7 @@ fn callbacks_come_in_the_order_of_the_calls() {
 }
 
 #[test]
-fn truncated_entries_and_their_blobs_give_way_to_new_ones() {
+fn truncated_entries_and_blobs_are_replaced_by_new_ones() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     store.append((0..5).map(with_blob).collect(), ignore());
@@ -154,7 +155,7 @@ fn a_freed_blob_stays_until_the_log_is_purged_past_the_entry_that_freed_it() {
 }
 
 #[test]
-fn purging_past_the_end_lets_the_log_go_on_from_there() {
+fn log_continues_after_a_purge_past_its_end() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     store.append(vec![entry(0, "a")], ignore());
@@ -166,7 +167,7 @@ fn purging_past_the_end_lets_the_log_go_on_from_there() {
 }
 
 #[test]
-fn the_last_vote_that_was_synced_is_found_again() {
+fn last_synced_vote_survives_reopening() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     assert_eq!(store.vote(), None);
@@ -265,7 +266,7 @@ fn reads_are_bounded_by_bytes_and_never_empty() {
 }
 
 #[test]
-fn a_failed_sync_fails_everything_that_waits_and_everything_after() {
+fn failed_sync_fails_all_pending_and_later_operations() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     let told = CallbackResults::default();
@@ -388,7 +389,7 @@ fn an_install_switches_state_and_keeps_the_log_past_it() {
     let gathered = staging.complete().expect("flushed");
     let refused = |begun: Result<shelf::Staging<'_>, ShelfError>| begun.err().map(|error| error.class());
     assert_eq!(refused(store.stage(b"snapshot 3")), Some(ErrorClass::Refused));
-    assert!(store.staged(b"snapshot 2").is_none() && store.forget_staged().is_err());
+    assert!(store.staged(b"snapshot 2").is_none() && store.discard_staged().is_err());
     gathered.install(LogIndex(3), ignore());
     store.append(vec![with_blob(6)], ignore());
     shelf.pump();
@@ -403,7 +404,7 @@ fn an_install_switches_state_and_keeps_the_log_past_it() {
 }
 
 #[test]
-fn blobs_that_were_gathered_serve_the_next_snapshot_and_no_other_row_does() {
+fn only_staged_blobs_are_reused_for_the_next_snapshot() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     let first = store.stage(b"snapshot 1").expect("stages");
@@ -416,7 +417,7 @@ fn blobs_that_were_gathered_serve_the_next_snapshot_and_no_other_row_does() {
     assert_eq!(second.view().expect("opens").get(b"row").expect("reads"), None);
     // Of the first six this snapshot needs the even ones; what comes later is for another call.
     let wanted = |index: LogIndex, record: &[u8]| index.0.is_multiple_of(2) && *record == blob(index.0);
-    let stay = second.sort_blobs(LogIndex(0)..LogIndex(6), wanted).expect("sorted");
+    let stay = second.retain_blobs(LogIndex(0)..LogIndex(6), wanted).expect("sorted");
     assert!(stay.into_iter().eq([0, 2, 4].map(LogIndex)));
     let view = second.view().expect("opens");
     let there = (0..9).filter(|index| view.blob(LogIndex(*index)).expect("reads").is_some());
@@ -427,20 +428,20 @@ fn blobs_that_were_gathered_serve_the_next_snapshot_and_no_other_row_does() {
     let key = disk.keys(shelf::Column::Blob).remove(1);
     disk.corrupt(shelf::Column::Blob, &key);
     let stay = second
-        .sort_blobs(LogIndex(0)..LogIndex(6), |_, _| true)
+        .retain_blobs(LogIndex(0)..LogIndex(6), |_, _| true)
         .expect("sorted");
     assert!(stay.len() < 2, "{stay:?}");
     drop(second.complete());
     assert!(store.staged(b"snapshot 2").is_none());
     drop(store.stage(b"snapshot 2").expect("goes on"));
     assert!(store.staged(b"snapshot 1").is_none() && store.staged(b"snapshot 2").is_some());
-    store.forget_staged().expect("written");
+    store.discard_staged().expect("written");
     assert!(disk.keys(shelf::Column::Blob).is_empty() && store.staged(b"snapshot 2").is_none());
     drop(shelf);
 }
 
 #[test]
-fn what_a_retired_replica_has_left_is_there_for_its_group_until_it_is_removed() {
+fn blobs_of_a_retired_replica_stay_readable_until_it_is_removed() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     store.append(vec![with_blob(0)], ignore());
@@ -449,17 +450,17 @@ fn what_a_retired_replica_has_left_is_there_for_its_group_until_it_is_removed() 
     shelf.retire_replica(store.id()).expect("retired");
     let of_group = |id, group| shelf.create_replica(ReplicaId(id), group).expect("created");
     let (successor, stranger) = (of_group(8, group), of_group(9, GroupId(group.0 + 1)));
-    let left = successor.left_behind().expect("reads");
+    let left = successor.inactive_replica_views().expect("reads");
     assert_eq!(left.len(), 1);
     assert_eq!(left[0].blob(LogIndex(0)).expect("reads"), Some(blob(0)));
-    assert!(stranger.left_behind().expect("reads").is_empty());
+    assert!(stranger.inactive_replica_views().expect("reads").is_empty());
     drop(left);
     shelf.remove_retired(store.id()).expect("removed");
-    assert!(successor.left_behind().expect("reads").is_empty());
+    assert!(successor.inactive_replica_views().expect("reads").is_empty());
 }
 
 #[test]
-fn retired_ids_never_come_back() {
+fn retired_ids_cannot_be_reused() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     store.append(vec![with_blob(0)], ignore());

@@ -39,7 +39,7 @@ fn misread(disk: &MemDisk, misreads: u32) {
 }
 
 #[test]
-fn a_misread_is_an_incident_and_no_error() {
+fn misread_records_an_incident_but_returns_no_error() {
     let (disk, shelf, store) = written();
     let view = store.state_view().expect("opens");
     misread(&disk, 2);
@@ -63,7 +63,7 @@ fn a_misread_is_an_incident_and_no_error() {
 }
 
 #[test]
-fn a_scan_that_misreads_goes_on_after_the_last_row() {
+fn scan_resumes_after_the_last_row_on_a_misread() {
     let (disk, shelf, store) = written();
     let view = store.state_view().expect("opens");
     for reverse in [false, true] {
@@ -89,7 +89,7 @@ fn a_scan_that_misreads_goes_on_after_the_last_row() {
 }
 
 #[test]
-fn a_scan_that_was_told_to_stop_does_not_go_on() {
+fn scan_does_not_resume_after_break() {
     let (disk, _shelf, store) = written();
     misread(&disk, 1);
     let mut seen = 0;
@@ -103,7 +103,7 @@ fn a_scan_that_was_told_to_stop_does_not_go_on() {
 }
 
 #[test]
-fn state_that_is_wrong_each_time_ends_the_opening_and_a_blob_does_not() {
+fn unreadable_state_fails_the_shelf_but_an_unreadable_blob_does_not() {
     let (disk, shelf, store) = written();
     for key in disk.keys(Column::Blob) {
         disk.corrupt(Column::Blob, &key);
@@ -132,7 +132,7 @@ fn state_that_is_wrong_each_time_ends_the_opening_and_a_blob_does_not() {
 }
 
 #[test]
-fn a_link_that_stays_away_ends_the_opening_whatever_was_read() {
+fn persistent_link_error_fails_the_shelf_for_any_column() {
     let (disk, shelf, store) = written();
     disk.set_faults(MemFaults {
         fail_reads: Some(ErrorClass::Link),
@@ -143,7 +143,7 @@ fn a_link_that_stays_away_ends_the_opening_whatever_was_read() {
 }
 
 #[test]
-fn a_failure_in_the_middle_of_opening_a_replica_does_not_wait_for_itself() {
+fn failure_while_opening_a_replica_does_not_deadlock() {
     let (disk, shelf, store) = written();
     drop((store, shelf));
     let shelf = Shelf::simulated(disk.open()).expect("opens");

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use mail_model::{ClusterId, Level, NodeId, ReplicaId, ShelfId};
-use shelf::{Opened, RestartVerdict, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity};
+use shelf::{OpenOutcome, RestartVerdict, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity};
 
 pub(crate) const IDENTITY: ShelfIdentity = ShelfIdentity {
     cluster: ClusterId([1; 16]),
@@ -14,7 +14,7 @@ pub(crate) const IDENTITY: ShelfIdentity = ShelfIdentity {
 };
 pub(crate) const REPLICA: ReplicaId = ReplicaId(5);
 /// Long enough for any machine; nothing is measured by it.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(120);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// A temporary directory with the shelf in `shelf` and the state directory in `state`.
 pub(crate) struct Rig {
@@ -68,18 +68,18 @@ impl Rig {
             state_dir: self.path("state"),
             siblings: Vec::new(),
             epoch: 1,
-            knows: Level::KNOWN,
+            max_level: Level::MAX_SUPPORTED,
         }
     }
 
-    pub(crate) fn open(&self) -> Result<Opened, ShelfError> {
+    pub(crate) fn open(&self) -> Result<OpenOutcome, ShelfError> {
         shelf::open(&self.config(), &self.pool)
     }
 
-    pub(crate) fn sound(&self) -> (Shelf, RestartVerdict) {
+    pub(crate) fn open_trusted(&self) -> (Shelf, RestartVerdict) {
         match self.open().expect("opens") {
-            Opened::Sound(shelf, verdict) => (shelf, verdict),
-            Opened::Doubtful(doubtful) => panic!("doubtful: {}", doubtful.verdict()),
+            OpenOutcome::Trusted(shelf, verdict) => (shelf, verdict),
+            OpenOutcome::Doubtful(doubtful) => panic!("doubtful: {}", doubtful.verdict()),
         }
     }
 

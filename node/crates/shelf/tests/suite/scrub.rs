@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
-use shelf::piece::{self, PiecePlace};
+use shelf::piece::{self, PiecePosition};
 use shelf::{Column, DamagedPiece, ErrorClass, LogEntry, MemDisk, ReplicaStore, ScrubReport, ScrubStep, Shelf};
 
 const REPLICAS: [ReplicaId; 2] = [ReplicaId(3), ReplicaId(4)];
@@ -32,7 +32,7 @@ fn record_of(index: u64) -> Bytes {
         .update(&index.to_le_bytes())
         .finalize_xof()
         .fill(&mut plain);
-    piece::encode(&plain, PiecePlace::Whole).expect("fits").record
+    piece::encode(&plain, PiecePosition::Whole).expect("fits").record
 }
 
 fn append(store: &ReplicaStore, index: u64) {
@@ -48,7 +48,7 @@ fn scrub(shelf: &Shelf) -> (Vec<DamagedPiece>, ScrubReport) {
     loop {
         match scrub.step().expect("reads") {
             ScrubStep::Page(found) => damaged.extend(found),
-            ScrubStep::Whole(report) => return (damaged, report),
+            ScrubStep::Finished(report) => return (damaged, report),
         }
     }
 }
@@ -83,7 +83,7 @@ fn damaged_pieces_are_found_one_by_one_and_the_rest_is_read() {
     let mut wanted = bad.to_vec();
     wanted.insert(3, piece(1, 5));
     assert_eq!(damaged, wanted);
-    assert_eq!((report.damaged, report.mended), (5, 0));
+    assert_eq!((report.damaged, report.repaired), (5, 0));
     assert_eq!(shelf.last_scrub().expect("reads"), Some(report));
     assert!(shelf.failure().is_none());
 }
@@ -102,7 +102,7 @@ fn a_piece_of_a_newer_program_is_not_damaged() {
 }
 
 #[test]
-fn what_was_mended_counts_once_and_only_if_it_was() {
+fn only_repaired_pieces_are_counted_and_only_once() {
     let disk = written();
     let keys = disk.keys(Column::Blob);
     let bad = [&keys[0], &keys[1]];
@@ -115,35 +115,35 @@ fn what_was_mended_counts_once_and_only_if_it_was() {
         match begun.step().expect("reads") {
             ScrubStep::Page(found) if found.is_empty() => {}
             ScrubStep::Page(found) => break found,
-            ScrubStep::Whole(report) => panic!("it found nothing: {report:?}"),
+            ScrubStep::Finished(report) => panic!("it found nothing: {report:?}"),
         }
     };
     assert_eq!(found[0].index, LogIndex(1));
     store.restore_blob(LogIndex(1), good).expect("written");
-    begun.note_repaired();
+    begun.record_repair();
     assert_eq!(*shelf.repaired_in_use().borrow(), 0, "the scrub reports it");
     // The scrub stops before the next page. This page is read again, and only pieces that are still damaged count.
     drop((begun, store, shelf));
     let shelf = open(&disk);
-    assert!(shelf.is_scrub_under_way().expect("reads"));
+    assert!(shelf.is_scrub_in_progress().expect("reads"));
     let (_, report) = scrub(&shelf);
-    assert_eq!((report.damaged, report.mended), (1, 0));
-    assert!(!shelf.is_scrub_under_way().expect("reads"));
+    assert_eq!((report.damaged, report.repaired), (1, 0));
+    assert!(!shelf.is_scrub_in_progress().expect("reads"));
 }
 
 #[test]
-fn a_scrub_that_was_asked_for_is_still_wanted_after_a_restart() {
+fn scrub_request_survives_a_restart() {
     let disk = written();
     let shelf = open(&disk);
-    assert!(!shelf.is_scrub_under_way().expect("reads"));
+    assert!(!shelf.is_scrub_in_progress().expect("reads"));
     shelf.request_scrub().expect("noted");
     drop(shelf);
     disk.crash(shelf::Crash::LoseUnsynced);
-    assert!(open(&disk).is_scrub_under_way().expect("reads"));
+    assert!(open(&disk).is_scrub_in_progress().expect("reads"));
 }
 
 #[test]
-fn a_scrub_goes_on_where_it_was() {
+fn scrub_resumes_at_its_saved_position() {
     let disk = written();
     let whole = scrub(&open(&disk)).1;
     let shelf = open(&disk);
@@ -161,7 +161,7 @@ fn a_scrub_goes_on_where_it_was() {
 }
 
 #[test]
-fn damage_in_state_ends_the_opening() {
+fn damaged_state_fails_the_shelf() {
     let disk = written();
     let shelf = open(&disk);
     let key = disk.keys(Column::Log).remove(7);
@@ -170,7 +170,7 @@ fn damage_in_state_ends_the_opening() {
     let error = loop {
         match scrub.step() {
             Ok(ScrubStep::Page(_)) => {}
-            Ok(ScrubStep::Whole(report)) => panic!("it read everything: {report:?}"),
+            Ok(ScrubStep::Finished(report)) => panic!("it read everything: {report:?}"),
             Err(error) => break error,
         }
     };

@@ -4,20 +4,20 @@ use std::fs;
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex};
-use shelf::{LogEntry, Next, ScrubStep, Trial, Verdict, examine, judge};
+use shelf::{LogEntry, NextAction, RecoveryEvent, ScrubStep, Verdict, examine, judge};
 
-use crate::rig::{PATIENCE, REPLICA, Rig};
+use crate::rig::{REPLICA, Rig, TIMEOUT};
 
 #[test]
 fn an_overwritten_table_is_damage_as_soon_as_it_fails_after_a_reopening() {
     let rig = Rig::new();
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     let store = shelf.create_replica(REPLICA, GroupId(1)).expect("created");
     let noise = |index: u64| Bytes::copy_from_slice(blake3::hash(&index.to_be_bytes()).as_bytes());
     let entries = (0..5_000).map(|index| LogEntry::new(LogIndex(index), noise(index), None));
     store.append(entries.collect(), Box::new(|done| done.expect("durable")));
     drop(store);
-    assert!(shelf.close(PATIENCE) && rig.sound().0.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT) && rig.open_trusted().0.close(TIMEOUT));
     let files = fs::read_dir(rig.path("shelf/db")).expect("lists");
     let tables = files.map(|file| file.expect("listed").path());
     let tables = tables.filter(|path| path.extension().is_some_and(|end| end == "sst"));
@@ -28,15 +28,18 @@ fn an_overwritten_table_is_damage_as_soon_as_it_fails_after_a_reopening() {
     fs::write(table, bytes).expect("written");
 
     let mut trials = Vec::new();
-    for wanted in [(Verdict::Unknown, Next::Open), (Verdict::MediaDamage, Next::GiveUp)] {
-        let (shelf, opened) = rig.sound();
+    for wanted in [
+        (Verdict::Unknown, NextAction::Open),
+        (Verdict::MediaDamage, NextAction::GiveUp),
+    ] {
+        let (shelf, opened) = rig.open_trusted();
         let mut scrub = shelf.scrub(u64::MAX).expect("begins");
         while matches!(scrub.step(), Ok(ScrubStep::Page(_))) {}
         drop(scrub);
         let (failure, incidents) = (shelf.failure().expect("it has failed"), shelf.incidents());
-        assert!(shelf.close(PATIENCE));
-        let looked = Trial::Looked(examine(&rig.config()));
-        trials.extend([Trial::Opened(opened), Trial::Failed(failure), looked]);
+        assert!(shelf.close(TIMEOUT));
+        let looked = RecoveryEvent::Examined(examine(&rig.config()));
+        trials.extend([RecoveryEvent::Opened(opened), RecoveryEvent::Failed(failure), looked]);
         let judged = judge(&incidents, &trials);
         assert_eq!((judged.verdict, judged.next), wanted, "{trials:?}");
     }

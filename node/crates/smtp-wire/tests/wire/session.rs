@@ -326,6 +326,6 @@ fn notices_can_be_asked_for_where_dsn_is_offered() {
     let Some(Event::Rcpt(_, dsn)) = session.server.next_event() else {
         panic!("a recipient");
     };
-    assert!(dsn.wanted().success && !dsn.wanted().failure);
+    assert!(dsn.effective_notify().success && !dsn.effective_notify().failure);
     assert_eq!(dsn.original.as_deref(), Some("rfc822;User+1@demo.test"));
 }

@@ -28,7 +28,7 @@ fn result(terms: &str, client: &str) -> &'static str {
 }
 
 #[test]
-fn each_term_means_what_the_rfc_says() {
+fn each_term_evaluates_as_in_rfc_7208() {
     let many = |count| format!("{}+all", "a:near.test ".repeat(count));
     for (terms, expected) in [
         ("ip4:192.0.2.0/31 -all", "pass"),
@@ -114,7 +114,7 @@ fn macros_expand_to_the_name_that_is_looked_up() {
 }
 
 #[test]
-fn the_worst_record_costs_a_bounded_number_of_questions() {
+fn worst_case_record_needs_a_bounded_number_of_dns_queries() {
     for (hosts, questions) in [(10, 1 + 10 * 11), (11, 2)] {
         let exchanges = "bank.test MX near.test\n".repeat(hosts);
         let zone = format!("{exchanges}bank.test TXT v=spf1 {}", "mx ".repeat(50));

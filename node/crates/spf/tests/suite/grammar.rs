@@ -80,7 +80,7 @@ const RULES: &[(&str, &str, &str)] = &[
 
 /// The term follows the matching one, so it is never evaluated (section 4.6).
 #[test]
-fn a_term_is_legal_exactly_if_the_grammar_has_it() {
+fn term_is_accepted_exactly_if_it_matches_the_grammar() {
     for (rule, legal, illegal) in RULES {
         for (terms, expected) in [(legal, "pass"), (illegal, "permerror")] {
             for term in terms.split(' ') {
@@ -113,7 +113,7 @@ fn a_record_begins_with_its_version_and_only_spaces_separate_terms() {
 }
 
 #[test]
-fn a_typo_lets_nobody_pass_and_swallows_no_term() {
+fn typo_never_yields_pass_or_hides_a_term() {
     for terms in [
         "ip4:198.51.100.7/ -all",
         "ip4:198.51.100.0/ 24 -all",

@@ -61,7 +61,7 @@ impl Zone<'_> {
 impl Dns for Zone<'_> {
     type Error = ();
 
-    async fn texts(&self, name: &str) -> Result<Vec<String>, ()> {
+    async fn txt_records(&self, name: &str) -> Result<Vec<String>, ()> {
         self.records(name, "TXT")
     }
 
@@ -70,11 +70,11 @@ impl Dns for Zone<'_> {
         Ok(records.iter().filter_map(|address| address.parse().ok()).collect())
     }
 
-    async fn exchanges(&self, name: &str) -> Result<Vec<String>, ()> {
+    async fn mx_hosts(&self, name: &str) -> Result<Vec<String>, ()> {
         self.records(name, "MX")
     }
 
-    async fn names(&self, address: IpAddr) -> Result<Vec<String>, ()> {
+    async fn ptr_names(&self, address: IpAddr) -> Result<Vec<String>, ()> {
         self.records(&address.to_string(), "PTR")
     }
 }

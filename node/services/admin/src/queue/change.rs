@@ -11,14 +11,14 @@ use mail_model::GroupId;
 use mailstore::StoreError;
 use mailstore::command::OutboundChange;
 use mailstore::front::OutboundQueue;
-use mailstore::record::OutboundName;
+use mailstore::record::OutboundRowId;
 use node_base::clock::now_ms;
 use tokio::time::Instant;
 
-use super::rows::Rows;
+use super::rows::RowBuilder;
 
 /// One pass over the outbound queue of a group.
-struct Change<'c> {
+struct OutboundPass<'c> {
     context: &'c DeliveryContext,
     queue: OutboundQueue,
     action: QueueAction,
@@ -32,7 +32,7 @@ pub(super) async fn outbound(
     action: QueueAction,
     filter: &QueueFilter,
 ) -> Result<QueueChanged, StoreError> {
-    let mut change = Change {
+    let mut change = OutboundPass {
         context,
         queue: context.store.outbound(group),
         action,
@@ -47,10 +47,10 @@ pub(super) async fn outbound(
     Ok(change.changed)
 }
 
-impl Change<'_> {
+impl OutboundPass<'_> {
     async fn run(&mut self, filter: &QueueFilter) -> Result<(), StoreError> {
         let deadline = Instant::now() + QUEUE_CHANGED_WITHIN;
-        let mut listing = Rows::new(&self.context.directory, self.queue.group());
+        let mut listing = RowBuilder::new(&self.context.directory, self.queue.group());
         let mut page = self.queue.page(None).await?;
         while let Some(last) = page.last().map(|entry| entry.name) {
             let mut chosen = Vec::new();
@@ -59,31 +59,31 @@ impl Change<'_> {
                 match rows.iter().filter(|row| filter.selects(row)).count() {
                     0 => {}
                     some if some < rows.len() && self.action != QueueAction::Retry => {
-                        self.leave(
+                        self.skip(
                             some,
                             "a message is changed for all its recipients at one domain: name it with --domain",
                         );
                     }
                     _ if Instant::now() >= deadline => {
-                        self.leave(rows.len(), "the call timed out: repeat the command");
+                        self.skip(rows.len(), "the call timed out: repeat the command");
                     }
                     _ => chosen.push((entry.name, rows)),
                 }
             }
-            self.make(chosen).await?;
+            self.apply(chosen).await?;
             page = self.queue.page(Some(last)).await?;
         }
         Ok(())
     }
 
-    fn leave(&mut self, deliveries: usize, why: &str) {
+    fn skip(&mut self, deliveries: usize, why: &str) {
         self.changed.waiting += deliveries;
-        if !self.changed.troubles.iter().any(|told| told == why) {
+        if !self.changed.troubles.iter().any(|problem| problem == why) {
             self.changed.troubles.push(why.to_owned());
         }
     }
 
-    async fn make(&mut self, chosen: Vec<(OutboundName, Vec<QueueRow>)>) -> Result<(), StoreError> {
+    async fn apply(&mut self, chosen: Vec<(OutboundRowId, Vec<QueueRow>)>) -> Result<(), StoreError> {
         let QueueChanged {
             due,
             held,

@@ -21,23 +21,23 @@ use crate::limits::{HELD_EVERY, HELD_READ_AGAIN_AFTER};
 
 /// The held mail last found in the groups that this node leads. Cheap to clone.
 #[derive(Clone, Default)]
-pub struct Held(Arc<Mutex<Vec<HeldRow>>>);
+pub struct HeldMail(Arc<Mutex<Vec<HeldRow>>>);
 
-impl Held {
+impl HeldMail {
     pub fn rows(&self) -> Vec<HeldRow> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }
 
 /// The worker that counts held mail and reports it.
-pub struct HeldWatch {
+pub struct HeldMailMonitor {
     pub context: Arc<DeliveryContext>,
     pub journal: Journal,
-    pub held: Held,
+    pub held: HeldMail,
 }
 
 /// The result of one scan of a queue.
-struct Reading {
+struct HeldCounts {
     at: Instant,
     /// The number of held rows in the queue's summary.
     held: u64,
@@ -47,7 +47,7 @@ struct Reading {
     restored: u64,
 }
 
-impl Reading {
+impl HeldCounts {
     fn rows(&self) -> impl Iterator<Item = HeldRow> {
         let row = |charged_to, deliveries, is_restored| HeldRow {
             charged_to,
@@ -62,50 +62,50 @@ impl Reading {
     }
 }
 
-impl Worker for HeldWatch {
+impl Worker for HeldMailMonitor {
     const NAME: &'static str = "held-mail";
 
     async fn work(&self) {
-        let mut readings = BTreeMap::new();
+        let mut counts = BTreeMap::new();
         loop {
             let mut groups = self.context.store.outbound_groups();
             groups.retain(|group| self.context.store.outbound(*group).is_led_here());
-            readings.retain(|group, _| groups.contains(group));
+            counts.retain(|group, _| groups.contains(group));
             for group in groups {
-                if let Err(error) = self.look(group, &mut readings).await {
+                if let Err(error) = self.scan_group(group, &mut counts).await {
                     tracing::debug!(%group, %error, "failed to count held mail, will retry");
                 }
             }
-            let rows = readings.values().flat_map(Reading::rows).collect();
+            let rows = counts.values().flat_map(HeldCounts::rows).collect();
             *self.held.0.lock().unwrap_or_else(PoisonError::into_inner) = rows;
             sleep(HELD_EVERY).await;
         }
     }
 }
 
-impl HeldWatch {
-    async fn look(&self, group: GroupId, readings: &mut BTreeMap<GroupId, Reading>) -> Result<(), StoreError> {
+impl HeldMailMonitor {
+    async fn scan_group(&self, group: GroupId, counts: &mut BTreeMap<GroupId, HeldCounts>) -> Result<(), StoreError> {
         let held = self.context.store.outbound(group).summary().await?.held;
-        let before = readings.get(&group);
+        let before = counts.get(&group);
         if held == 0 {
-            readings.remove(&group);
+            counts.remove(&group);
             return Ok(());
         }
         // During a flood the count only grows, so skip the scan. A release still shows at once.
         if before.is_some_and(|before| before.held <= held && before.at.elapsed() < HELD_READ_AGAIN_AFTER) {
             return Ok(());
         }
-        let (deliveries, restored) = count(&self.context, group).await?;
+        let (deliveries, restored) = count_held(&self.context, group).await?;
         let is_new = |name: &&String| before.is_none_or(|before| !before.deliveries.contains_key(*name));
         for name in deliveries.keys().filter(is_new) {
             let text = format!("{name} has used up its allowance, and its further mail to other sites is held");
             self.journal
-                .note_with(EventKind::MailHeld, Subject::Group(group), text, advice(name));
+                .record_with_evidence(EventKind::MailHeld, Subject::Group(group), text, advice(name));
         }
         let at = Instant::now();
-        readings.insert(
+        counts.insert(
             group,
-            Reading {
+            HeldCounts {
                 at,
                 held,
                 deliveries,
@@ -117,7 +117,7 @@ impl HeldWatch {
 }
 
 /// Counts the held deliveries of a group: per sending limit, and those held because the cluster was restored.
-async fn count(context: &DeliveryContext, group: GroupId) -> Result<(BTreeMap<String, u64>, u64), StoreError> {
+async fn count_held(context: &DeliveryContext, group: GroupId) -> Result<(BTreeMap<String, u64>, u64), StoreError> {
     let (mut scan, mut deliveries, mut restored) = (Scan::new(context, group), BTreeMap::new(), 0);
     while let Some(rows) = scan.next().await? {
         restored += rows.iter().filter(|row| row.reason() == QueueReason::Restored).count() as u64;

@@ -16,23 +16,23 @@ use cluster_config::admin::{
 use delivery::{DeliveryContext, QueueWorker};
 use mail_model::GroupId;
 
-pub use self::held::{Held, HeldWatch};
+pub use self::held::{HeldMail, HeldMailMonitor};
 use self::scan::Scan;
 pub use self::scan::depth;
-use super::Node;
-use super::failure::Fail;
+use super::CallContext;
+use super::failure::ApiError;
 use crate::limits::QUEUE_ROWS_MAX;
 
-pub(super) async fn list(node: Node, call: ListQueue) -> Result<QueuePage, Fail> {
+pub(super) async fn list(node: CallContext, call: ListQueue) -> Result<QueuePage, ApiError> {
     page(&node.delivery, call).await
 }
 
-async fn page(context: &DeliveryContext, call: ListQueue) -> Result<QueuePage, Fail> {
+async fn page(context: &DeliveryContext, call: ListQueue) -> Result<QueuePage, ApiError> {
     let group = mail_group(call.group)?;
     let mut scan = Scan::new(context, group).for_filter(&call.filter);
     if let Some(after) = &call.after {
         scan.resume_from(after)
-            .ok_or_else(|| Fail::refused("no page of this queue ends there"))?;
+            .ok_or_else(|| ApiError::refused("no page of this queue ends there"))?;
     }
     let mut page = QueuePage {
         undeliverable: context.store.outbound(group).undeliverable_total().await?.messages,
@@ -42,7 +42,7 @@ async fn page(context: &DeliveryContext, call: ListQueue) -> Result<QueuePage, F
         page.rows
             .extend(rows.into_iter().filter(|row| call.filter.selects(row)));
         if page.rows.len() >= QUEUE_ROWS_MAX {
-            let next = scan.place();
+            let next = scan.cursor();
             page.more = scan.next().await?.is_some();
             page.next = page.more.then_some(next);
             break;
@@ -51,7 +51,7 @@ async fn page(context: &DeliveryContext, call: ListQueue) -> Result<QueuePage, F
     Ok(page)
 }
 
-pub(super) async fn sum(node: Node, call: SumQueue) -> Result<Vec<QueueSum>, Fail> {
+pub(super) async fn sum(node: CallContext, call: SumQueue) -> Result<Vec<QueueSum>, ApiError> {
     let mut scan = Scan::new(&node.delivery, mail_group(call.group)?).for_filter(&call.filter);
     let mut sums = BTreeMap::new();
     while let Some(rows) = scan.next().await? {
@@ -61,15 +61,15 @@ pub(super) async fn sum(node: Node, call: SumQueue) -> Result<Vec<QueueSum>, Fai
     Ok(sums.into_values().collect())
 }
 
-pub(super) async fn change(node: Node, call: ChangeQueue) -> Result<QueueChanged, Fail> {
+pub(super) async fn change(node: CallContext, call: ChangeQueue) -> Result<QueueChanged, ApiError> {
     change_all(&node.delivery, &call).await
 }
 
-async fn change_all(context: &DeliveryContext, call: &ChangeQueue) -> Result<QueueChanged, Fail> {
+async fn change_all(context: &DeliveryContext, call: &ChangeQueue) -> Result<QueueChanged, ApiError> {
     let (group, action) = (mail_group(call.group)?, call.action);
     let may_redirect = action == QueueAction::Release && call.filter.reason == Some(QueueReason::Undeliverable);
     if call.redirect.is_some() && !may_redirect {
-        return Err(Fail::refused(
+        return Err(ApiError::refused(
             "only undeliverable mail can be redirected, by releasing it",
         ));
     }
@@ -77,7 +77,7 @@ async fn change_all(context: &DeliveryContext, call: &ChangeQueue) -> Result<Que
     match Box::pin(undeliverable::change(context, group, call)).await {
         Ok(undeliverable) => changed.add(undeliverable),
         Err(error) if changed == QueueChanged::default() => return Err(error),
-        Err(error) => return Err(Fail::uncertain(error)),
+        Err(error) => return Err(ApiError::uncertain(error)),
     }
     // Local deliveries are never held.
     if !matches!(action, QueueAction::Hold | QueueAction::Release) {
@@ -85,7 +85,7 @@ async fn change_all(context: &DeliveryContext, call: &ChangeQueue) -> Result<Que
         match Box::pin(worker.change(group, action, &call.filter)).await {
             Ok(here) => changed.add(here),
             Err(error) if changed == QueueChanged::default() => return Err(error.into()),
-            Err(error) => return Err(Fail::uncertain(error)),
+            Err(error) => return Err(ApiError::uncertain(error)),
         }
     }
     tracing::info!(%group, ?action, "queue changed");
@@ -93,9 +93,9 @@ async fn change_all(context: &DeliveryContext, call: &ChangeQueue) -> Result<Que
 }
 
 /// The group with this number, unless it is the system group.
-pub(super) fn mail_group(number: u32) -> Result<GroupId, Fail> {
+pub(super) fn mail_group(number: u32) -> Result<GroupId, ApiError> {
     match GroupId(number) {
-        GroupId::SYSTEM => Err(Fail::refused("the system group holds no mail")),
+        GroupId::SYSTEM => Err(ApiError::refused("the system group holds no mail")),
         group => Ok(group),
     }
 }

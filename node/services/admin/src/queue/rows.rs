@@ -10,13 +10,13 @@ use mailstore::query::{OutboundEntry, UndeliverableEntry};
 use mailstore::record::{DsnTarget, Hold, Originator, OutboundRecipient, RemoteOutcome, UndeliverableTo};
 
 /// Builds the rows, and caches the addresses of their accounts.
-pub(super) struct Rows<'d> {
+pub(super) struct RowBuilder<'d> {
     directory: &'d Directory,
     group: GroupId,
     names: BTreeMap<AccountId, String>,
 }
 
-impl<'d> Rows<'d> {
+impl<'d> RowBuilder<'d> {
     pub(super) fn new(directory: &'d Directory, group: GroupId) -> Self {
         let names = BTreeMap::new();
         Self {
@@ -31,7 +31,7 @@ impl<'d> Rows<'d> {
         let charged_to = self.charged_to(&message.envelope.originator).await;
         let listed = |to: &OutboundRecipient| QueueRow {
             id: name.delivery.to_string(),
-            sender: first_sender(&message.envelope.notices_to),
+            sender: original_sender(&message.envelope.dsn_target),
             recipient: to.mailbox.to_string(),
             message_id: message.message_id.clone(),
             group: self.group.0,
@@ -40,7 +40,7 @@ impl<'d> Rows<'d> {
             attempts: row.attempts,
             next_ms: if row.hold.is_some() { 0 } else { row.attempt_ms },
             is_full: false,
-            reason: Some(match (row.hold, &to.last) {
+            reason: Some(match (row.hold, &to.last_outcome) {
                 (Some(Hold::Administrator), _) => QueueReason::Held,
                 (Some(Hold::HourlyAllowance | Hold::DailyAllowance), _) => QueueReason::Allowance,
                 (Some(Hold::Restored), _) => QueueReason::Restored,
@@ -48,7 +48,7 @@ impl<'d> Rows<'d> {
                 (None, None) => QueueReason::New,
             }),
             charged_to: charged_to.clone(),
-            last: to.last.as_ref().map(describe_last_attempt),
+            last: to.last_outcome.as_ref().map(describe_last_attempt),
             original_recipient: forwarded_from(to.dsn.original.as_deref(), &to.mailbox),
             expires_ms: None,
         };
@@ -62,7 +62,7 @@ impl<'d> Rows<'d> {
         let policy = self.directory.policy(Read::Local).await.ok();
         let listed = |to: &UndeliverableTo| QueueRow {
             id: name.delivery.to_string(),
-            sender: first_sender(&message.envelope.notices_to),
+            sender: original_sender(&message.envelope.dsn_target),
             recipient: to.mailbox.to_string(),
             message_id: message.message_id.clone(),
             group: self.group.0,
@@ -70,11 +70,11 @@ impl<'d> Rows<'d> {
             attempts: message.attempts,
             reason: Some(QueueReason::Undeliverable),
             charged_to: charged_to.clone(),
-            last: to.last.as_ref().map(describe_last_attempt),
+            last: to.last_outcome.as_ref().map(describe_last_attempt),
             original_recipient: forwarded_from(to.original.as_deref(), &to.mailbox),
             expires_ms: policy
                 .as_ref()
-                .map(|policy| name.queued_ms + Retention::of(policy).kept_ms()),
+                .map(|policy| name.queued_ms + Retention::of(policy).duration_ms()),
             ..QueueRow::default()
         };
         message.recipients.iter().map(listed).collect()
@@ -98,9 +98,9 @@ impl<'d> Rows<'d> {
 }
 
 /// Forwarded mail is listed under its original sender, not the rewritten one.
-fn first_sender(notices_to: &DsnTarget) -> String {
+fn original_sender(notices_to: &DsnTarget) -> String {
     match notices_to {
-        DsnTarget::Known(sender) | DsnTarget::Unproven(sender) => sender.to_string(),
+        DsnTarget::Trusted(sender) | DsnTarget::Unverified(sender) => sender.to_string(),
         DsnTarget::Nobody => String::new(),
     }
 }

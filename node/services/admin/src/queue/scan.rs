@@ -1,13 +1,13 @@
 //! Reads both queues of a group, and its undeliverable mail, page by page. It reads the nearest replica and needs no quorum.
 
 use cluster_config::admin::{QueueFilter, QueueRow};
-use delivery::{DeliveryContext, listed};
+use delivery::{DeliveryContext, queue_row};
 use mail_model::GroupId;
 use mailstore::front::QueuedDelivery;
-use mailstore::record::OutboundName;
+use mailstore::record::OutboundRowId;
 use mailstore::{DeliveryId, Mailstore, StoreError};
 
-use super::rows::Rows;
+use super::rows::RowBuilder;
 use crate::limits::QUEUE_ROWS_MAX;
 
 /// The prefix of a cursor into the undeliverable mail.
@@ -17,18 +17,18 @@ const UNDELIVERABLE: &str = "undeliverable";
 pub(super) struct Scan<'s> {
     store: &'s Mailstore,
     group: GroupId,
-    rows: Rows<'s>,
+    rows: RowBuilder<'s>,
     at: Cursor,
     /// The number of local deliveries that an earlier scan has read.
-    known: usize,
+    already_read: usize,
     reads_undeliverable: bool,
 }
 
 enum Cursor {
     /// After this many local deliveries, with the last of them.
-    Here(usize, Option<Box<QueuedDelivery>>),
-    Outbound(Option<OutboundName>),
-    Undeliverable(Option<OutboundName>),
+    Local(usize, Option<Box<QueuedDelivery>>),
+    Outbound(Option<OutboundRowId>),
+    Undeliverable(Option<OutboundRowId>),
 }
 
 impl<'s> Scan<'s> {
@@ -36,26 +36,26 @@ impl<'s> Scan<'s> {
         Self {
             store: &context.store,
             group,
-            rows: Rows::new(&context.directory, group),
-            at: Cursor::Here(0, None),
-            known: 0,
+            rows: RowBuilder::new(&context.directory, group),
+            at: Cursor::Local(0, None),
+            already_read: 0,
             reads_undeliverable: false,
         }
     }
 
     /// Includes undeliverable mail if `filter` asks for it.
     pub(super) fn for_filter(mut self, filter: &QueueFilter) -> Self {
-        self.reads_undeliverable = filter.asks_for_undeliverable();
+        self.reads_undeliverable = filter.includes_undeliverable();
         self
     }
 
     /// Returns the next rows, possibly empty, or `None` at the end.
     pub(super) async fn next(&mut self) -> Result<Option<Vec<QueueRow>>, StoreError> {
-        if let Cursor::Here(read, last) = &mut self.at {
+        if let Cursor::Local(read, last) = &mut self.at {
             let mut page = self.store.queued(self.group, u64::MAX, last.as_deref()).await?;
             if !page.is_empty() {
-                let new = page.iter().skip(self.known.saturating_sub(*read));
-                let rows = new.map(|delivery| listed(self.group, delivery)).collect();
+                let new = page.iter().skip(self.already_read.saturating_sub(*read));
+                let rows = new.map(|delivery| queue_row(self.group, delivery)).collect();
                 (*read, *last) = (*read + page.len(), page.pop().map(Box::new));
                 return Ok(Some(rows));
             }
@@ -86,30 +86,30 @@ impl<'s> Scan<'s> {
     }
 
     /// Returns the cursor after a page, for [`Self::resume_from`].
-    pub(super) fn place(&self) -> String {
-        let written = |name: &OutboundName| format!("{} {} {}", name.queued_ms, name.delivery, name.number);
+    pub(super) fn cursor(&self) -> String {
+        let encode = |name: &OutboundRowId| format!("{} {} {}", name.queued_ms, name.delivery, name.number);
         match &self.at {
-            Cursor::Here(read, _) => read.to_string(),
+            Cursor::Local(read, _) => read.to_string(),
             Cursor::Outbound(None) => usize::MAX.to_string(),
-            Cursor::Outbound(Some(name)) => written(name),
+            Cursor::Outbound(Some(name)) => encode(name),
             Cursor::Undeliverable(None) => UNDELIVERABLE.to_owned(),
-            Cursor::Undeliverable(Some(name)) => format!("{UNDELIVERABLE} {}", written(name)),
+            Cursor::Undeliverable(Some(name)) => format!("{UNDELIVERABLE} {}", encode(name)),
         }
     }
 
     /// Resumes at a cursor. Returns `None` if `cursor` is invalid.
-    pub(super) fn resume_from(&mut self, place: &str) -> Option<()> {
+    pub(super) fn resume_from(&mut self, cursor: &str) -> Option<()> {
         let name = |queued_ms: &str, delivery, number: &str| {
-            Some(OutboundName {
+            Some(OutboundRowId {
                 queued_ms: queued_ms.parse().ok()?,
                 delivery: DeliveryId(u128::from_str_radix(delivery, 16).ok()?.to_be_bytes()),
                 number: number.parse().ok()?,
             })
         };
-        match place.split(' ').collect::<Vec<_>>()[..] {
+        match cursor.split(' ').collect::<Vec<_>>()[..] {
             [UNDELIVERABLE] => self.at = Cursor::Undeliverable(None),
             [UNDELIVERABLE, ms, delivery, number] => self.at = Cursor::Undeliverable(Some(name(ms, delivery, number)?)),
-            [read] => self.known = read.parse().ok()?,
+            [read] => self.already_read = read.parse().ok()?,
             [ms, delivery, number] => self.at = Cursor::Outbound(Some(name(ms, delivery, number)?)),
             _ => return None,
         }

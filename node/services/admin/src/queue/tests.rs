@@ -7,7 +7,7 @@ use delivery::{Origin, Transaction};
 use mail_model::{Domain, ForwardPath, Host, Mailbox, MessageDsn, RecipientDsn, ReversePath};
 use mailstore::limits::QUEUE_PAGE;
 use net::peer::Peer;
-use node_testing::{TestNode, node_with_way_out};
+use node_testing::{TestNode, node_with_outbound};
 
 use super::*;
 
@@ -19,11 +19,11 @@ async fn queue(node: &TestNode, domain: &str, recipients: usize) -> u32 {
         protocol: "ESMTP".to_owned(),
         peer,
         submitter: None,
-        relayer: node.services.delivery.way_out.host(peer),
+        relayer: node.services.delivery.relay_policy.relay_host(peer),
         is_secure: false,
         hello: None,
         answers_each: false,
-        words: |refusal| panic!("{refusal:?}"),
+        refusal_outcome: |refusal| panic!("{refusal:?}"),
     };
     let mut transaction = Transaction::new(
         node.services.delivery.clone(),
@@ -35,7 +35,7 @@ async fn queue(node: &TestNode, domain: &str, recipients: usize) -> u32 {
     for number in 0..recipients {
         let to = Mailbox::new(format!("u{number}"), Host::Domain(Domain::new(domain).unwrap())).unwrap();
         transaction
-            .take(ForwardPath::Mailbox(to), RecipientDsn::default())
+            .add_recipient(ForwardPath::Mailbox(to), RecipientDsn::default())
             .await
             .unwrap();
     }
@@ -53,7 +53,7 @@ async fn queue(node: &TestNode, domain: &str, recipients: usize) -> u32 {
 
 #[tokio::test]
 async fn pages_list_every_delivery_once() {
-    let node = node_with_way_out(0).await;
+    let node = node_with_outbound(0).await;
     let mut group = 0;
     for number in 0..=QUEUE_PAGE {
         group = queue(&node, &format!("d{number}.example"), 1).await;
@@ -61,7 +61,7 @@ async fn pages_list_every_delivery_once() {
     let group = GroupId(group);
     let mut scan = Scan::new(&node.services.delivery, group);
     let first = scan.next().await.unwrap().unwrap();
-    let (filter, after) = (QueueFilter::default(), Some(scan.place()));
+    let (filter, after) = (QueueFilter::default(), Some(scan.cursor()));
     let rest = page(
         &node.services.delivery,
         ListQueue {
@@ -77,8 +77,8 @@ async fn pages_list_every_delivery_once() {
 }
 
 #[tokio::test]
-async fn a_change_touches_only_what_is_selected() {
-    let node = node_with_way_out(0).await;
+async fn queue_change_affects_only_selected_deliveries() {
+    let node = node_with_outbound(0).await;
     queue(&node, "a.example", 2).await;
     let group = queue(&node, "b.example", 4).await;
     let change = async |action, filter: &str| {

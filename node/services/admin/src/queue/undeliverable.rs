@@ -5,19 +5,19 @@
 use cluster_config::admin::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
 use delivery::DeliveryContext;
 use delivery::limits::QUEUE_CHANGED_WITHIN;
-use delivery::undeliverable::{NotReleased, Recipients, release, remove};
+use delivery::undeliverable::{Recipients, ReleaseError, release, remove};
 use mail_model::GroupId;
 use mailstore::StoreError;
-use mailstore::command::SomeRecipients;
+use mailstore::command::RecipientSelection;
 use mailstore::front::OutboundQueue;
 use mailstore::query::UndeliverableEntry;
 use tokio::time::Instant;
 
-use super::rows::Rows;
-use crate::failure::Fail;
+use super::rows::RowBuilder;
+use crate::failure::ApiError;
 
 /// One pass over the undeliverable mail of a group.
-struct Change<'c> {
+struct UndeliverablePass<'c> {
     context: &'c DeliveryContext,
     queue: OutboundQueue,
     redirect: Option<Recipients>,
@@ -30,18 +30,18 @@ pub(super) async fn change(
     context: &DeliveryContext,
     group: GroupId,
     call: &ChangeQueue,
-) -> Result<QueueChanged, Fail> {
+) -> Result<QueueChanged, ApiError> {
     let queue = context.store.outbound(group);
     let applies = matches!(call.action, QueueAction::Release | QueueAction::Remove);
-    if !(applies && call.filter.asks_for_undeliverable() && queue.knows_forwarding()) {
+    if !(applies && call.filter.includes_undeliverable() && queue.supports_forwarding()) {
         return Ok(QueueChanged::default());
     }
     let redirect = match &call.redirect {
-        Some(address) => Some(Recipients::of(context, address).await.map_err(fail)?),
+        Some(address) => Some(Recipients::of(context, address).await.map_err(release_error)?),
         None => None,
     };
     queue.catch_up().await?;
-    let mut change = Change {
+    let mut change = UndeliverablePass {
         context,
         queue,
         redirect,
@@ -49,20 +49,23 @@ pub(super) async fn change(
         changed: QueueChanged::default(),
     };
     // From here on, mail may be changed before an error.
-    change.run(call.action, &call.filter).await.map_err(Fail::uncertain)?;
+    change
+        .run(call.action, &call.filter)
+        .await
+        .map_err(ApiError::uncertain)?;
     Ok(change.changed)
 }
 
-fn fail(error: NotReleased) -> Fail {
+fn release_error(error: ReleaseError) -> ApiError {
     match error.is_permanent() {
-        true => Fail::refused(error),
-        false => Fail::unavailable(error),
+        true => ApiError::refused(error),
+        false => ApiError::unavailable(error),
     }
 }
 
-impl Change<'_> {
+impl UndeliverablePass<'_> {
     async fn run(&mut self, action: QueueAction, filter: &QueueFilter) -> Result<(), StoreError> {
-        let mut listing = Rows::new(&self.context.directory, self.queue.group());
+        let mut listing = RowBuilder::new(&self.context.directory, self.queue.group());
         // A released message that fails at once is appended again. This pass must stop before it.
         let mut left = usize::try_from(self.queue.undeliverable_total().await?.messages).unwrap_or(usize::MAX);
         let mut after = None;
@@ -75,9 +78,9 @@ impl Change<'_> {
             for entry in &page {
                 let rows = listing.of_undeliverable(entry).await;
                 let all = entry.message.recipients.iter().zip(&rows);
-                let places = Vec::from_iter(all.filter(|(_, row)| filter.selects(row)).map(|(to, _)| to.place));
+                let places = Vec::from_iter(all.filter(|(_, row)| filter.selects(row)).map(|(to, _)| to.index));
                 let name = entry.name;
-                chosen.extend((!places.is_empty()).then_some((entry, SomeRecipients { name, places })));
+                chosen.extend((!places.is_empty()).then_some((entry, RecipientSelection { name, indexes: places })));
             }
             if action == QueueAction::Remove {
                 let why = (0, "an administrator removed it from the queue");
@@ -91,8 +94,8 @@ impl Change<'_> {
     }
 
     /// A message that cannot be released stays, and does not block the others.
-    async fn release(&mut self, entry: &UndeliverableEntry, selected: SomeRecipients) {
-        let (count, redirect) = (selected.places.len(), self.redirect.as_ref());
+    async fn release(&mut self, entry: &UndeliverableEntry, selected: RecipientSelection) {
+        let (count, redirect) = (selected.indexes.len(), self.redirect.as_ref());
         let released = match Instant::now() < self.deadline {
             true => release(self.context, &self.queue, (&entry.message, selected), redirect)
                 .await
@@ -102,10 +105,10 @@ impl Change<'_> {
         match released {
             Ok(()) if redirect.is_some_and(Recipients::has_account) => self.changed.delivered += count,
             Ok(()) => self.changed.due += count,
-            Err(trouble) => {
+            Err(problem) => {
                 self.changed.waiting += count;
-                if !self.changed.troubles.contains(&trouble) {
-                    self.changed.troubles.push(trouble);
+                if !self.changed.troubles.contains(&problem) {
+                    self.changed.troubles.push(problem);
                 }
             }
         }

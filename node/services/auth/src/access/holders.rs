@@ -31,9 +31,9 @@ impl Access {
             .passes
             .range(range)
             .take_while(|((owner, _), _)| account.is_none_or(|account| account == *owner))
-            .filter(|(_, given)| !given.end.is_cancelled())
+            .filter(|(_, pass)| !pass.revoked.is_cancelled())
             .take(SESSIONS_LISTED_MAX)
-            .map(|(id, given)| (*id, given.holder.clone()))
+            .map(|(id, pass)| (*id, pass.holder.clone()))
             .collect()
     }
 
@@ -41,9 +41,9 @@ impl Access {
     pub fn end(&self, account: AccountId, number: Option<u64>) -> usize {
         let range = (account, number.unwrap_or(0))..=(account, number.unwrap_or(u64::MAX));
         let mut ended = 0;
-        for (_, given) in self.shared.registry().passes.range(range) {
-            ended += usize::from(!given.end.is_cancelled());
-            given.end.cancel();
+        for (_, pass) in self.shared.registry().passes.range(range) {
+            ended += usize::from(!pass.revoked.is_cancelled());
+            pass.revoked.cancel();
         }
         ended
     }
@@ -73,19 +73,19 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn only_the_sessions_that_are_named_end() {
+    async fn only_the_selected_sessions_are_ended() {
         let (access, passes) = sessions(&[1, 2, 2, 2, 3]).await;
         let account = AccountId(2);
         assert_eq!(access.end(account, Some(0)), 0, "it is another account's");
         assert_eq!(access.end(account, Some(2)), 1);
         assert_eq!(numbers(&access.holders(Some(account), None)), [1, 3]);
         assert_eq!(access.end(account, None), 2);
-        assert!(passes.iter().map(Pass::has_ended).eq([false, true, true, true, false]));
+        assert!(passes.iter().map(Pass::is_revoked).eq([false, true, true, true, false]));
         assert_eq!(numbers(&access.holders(None, None)), [0, 4]);
     }
 
     #[tokio::test]
-    async fn the_next_page_begins_behind_the_last_one() {
+    async fn session_list_is_paginated() {
         let (access, _passes) = sessions(&[1; SESSIONS_LISTED_MAX + 1]).await;
         let after = access.holders(None, None).pop().map(|(id, _)| id);
         assert_eq!(numbers(&access.holders(None, after)), [SESSIONS_LISTED_MAX as u64]);

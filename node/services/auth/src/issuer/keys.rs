@@ -22,7 +22,7 @@ pub(super) struct Key {
 
 impl Key {
     /// `None` for a key of an unknown kind, a secret one, and one for encryption.
-    fn read(value: Value) -> Option<Self> {
+    fn parse(value: Value) -> Option<Self> {
         let jwk: Jwk = serde_json::from_value(value).ok()?;
         let public = DecodingKey::from_jwk(&jwk).ok()?;
         let signs = matches!(jwk.common.public_key_use, None | Some(PublicKeyUse::Signature));
@@ -34,7 +34,7 @@ impl Key {
     }
 
     /// Whether this key can have signed a token with this header.
-    pub(super) fn fits(&self, header: &Header) -> bool {
+    pub(super) fn matches(&self, header: &Header) -> bool {
         (header.kid.is_none() || self.id.is_none() || header.kid == self.id)
             && self.public.family() == header.alg.family()
             && self.algorithm.is_none_or(|only| only == KeyAlgorithm::from(header.alg))
@@ -64,11 +64,14 @@ pub(super) async fn fetch(config: &OauthConfig) -> anyhow::Result<Vec<Key>> {
         KeySource::Url(url) => get(config, url).await?,
         KeySource::Discovery => {
             let Discovery { issuer, jwks_uri } = get(config, &config.discovery_url()).await?;
-            ensure!(issuer == config.issuer, "the discovery document names another issuer, {issuer:?}");
+            ensure!(
+                issuer == config.issuer,
+                "the discovery document names another issuer, {issuer:?}"
+            );
             get(config, &jwks_uri).await?
         }
     };
-    let keys = Vec::from_iter(set.keys.into_iter().filter_map(Key::read));
+    let keys = Vec::from_iter(set.keys.into_iter().filter_map(Key::parse));
     ensure!(!keys.is_empty(), "the key set has no public signing key");
     Ok(keys)
 }

@@ -19,14 +19,14 @@ use crate::testing::{Signer, secret};
 
 /// What the issuer serves, and how often it was asked for it. Without keys it is down.
 #[derive(Default)]
-struct Served {
+struct IssuerState {
     keys: Option<Vec<Value>>,
     fetches: u32,
 }
 
 struct Rig {
     issuer: Issuer,
-    served: Arc<Mutex<Served>>,
+    served: Arc<Mutex<IssuerState>>,
     _dir: tempfile::TempDir,
 }
 
@@ -47,7 +47,7 @@ impl Rig {
             .with_no_client_auth()
             .with_single_cert(vec![made.cert.der().clone()], key.into());
         let tls = TlsAcceptor::from(Arc::new(tls.unwrap()));
-        let served = Arc::new(Mutex::new(Served::default()));
+        let served = Arc::new(Mutex::new(IssuerState::default()));
         let routes = routes(&url, served.clone());
         tokio::spawn(async move {
             while let Ok((stream, _)) = socket.accept().await {
@@ -83,8 +83,8 @@ impl Rig {
     }
 
     /// As if the last fetch were long ago.
-    fn let_time_pass(&self) {
-        self.issuer.known.send_modify(|known| known.asked = None);
+    fn age_last_fetch(&self) {
+        self.issuer.cache.send_modify(|known| known.fetch_started = None);
     }
 
     fn claims(&self) -> Value {
@@ -92,11 +92,11 @@ impl Rig {
     }
 
     async fn check(&self, signer: &Signer) -> Result<String, LoginError> {
-        self.issuer.name_in(&secret(&signer.sign(&self.claims()))).await
+        self.issuer.validate_token(&secret(&signer.sign(&self.claims()))).await
     }
 }
 
-fn routes(url: &str, served: Arc<Mutex<Served>>) -> Router {
+fn routes(url: &str, served: Arc<Mutex<IssuerState>>) -> Router {
     let discovery = json!({ "issuer": url, "jwks_uri": format!("{url}/keys") }).to_string();
     let keys = move || {
         let mut served = served.lock().unwrap();
@@ -113,7 +113,7 @@ fn is_invalid(outcome: &Result<String, LoginError>) -> bool {
 }
 
 #[tokio::test]
-async fn rfc_7519_4_1_issuer_audience_and_times_have_to_be_there_and_right() {
+async fn rfc_7519_4_1_issuer_audience_and_times_are_validated() {
     let signer = Signer::new("one");
     let (rig, now) = (Rig::new(&[&signer]).await, jsonwebtoken::get_current_timestamp());
     for (claim, value, is_valid) in [
@@ -140,7 +140,7 @@ async fn rfc_7519_4_1_issuer_audience_and_times_have_to_be_there_and_right() {
         let mut claims = rig.claims();
         claims[claim] = value;
         claims.as_object_mut().unwrap().retain(|_, value| !value.is_null());
-        let outcome = rig.issuer.name_in(&secret(&signer.sign(&claims))).await;
+        let outcome = rig.issuer.validate_token(&secret(&signer.sign(&claims))).await;
         match is_valid {
             true => assert_eq!(outcome.as_deref(), Ok("ann@a.org"), "{claims}"),
             false => assert!(is_invalid(&outcome), "{claims}: {outcome:?}"),
@@ -171,7 +171,7 @@ async fn the_cluster_file_can_demand_a_verified_address_and_a_scope() {
             .as_object_mut()
             .unwrap()
             .extend(more.as_object().unwrap().clone());
-        let outcome = rig.issuer.name_in(&secret(&signer.sign(&claims))).await;
+        let outcome = rig.issuer.validate_token(&secret(&signer.sign(&claims))).await;
         assert!(
             if is_valid {
                 outcome.is_ok()
@@ -184,7 +184,7 @@ async fn the_cluster_file_can_demand_a_verified_address_and_a_scope() {
 }
 
 #[tokio::test]
-async fn rfc_8725_3_1_only_the_issuers_private_key_signs() {
+async fn rfc_8725_3_1_only_the_issuers_signature_is_accepted() {
     let signer = Signer::new("one");
     let rig = Rig::new(&[]).await;
     let shared = json!({ "kty": "oct", "k": URL_SAFE_NO_PAD.encode("shared") });
@@ -203,7 +203,7 @@ async fn rfc_8725_3_1_only_the_issuers_private_key_signs() {
         "a.b.c".to_owned(),
         String::new(),
     ] {
-        assert!(is_invalid(&rig.issuer.name_in(&secret(&token)).await), "{token}");
+        assert!(is_invalid(&rig.issuer.validate_token(&secret(&token)).await), "{token}");
     }
     assert!(rig.check(&signer).await.is_ok());
 }
@@ -214,27 +214,27 @@ async fn a_new_key_is_fetched_at_a_bounded_rate_and_a_withdrawn_one_is_forgotten
     let rig = Rig::new(&[&old]).await;
     assert!(rig.check(&old).await.is_ok());
     rig.publish(&[&new]);
-    rig.let_time_pass();
+    rig.age_last_fetch();
     let outcomes = futures::future::join_all([&unknown, &new, &unknown, &new].map(|signer| rig.check(signer))).await;
     assert!(is_invalid(&outcomes[0]) && outcomes[1].is_ok() && outcomes[2].is_err() && outcomes[3].is_ok());
     // The issuer may have published it since the last fetch.
     assert_eq!(rig.check(&old).await, Err(LoginError::NoIssuerKeys));
     assert_eq!(rig.fetches(), 2);
-    rig.let_time_pass();
+    rig.age_last_fetch();
     assert!(is_invalid(&rig.check(&old).await));
 }
 
 #[tokio::test]
-async fn while_the_issuer_is_down_its_known_keys_count_and_others_get_a_temporary_no() {
+async fn issuer_outage_keeps_cached_keys_and_fails_others_temporarily() {
     let (old, new) = (Signer::new("old"), Signer::new("new"));
     let rig = Rig::new(&[&old]).await;
     assert!(rig.check(&old).await.is_ok());
     rig.served.lock().unwrap().keys = None;
-    rig.let_time_pass();
+    rig.age_last_fetch();
     assert_eq!(rig.check(&new).await, Err(LoginError::NoIssuerKeys));
     assert!(!LoginError::NoIssuerKeys.is_permanent() && rig.check(&old).await.is_ok());
     rig.publish(&[&old, &new]);
-    rig.let_time_pass();
+    rig.age_last_fetch();
     assert!(rig.check(&new).await.is_ok());
 }
 
@@ -245,6 +245,6 @@ async fn a_discovery_document_of_another_issuer_gives_no_keys() {
     rig.issuer.config.issuer.push('/');
     assert_eq!(rig.check(&signer).await, Err(LoginError::NoIssuerKeys));
     rig.issuer.config.keys = KeySource::Url(format!("{}keys", rig.issuer.config.issuer));
-    rig.let_time_pass();
+    rig.age_last_fetch();
     assert!(rig.check(&signer).await.is_ok());
 }

@@ -8,7 +8,7 @@ use node_base::clock::now_ms;
 use node_base::replicator::NodeReplicator;
 use replication::GroupClient;
 
-use super::job::exactly;
+use super::job::format_exact_time;
 use crate::limits::BACKUP_LOG_LATE;
 
 /// The archive that the cluster writes to, with its state in the directory when the job was submitted.
@@ -29,7 +29,7 @@ impl LiveArchive {
         if !latest.is_ok_and(|latest| latest.0 > state.entry.index.0) {
             return false;
         }
-        for tap in self.replicator.taps(group) {
+        for tap in self.replicator.backup_readers(group) {
             if let Ok(Some(next)) = tap.entries_after(state, 1).await {
                 return next.first_ms <= moment_ms;
             }
@@ -45,7 +45,11 @@ impl LiveArchive {
 }
 
 /// Describes where an archive ends, and when to retry if the cluster writes to it.
-pub(super) fn ends_at(end_ms: u64, live: Option<&LiveArchive>) -> String {
+pub(super) fn describe_end(end_ms: u64, live: Option<&LiveArchive>) -> String {
     let advice = live.map(|live| format!("; try again in {} s", live.interval_s()));
-    format!("the archive ends at {}{}", exactly(end_ms), advice.unwrap_or_default())
+    format!(
+        "the archive ends at {}{}",
+        format_exact_time(end_ms),
+        advice.unwrap_or_default()
+    )
 }

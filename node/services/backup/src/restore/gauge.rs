@@ -9,10 +9,10 @@ use mail_model::GroupId;
 use membership::context::NodeContext;
 use membership::node_calls::NodeCalls;
 use membership::shelves::bytes_before_drops;
-use replication::{ReplicaPlace, Room};
+use replication::{FreeSpaceClass, ReplicaPlace};
 use tokio::time::timeout;
 
-use super::room::{Gauge, Reading};
+use super::space::{SpaceGauge, SpaceReading};
 use crate::limits::RESTORE_SPACE_TIMEOUT;
 
 /// The shelves of the running cluster.
@@ -22,9 +22,9 @@ pub(super) struct ClusterGauge {
     pub(super) calls: NodeCalls,
 }
 
-impl Gauge for ClusterGauge {
-    async fn read(&self, group: GroupId) -> Vec<Reading> {
-        let groups = self.local.known.borrow().groups.clone();
+impl SpaceGauge for ClusterGauge {
+    async fn read(&self, group: GroupId) -> Vec<SpaceReading> {
+        let groups = self.local.directory_view.borrow().groups.clone();
         let rows = groups.get(&group).into_iter().flatten().filter(|row| !row.retired);
         let readings: Vec<_> = rows.map(|row| self.reading(row.place)).collect();
         join_all(readings).await.into_iter().flatten().collect()
@@ -34,10 +34,16 @@ impl Gauge for ClusterGauge {
 impl ClusterGauge {
     /// Returns `None` if the shelf's state is unknown. A node that is down blocks a restore only if it reported the shelf as
     /// full.
-    async fn reading(&self, place: ReplicaPlace) -> Option<Reading> {
-        let (health, shelf) = (self.local.replicator.health(), self.local.names.place(place.shelf));
-        if health.room(place) >= Room::NoLeaders {
-            return Some(Reading { shelf, room_bytes: 0 });
+    async fn reading(&self, place: ReplicaPlace) -> Option<SpaceReading> {
+        let (health, shelf) = (
+            self.local.replicator.health(),
+            self.local.names.qualified_shelf(place.shelf),
+        );
+        if health.free_space(place) >= FreeSpaceClass::NoLeaders {
+            return Some(SpaceReading {
+                shelf,
+                headroom_bytes: 0,
+            });
         }
         if health.dead.contains(&place.node) {
             return None;
@@ -49,7 +55,10 @@ impl ClusterGauge {
         // Some file systems report no sizes.
         let total = row.total_bytes.filter(|total| *total > 0)?;
         let room_bytes = bytes_before_drops(row.free_bytes?, total, full_percent);
-        Some(Reading { shelf, room_bytes })
+        Some(SpaceReading {
+            shelf,
+            headroom_bytes: room_bytes,
+        })
     }
 
     async fn row(&self, place: ReplicaPlace) -> anyhow::Result<ShelfRow> {
@@ -59,7 +68,7 @@ impl ClusterGauge {
         } else {
             let cluster = local.cluster();
             let node = cluster.node(&local.names.node(place.node)).context("unknown node")?;
-            self.calls.ask(node, &GetNode {}).await?.shelves
+            self.calls.call(node, &GetNode {}).await?.shelves
         };
         let row = shelves.into_iter().find(|row| row.name == name);
         row.context("its node does not list it")

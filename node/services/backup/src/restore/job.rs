@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use anyhow::{Context, anyhow, bail, ensure};
 use backup_archive::{ArchiveError, Gap, Reader};
-use cluster_config::admin::{LackingRow, RestoreOrder, RestoredAccount, RestoredFolder, StillThereRow};
+use cluster_config::admin::{MissingBodyRow, RemainingCopiesRow, RestoreSpec, RestoredAccount, RestoredFolder};
 use cluster_directory::{Directory, Read};
 use inspect::amounts::bytes;
 use mail_model::{AccountId, Address, GroupId, Level, LogPosition};
@@ -18,9 +18,9 @@ use mailstore::front::{Freshness, RestoreError, RestoreFilter, RestoreMode, Rest
 use mailstore::{Account, Mailstore};
 
 use super::JobProgress;
-use super::archive_end::{LiveArchive, ends_at};
+use super::archive_end::{LiveArchive, describe_end};
 use super::gauge::ClusterGauge;
-use super::room::RoomGuard;
+use super::space::SpaceGuard;
 use crate::limits::LACKING_NAMED_MAX;
 use crate::scratch::ScratchDisks;
 use crate::{Past, PastError};
@@ -32,7 +32,7 @@ pub struct Job {
     /// Receives the restored mail.
     pub store: Mailstore,
     pub reader: Reader,
-    pub order: RestoreOrder,
+    pub order: RestoreSpec,
     /// The validated arguments of the order.
     pub accounts: Option<Vec<Address>>,
     pub to: Option<Address>,
@@ -44,7 +44,7 @@ pub struct Job {
 }
 
 /// A group rebuilt from the archive at the requested time.
-struct Opened {
+struct OpenedGroup {
     past: Arc<Past>,
     state: LogPosition,
     /// The running group has changes from before the moment that are not archived yet.
@@ -63,16 +63,16 @@ impl Job {
     pub(super) async fn run(
         &self,
         disks: &ScratchDisks,
-        mut room: RoomGuard<ClusterGauge>,
-        board: &JobProgress,
+        mut space: SpaceGuard<ClusterGauge>,
+        job_progress: &JobProgress,
     ) -> anyhow::Result<()> {
-        let names = self.open(GroupId::SYSTEM, disks, board).await?;
+        let names = self.open(GroupId::SYSTEM, disks, job_progress).await?;
         let mut groups = BTreeMap::<GroupId, BTreeMap<AccountId, Source>>::new();
         for source in self.sources(Directory::new(names.past), names.state.time_ms).await? {
             groups.entry(source.group).or_default().insert(source.id, source);
         }
         for (group, sources) in groups {
-            let opened = self.open(group, disks, board).await;
+            let opened = self.open(group, disks, job_progress).await;
             let opened = opened.map(|opened| (Mailstore::new(opened.past.clone()), opened));
             for source in sources.values() {
                 let mut row = RestoredAccount {
@@ -82,12 +82,13 @@ impl Job {
                 row.trouble = match &opened {
                     Ok((past, opened)) => {
                         let past = past.account(source.id, group);
-                        let outcome = Box::pin(self.restore(source, (&past, opened), &mut room, &mut row, board)).await;
+                        let outcome =
+                            Box::pin(self.restore(source, (&past, opened), &mut space, &mut row, job_progress)).await;
                         outcome.err().map(|error| error.to_string())
                     }
                     Err(error) => Some(error.to_string()),
                 };
-                board.finished(row);
+                job_progress.finished(row);
             }
         }
         Ok(())
@@ -102,16 +103,23 @@ impl Job {
         self.order.at_ms.is_some() && !self.order.accept_gap
     }
 
-    async fn open(&self, group: GroupId, disks: &ScratchDisks, board: &JobProgress) -> anyhow::Result<Opened> {
-        board.say(format!("reading group {group} from the backup"));
-        let progress = |done, all| board.say(format!("reading group {group} from the backup: step {done} of {all}"));
+    async fn open(
+        &self,
+        group: GroupId,
+        disks: &ScratchDisks,
+        job_progress: &JobProgress,
+    ) -> anyhow::Result<OpenedGroup> {
+        job_progress.set_activity(format!("reading group {group} from the backup"));
+        let progress = |done, all| {
+            job_progress.set_activity(format!("reading group {group} from the backup: step {done} of {all}"))
+        };
         let moment_ms = self.moment_ms();
         let past = disks.open(&self.reader, (group, moment_ms), progress).await;
         let past = past.map_err(|error| match error.downcast_ref() {
             Some(PastError::Archive(ArchiveError::TooEarly {
                 oldest_ms: Some(oldest_ms),
                 ..
-            })) => anyhow!("{error}: the oldest is --at {}", exactly(*oldest_ms)),
+            })) => anyhow!("{error}: the oldest is --at {}", format_exact_time(*oldest_ms)),
             _ => error,
         })?;
         let history = self.reader.archive().history(group).await?;
@@ -119,7 +127,7 @@ impl Job {
         let end = self.stalled.get(&group).copied().or(recorded);
         let end = end.filter(|end| self.order.at_ms.is_some_and(|at_ms| end.time_ms < at_ms));
         if let Some(gap) = past.gap().or(end.map(|after| Gap { after, until_ms: None })) {
-            ensure!(self.order.accept_gap, in_a_gap(group, gap));
+            ensure!(self.order.accept_gap, describe_gap(group, gap));
         }
         let state = past.state().position();
         let is_behind = match &self.live {
@@ -127,38 +135,40 @@ impl Job {
             Some(live) if group != GroupId::SYSTEM => live.lacks_changes(group, state, moment_ms).await,
             _ => false,
         };
-        ensure!(!(is_behind && self.is_exact()), self.ends_at(state.time_ms));
+        ensure!(!(is_behind && self.is_exact()), self.describe_end(state.time_ms));
         let past = Arc::new(Past::new([Arc::new(past)]));
-        Ok(Opened { past, state, is_behind })
+        Ok(OpenedGroup { past, state, is_behind })
     }
 
-    fn ends_at(&self, end_ms: u64) -> String {
-        ends_at(end_ms, self.live.as_ref())
+    fn describe_end(&self, end_ms: u64) -> String {
+        describe_end(end_ms, self.live.as_ref())
     }
 
     /// `state_ms` is the log time of `past_directory`.
-    async fn sources(&self, then: Directory, state_ms: u64) -> anyhow::Result<Vec<Source>> {
+    async fn sources(&self, past_directory: Directory, state_ms: u64) -> anyhow::Result<Vec<Source>> {
         let is_too_new = |created_ms| state_ms < created_ms && created_ms <= self.moment_ms();
         let Some(addresses) = &self.accounts else {
             if self.is_exact() && self.live.is_some() {
-                let today = all_accounts(&self.directory).await?;
+                let current = all_accounts(&self.directory).await?;
                 ensure!(
-                    !today.iter().any(|one| is_too_new(one.created_ms)),
-                    self.ends_at(state_ms)
+                    !current.iter().any(|one| is_too_new(one.created_ms)),
+                    self.describe_end(state_ms)
                 );
             }
-            return all_accounts(&then).await;
+            return all_accounts(&past_directory).await;
         };
         let mut sources = Vec::new();
         for address in addresses {
-            let found = match find(&then, address).await? {
+            let found = match find(&past_directory, address).await? {
                 Some(found) => Some(found),
                 // The account may have got the address later.
                 None => match find(&self.directory, address).await? {
-                    Some((_, today)) if is_too_new(today.created_ms) => {
-                        bail!("found no account {address}: {}", self.ends_at(state_ms))
+                    Some((_, current)) if is_too_new(current.created_ms) => {
+                        bail!("found no account {address}: {}", self.describe_end(state_ms))
                     }
-                    Some((id, today)) => same(&then, id, today.created_ms).await?.map(|was| (id, was)),
+                    Some((id, current)) => find_same_account(&past_directory, id, current.created_ms)
+                        .await?
+                        .map(|was| (id, was)),
                     None => None,
                 },
             };
@@ -178,7 +188,7 @@ impl Job {
     /// The account that gets the mail, and its address.
     async fn target(&self, source: &Source) -> anyhow::Result<(Account, Option<String>)> {
         let directory = &self.directory;
-        let (id, account) = match (&self.to, same(directory, source.id, source.created_ms).await?) {
+        let (id, account) = match (&self.to, find_same_account(directory, source.id, source.created_ms).await?) {
             (Some(to), _) => (find(directory, to).await?).with_context(|| format!("no account has the address {to}"))?,
             (None, Some(account)) => (source.id, account),
             (None, None) => (find(directory, &source.address).await?)
@@ -205,9 +215,9 @@ impl Job {
             },
             // Some mail clients store folders as files, whose names cannot contain a colon.
             false => RestoreMode::Beside {
-                top: shown(order.at_ms.unwrap_or(state_ms), "Restored %Y-%m-%d %H.%M.%S"),
-                kept_ms: u64::from(order.keep_days) * 86_400_000,
-                is_shown: order.show,
+                top: format_time(order.at_ms.unwrap_or(state_ms), "Restored %Y-%m-%d %H.%M.%S"),
+                lifetime_ms: u64::from(order.keep_days) * 86_400_000,
+                is_visible: order.show,
             },
         }
     }
@@ -215,43 +225,43 @@ impl Job {
     async fn restore(
         &self,
         source: &Source,
-        (past, opened): (&Account, &Opened),
-        room: &mut RoomGuard<ClusterGauge>,
+        (past, opened): (&Account, &OpenedGroup),
+        space: &mut SpaceGuard<ClusterGauge>,
         row: &mut RestoredAccount,
-        board: &JobProgress,
+        job_progress: &JobProgress,
     ) -> anyhow::Result<()> {
-        board.say(format!("{}: comparing", source.address));
+        job_progress.set_activity(format!("{}: comparing", source.address));
         let (account, to) = self.target(source).await?;
         (row.to, row.state_ms) = (to, Some(opened.state.time_ms));
         let selection = self.select(&account, past, opened).await?;
         self.check_quota(&account, &selection).await?;
         let size = account.bytes_to_restore(past, &selection).await?;
-        let estimate = room.estimate(account.group(), size).await;
+        let estimate = space.estimate(account.group(), size).await;
         row.needed_bytes = Some(estimate.needed_bytes);
         row.room_bytes = estimate.tightest.as_ref().map(|(_, left)| *left);
         estimate.check().map_err(anyhow::Error::msg)?;
         describe(&selection, self.order.dry_run, row);
         if self.order.dry_run {
-            room.subtract(size);
+            space.subtract(size);
             return Ok(());
         }
-        let (all, mut done, mut lacking) = (selection.amount().messages, 0, Vec::new());
+        let (all, mut done, mut missing) = (selection.amount().messages, 0, Vec::new());
         let progress = |step: RestoreProgress| {
             let folder = &mut row.folders[step.folder];
             folder.messages += step.done.messages;
             folder.bytes += step.done.bytes;
             row.has_changed = true;
-            row.lacking += step.lacking.len() as u64;
-            let named = step.lacking.into_iter().take(LACKING_NAMED_MAX - lacking.len());
-            lacking.extend(named.map(|message| (folder.name.clone(), message.summary)));
+            row.lacking += step.missing_bodies.len() as u64;
+            let named = step.missing_bodies.into_iter().take(LACKING_NAMED_MAX - missing.len());
+            missing.extend(named.map(|message| (folder.name.clone(), message.summary)));
             done += step.done.messages;
-            board.say(format!("{}: {done} of {all} messages", source.address));
+            job_progress.set_activity(format!("{}: {done} of {all} messages", source.address));
         };
-        let outcome = account.restore(past, &selection, room, progress).await;
-        for (folder, message) in lacking {
+        let outcome = account.restore(past, &selection, space, progress).await;
+        for (folder, message) in missing {
             let headline = past.headline_if_known(message.hot.body).await;
             let (uid, from, subject) = (message.uid.get(), headline.from, headline.subject);
-            row.lacking_first.push(LackingRow {
+            row.lacking_first.push(MissingBodyRow {
                 folder,
                 uid,
                 from: crate::one_line(&from),
@@ -260,17 +270,22 @@ impl Job {
         }
         outcome?;
         if selection.entries > 0 {
-            board.say(format!("{}: metadata", source.address));
+            job_progress.set_activity(format!("{}: metadata", source.address));
             row.has_changed = true;
             let entries = account.restore_metadata(past, &selection).await?;
-            (row.metadata_entries, row.metadata_left_out) = (entries.done, entries.left_out);
+            (row.metadata_entries, row.metadata_left_out) = (entries.done, entries.skipped);
         }
         Ok(())
     }
 
-    async fn select(&self, account: &Account, past: &Account, opened: &Opened) -> anyhow::Result<RestoreSelection> {
+    async fn select(
+        &self,
+        account: &Account,
+        past: &Account,
+        opened: &OpenedGroup,
+    ) -> anyhow::Result<RestoreSelection> {
         let filter = RestoreFilter {
-            is_for_another: self.to.is_some() && account.id() != past.id(),
+            is_for_other_account: self.to.is_some() && account.id() != past.id(),
             ..self.filter.clone()
         };
         let mode = self.mode(opened.state.time_ms);
@@ -281,14 +296,14 @@ impl Job {
             bail!(
                 "found no folder {:?}: {}",
                 name.as_str(),
-                self.ends_at(opened.state.time_ms)
+                self.describe_end(opened.state.time_ms)
             );
         }
         Ok(selected?)
     }
 
     /// Whether a group may have changed between the end of the archive and the moment.
-    async fn may_end_early(&self, group: GroupId, opened: &Opened) -> anyhow::Result<bool> {
+    async fn may_end_early(&self, group: GroupId, opened: &OpenedGroup) -> anyhow::Result<bool> {
         if self.live.is_some() {
             return Ok(opened.is_behind);
         }
@@ -301,7 +316,7 @@ impl Job {
             return Ok(());
         }
         let quota = account.quota(Freshness::Seen).await?;
-        if let Some((limit, needed)) = quota.quota_bytes.zip(quota.lacks_room_for(selection.amount())) {
+        if let Some((limit, needed)) = quota.quota_bytes.zip(quota.bytes_over_quota(selection.amount())) {
             bail!(
                 "this mail takes {}, and the account uses {} of its {}. Select less, raise the quota with holdfast account \
                  quota, or leave out --in-place. With --over-quota it comes back anyway, and the account takes no new mail \
@@ -325,14 +340,14 @@ fn describe(selection: &RestoreSelection, as_done: bool, row: &mut RestoredAccou
     });
     row.folders = folders.collect();
     row.metadata_entries = if as_done { selection.entries } else { 0 };
-    let moved = selection.moved.iter().map(|(folder, messages)| StillThereRow {
+    let moved = selection.moved.iter().map(|(folder, messages)| RemainingCopiesRow {
         folder: folder.clone(),
         messages: *messages,
     });
     row.still_there = moved.collect();
 }
 
-async fn all_accounts(then: &Directory) -> anyhow::Result<Vec<Source>> {
+async fn all_accounts(directory: &Directory) -> anyhow::Result<Vec<Source>> {
     let source = |summary: cluster_directory::AccountSummary| {
         Some(Source {
             address: summary.addresses.into_iter().next()?,
@@ -341,7 +356,7 @@ async fn all_accounts(then: &Directory) -> anyhow::Result<Vec<Source>> {
             created_ms: summary.created_ms,
         })
     };
-    let all = crate::past::finished_accounts(then).await?;
+    let all = crate::past::finished_accounts(directory).await?;
     Ok(all.into_iter().filter_map(source).collect())
 }
 
@@ -356,7 +371,7 @@ async fn find(
 }
 
 /// Looks up an account by id and creation time. In another cluster's archive, the same id is a different account.
-async fn same(
+async fn find_same_account(
     directory: &Directory,
     id: AccountId,
     created_ms: u64,
@@ -365,10 +380,13 @@ async fn same(
     Ok(account.filter(|account| account.created_ms == created_ms))
 }
 
-fn in_a_gap(group: GroupId, gap: Gap) -> String {
-    let before = exactly(gap.after.time_ms);
+fn describe_gap(group: GroupId, gap: Gap) -> String {
+    let before = format_exact_time(gap.after.time_ms);
     let nearest = match gap.until_ms {
-        Some(until_ms) => format!("The nearest moments are --at {before} and --at {}", exactly(until_ms)),
+        Some(until_ms) => format!(
+            "The nearest moments are --at {before} and --at {}",
+            format_exact_time(until_ms)
+        ),
         None => format!("The last moment before it is --at {before}"),
     };
     format!(
@@ -377,11 +395,11 @@ fn in_a_gap(group: GroupId, gap: Gap) -> String {
 }
 
 /// Formats a time as `--at` accepts it.
-pub(super) fn exactly(ms: u64) -> String {
-    shown(ms, "%Y-%m-%dT%H:%M:%S%.3fZ")
+pub(super) fn format_exact_time(ms: u64) -> String {
+    format_time(ms, "%Y-%m-%dT%H:%M:%S%.3fZ")
 }
 
-fn shown(ms: u64, format: &str) -> String {
+fn format_time(ms: u64, format: &str) -> String {
     let time = i64::try_from(ms).ok();
     let time = time.and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
     time.unwrap_or(jiff::Timestamp::MAX).strftime(format).to_string()
@@ -394,11 +412,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_gap_is_told_with_moments_that_lie_outside_it() {
+    fn gap_message_suggests_times_outside_the_gap() {
         let (term, leader, index) = (1, ReplicaId(1), LogIndex(1));
         let (entry, time_ms) = (EntryId { term, leader, index }, 1_000);
         let (after, until_ms) = (LogPosition { entry, time_ms }, Some(61_250));
-        let text = in_a_gap(GroupId(2), Gap { after, until_ms });
+        let text = describe_gap(GroupId(2), Gap { after, until_ms });
         let moments = "--at 1970-01-01T00:00:01.000Z and --at 1970-01-01T00:01:01.250Z;";
         assert!(text.contains(moments), "{text}");
     }

@@ -8,7 +8,7 @@
 mod archive_end;
 mod gauge;
 mod job;
-mod room;
+mod space;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::path::PathBuf;
@@ -23,7 +23,7 @@ use tokio::time::{Instant, sleep_until};
 pub use self::archive_end::LiveArchive;
 use self::gauge::ClusterGauge;
 pub use self::job::Job;
-use self::room::RoomGuard;
+use self::space::SpaceGuard;
 use super::limits::{RESTORE_JOBS_MAX, RESTORE_UNASKED_FOR, RESTORED_FOLDERS_PER_REPLY};
 use super::scratch::ScratchDisks;
 
@@ -31,7 +31,7 @@ use super::scratch::ScratchDisks;
 pub struct Restores {
     disks: ScratchDisks,
     gauge: ClusterGauge,
-    turn: Semaphore,
+    run_permit: Semaphore,
     jobs: Mutex<BTreeMap<u64, Arc<JobProgress>>>,
 }
 
@@ -39,12 +39,12 @@ pub struct Restores {
 struct JobProgress(Mutex<ProgressState>);
 
 struct ProgressState {
-    doing: String,
+    activity: String,
     /// Finished accounts that the tool may not have yet, and how many came before them.
     accounts: VecDeque<RestoredAccount>,
-    forgotten: usize,
+    acknowledged: usize,
     outcome: Option<Result<(), String>>,
-    asked: Instant,
+    last_polled: Instant,
 }
 
 impl Restores {
@@ -52,7 +52,7 @@ impl Restores {
         Self {
             disks: ScratchDisks::new(local.clone(), state_dir),
             gauge: ClusterGauge { local, calls },
-            turn: Semaphore::new(1),
+            run_permit: Semaphore::new(1),
             jobs: Mutex::default(),
         }
     }
@@ -63,29 +63,29 @@ impl Restores {
 
     /// Returns the number of the job, or `None` if too many wait.
     pub fn start(self: &Arc<Self>, job: Job) -> Option<u64> {
-        let (number, board) = (rand::random(), Arc::new(JobProgress::new()));
+        let (number, progress) = (rand::random(), Arc::new(JobProgress::new()));
         let mut jobs = self.jobs();
-        if jobs.values().filter(|other| other.news().outcome.is_none()).count() >= RESTORE_JOBS_MAX {
+        if jobs.values().filter(|other| other.lock().outcome.is_none()).count() >= RESTORE_JOBS_MAX {
             return None;
         }
-        jobs.insert(number, board.clone());
-        let (restores, working) = (self.clone(), board.clone());
+        jobs.insert(number, progress.clone());
+        let (restores, working) = (self.clone(), progress.clone());
         let work = tokio::spawn(async move {
-            let _turn = restores.turn.acquire().await;
-            let room = RoomGuard::new(restores.gauge.clone());
-            Box::pin(job.run(&restores.disks, room, &working)).await
+            let _permit = restores.run_permit.acquire().await;
+            let space = SpaceGuard::new(restores.gauge.clone());
+            Box::pin(job.run(&restores.disks, space, &working)).await
         });
         let (restores, abort) = (self.clone(), work.abort_handle());
         tokio::spawn(async move {
             let follow = async {
                 let outcome = work.await.unwrap_or_else(|error| Err(error.into()));
-                board.news().outcome = Some(outcome.map_err(|error| error.to_string()));
+                progress.lock().outcome = Some(outcome.map_err(|error| error.to_string()));
             };
-            let forget = async {
-                board.unasked().await;
+            let abort_when_unpolled = async {
+                progress.wait_unpolled().await;
                 abort.abort();
             };
-            tokio::join!(follow, forget);
+            tokio::join!(follow, abort_when_unpolled);
             restores.jobs().remove(&number);
         });
         Some(number)
@@ -93,39 +93,39 @@ impl Restores {
 
     /// `None` if there is no such job.
     pub fn report(&self, call: GetRestore) -> Option<RestoreReport> {
-        let board = self.jobs().get(&call.job)?.clone();
-        Some(board.report(call.known))
+        let progress = self.jobs().get(&call.job)?.clone();
+        Some(progress.report(call.known))
     }
 }
 
 impl JobProgress {
     fn new() -> Self {
         Self(Mutex::new(ProgressState {
-            doing: "waiting for another restore".to_owned(),
+            activity: "waiting for another restore".to_owned(),
             accounts: VecDeque::new(),
-            forgotten: 0,
+            acknowledged: 0,
             outcome: None,
-            asked: Instant::now(),
+            last_polled: Instant::now(),
         }))
     }
 
-    fn news(&self) -> MutexGuard<'_, ProgressState> {
+    fn lock(&self) -> MutexGuard<'_, ProgressState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn say(&self, doing: String) {
-        self.news().doing = doing;
+    fn set_activity(&self, doing: String) {
+        self.lock().activity = doing;
     }
 
     fn finished(&self, account: RestoredAccount) {
-        self.news().accounts.push_back(account);
+        self.lock().accounts.push_back(account);
     }
 
     fn report(&self, known: usize) -> RestoreReport {
-        let mut news = self.news();
-        news.asked = Instant::now();
-        while news.forgotten < known && news.accounts.pop_front().is_some() {
-            news.forgotten += 1;
+        let mut state = self.lock();
+        state.last_polled = Instant::now();
+        while state.acknowledged < known && state.accounts.pop_front().is_some() {
+            state.acknowledged += 1;
         }
         let mut folders = 0;
         let fits = |account: &&RestoredAccount| {
@@ -133,19 +133,19 @@ impl JobProgress {
             folders += 1 + account.folders.len();
             before < RESTORED_FOLDERS_PER_REPLY
         };
-        let accounts: Vec<_> = news.accounts.iter().take_while(fits).cloned().collect();
+        let accounts: Vec<_> = state.accounts.iter().take_while(fits).cloned().collect();
         RestoreReport {
-            doing: news.doing.clone(),
-            is_over: news.outcome.is_some() && accounts.len() == news.accounts.len(),
+            doing: state.activity.clone(),
+            is_over: state.outcome.is_some() && accounts.len() == state.accounts.len(),
             accounts,
-            trouble: news.outcome.clone().and_then(Result::err),
+            trouble: state.outcome.clone().and_then(Result::err),
         }
     }
 
     /// Completes when nobody has polled for a while.
-    async fn unasked(&self) {
+    async fn wait_unpolled(&self) {
         loop {
-            let end = self.news().asked + RESTORE_UNASKED_FOR;
+            let end = self.lock().last_polled + RESTORE_UNASKED_FOR;
             if Instant::now() >= end {
                 return;
             }
@@ -159,10 +159,10 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn a_report_may_be_lost_and_each_question_keeps_the_job_alive() {
+    async fn lost_report_is_resent_and_each_poll_keeps_the_job_alive() {
         let (board, began) = (JobProgress::new(), Instant::now());
         (0..=RESTORED_FOLDERS_PER_REPLY).for_each(|_| board.finished(RestoredAccount::default()));
-        board.news().outcome = Some(Ok(()));
+        board.lock().outcome = Some(Ok(()));
         let told = |known| {
             let report = board.report(known);
             (report.accounts.len(), report.is_over)
@@ -172,7 +172,7 @@ mod tests {
             tokio::time::sleep(RESTORE_UNASKED_FOR / 2).await;
             assert_eq!(told(RESTORED_FOLDERS_PER_REPLY), (1, true));
         };
-        tokio::join!(board.unasked(), ask_later);
+        tokio::join!(board.wait_unpolled(), ask_later);
         assert_eq!(began.elapsed(), RESTORE_UNASKED_FOR * 3 / 2);
     }
 }

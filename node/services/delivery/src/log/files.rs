@@ -48,7 +48,7 @@ impl Files {
     }
 
     /// Removes expired files and measures the available space.
-    pub(super) fn tend(&mut self, today: Date, now: Instant) {
+    pub(super) fn maintain(&mut self, today: Date, now: Instant) {
         self.expire(today, now);
         self.measure();
     }
@@ -58,12 +58,12 @@ impl Files {
         self.bytes = days.iter().map(|(_, path)| size(path)).sum();
         if let Ok(disk) = statvfs(&self.dir) {
             let [total, free] = [disk.blocks(), disk.blocks_available()].map(|blocks| blocks * disk.fragment_size());
-            self.bytes_max = room(total, free, self.bytes);
+            self.bytes_max = size_limit(total, free, self.bytes);
         }
     }
 
     /// Reserves space for a line, removing older days if necessary. Returns false if there is none.
-    pub(super) fn take(&mut self, day: Date, bytes: u64, is_refusal: bool) -> bool {
+    pub(super) fn reserve(&mut self, day: Date, bytes: u64, is_refusal: bool) -> bool {
         if is_refusal {
             let before = if self.refusals.0 == day { self.refusals.1 } else { 0 };
             self.refusals = (day, before + bytes);
@@ -72,7 +72,7 @@ impl Files {
             }
         }
         while self.bytes + bytes > self.bytes_max {
-            let older = self.before(day);
+            let older = self.days_before(day);
             if !older.first().is_some_and(|(_, path)| self.remove(path)) {
                 return false;
             }
@@ -84,12 +84,12 @@ impl Files {
     /// Removes all but the last `days` days, including `today`. The file count does not depend on the clock. A file's age does,
     /// so expiry by age removes only one file at a time.
     pub(super) fn expire(&mut self, today: Date, now: Instant) {
-        let older = self.before(today);
-        let (surplus, kept) = older.split_at(older.len().saturating_sub(self.days as usize - 1));
+        let older = self.days_before(today);
+        let (surplus, retained) = older.split_at(older.len().saturating_sub(self.days as usize - 1));
         for (_, path) in surplus {
             self.remove(path);
         }
-        if let Some((day, path)) = kept.first()
+        if let Some((day, path)) = retained.first()
             && (today - *day).get_days().unsigned_abs() >= self.days
             && now >= self.next_expiry
         {
@@ -98,7 +98,7 @@ impl Files {
         }
     }
 
-    fn before(&self, today: Date) -> Vec<(Date, PathBuf)> {
+    fn days_before(&self, today: Date) -> Vec<(Date, PathBuf)> {
         let days = days_in(&self.dir).unwrap_or_default();
         days.into_iter().filter(|(day, _)| *day < today).collect()
     }
@@ -116,7 +116,7 @@ impl Files {
 
 /// The number of bytes that the log may use on a file system. If other data fills the file system, the log stops growing, but
 /// does not shrink.
-fn room(total: u64, free: u64, used: u64) -> u64 {
+fn size_limit(total: u64, free: u64, used: u64) -> u64 {
     let share = total / DISK_PARTS;
     share.min(used + free.saturating_sub(FREE_BYTES_MIN.min(share)))
 }
@@ -131,7 +131,7 @@ pub(super) fn days_in(dir: &Path) -> io::Result<Vec<(Date, PathBuf)>> {
     for entry in fs::read_dir(dir)? {
         let path = entry?.path();
         let name = path.file_name().and_then(|name| name.to_str());
-        let day = name.and_then(|name| name.strip_suffix(SUFFIX)).and_then(read_day);
+        let day = name.and_then(|name| name.strip_suffix(SUFFIX)).and_then(parse_day);
         days.extend(day.map(|day| (day, path)));
     }
     days.sort_unstable();
@@ -139,7 +139,7 @@ pub(super) fn days_in(dir: &Path) -> io::Result<Vec<(Date, PathBuf)>> {
 }
 
 /// A day exactly as it is written in names of files.
-fn read_day(text: &str) -> Option<Date> {
+fn parse_day(text: &str) -> Option<Date> {
     let day: Date = text.parse().ok()?;
     (day.to_string() == text).then_some(day)
 }
@@ -158,43 +158,43 @@ mod tests {
         Files::open(dir, 30)
     }
 
-    fn left(dir: &Path) -> Vec<i8> {
+    fn remaining_days(dir: &Path) -> Vec<i8> {
         days_in(dir).unwrap().iter().map(|(day, _)| day.day()).collect()
     }
 
     #[test]
-    fn a_clock_that_jumps_ahead_costs_one_day_a_day() {
+    fn clock_jump_expires_only_one_file_per_day() {
         let dir = tempfile::tempdir().unwrap();
         let (mut files, start, wrong) = (five_days(dir.path()), Instant::now(), date(2038, 1, 1));
         let later = start + EXPIRED_FIRST_AFTER;
-        files.tend(wrong, start);
-        files.tend(date(2026, 3, 30), later);
-        assert_eq!(left(dir.path()), [1, 2, 3, 4, 5]);
-        files.tend(date(2026, 3, 31), later);
-        (0..5).for_each(|_| files.tend(wrong, later));
-        assert_eq!(left(dir.path()), [2, 3, 4, 5]);
-        files.tend(wrong, later + EXPIRED_EVERY);
-        assert_eq!(left(dir.path()), [3, 4, 5]);
+        files.maintain(wrong, start);
+        files.maintain(date(2026, 3, 30), later);
+        assert_eq!(remaining_days(dir.path()), [1, 2, 3, 4, 5]);
+        files.maintain(date(2026, 3, 31), later);
+        (0..5).for_each(|_| files.maintain(wrong, later));
+        assert_eq!(remaining_days(dir.path()), [2, 3, 4, 5]);
+        files.maintain(wrong, later + EXPIRED_EVERY);
+        assert_eq!(remaining_days(dir.path()), [3, 4, 5]);
     }
 
     #[test]
-    fn a_full_log_gives_up_its_oldest_days_and_a_flood_of_refusals_takes_none() {
+    fn full_log_evicts_oldest_days_but_not_for_a_flood_of_refusals() {
         let dir = tempfile::tempdir().unwrap();
         let (mut files, today) = (five_days(dir.path()), date(2026, 3, 5));
         files.bytes_max = 100 * REFUSAL_PARTS;
-        assert_eq!((0..10_000).filter(|_| files.take(today, 10, true)).count(), 10);
-        assert_eq!(left(dir.path()), [1, 2, 3, 4, 5]);
-        assert!(files.take(today, 2_000, false));
-        assert_eq!(left(dir.path()), [2, 3, 4, 5]);
-        assert_eq!((0..10).filter(|_| files.take(today, 1_000, false)).count(), 3);
-        assert_eq!(left(dir.path()), [5]);
-        assert!(files.take(date(2026, 3, 6), 10, true));
+        assert_eq!((0..10_000).filter(|_| files.reserve(today, 10, true)).count(), 10);
+        assert_eq!(remaining_days(dir.path()), [1, 2, 3, 4, 5]);
+        assert!(files.reserve(today, 2_000, false));
+        assert_eq!(remaining_days(dir.path()), [2, 3, 4, 5]);
+        assert_eq!((0..10).filter(|_| files.reserve(today, 1_000, false)).count(), 3);
+        assert_eq!(remaining_days(dir.path()), [5]);
+        assert!(files.reserve(date(2026, 3, 6), 10, true));
     }
 
     #[test]
-    fn the_log_takes_a_tenth_of_a_disk_and_not_its_last_bytes() {
-        assert_eq!(room(100 << 30, 50 << 30, 7), 10 << 30);
-        assert_eq!(room(100 << 30, FREE_BYTES_MIN + 1, 7), 8);
-        assert_eq!(room(100 << 30, 0, 7), 7);
+    fn log_is_limited_to_a_tenth_of_the_disk_and_leaves_free_space() {
+        assert_eq!(size_limit(100 << 30, 50 << 30, 7), 10 << 30);
+        assert_eq!(size_limit(100 << 30, FREE_BYTES_MIN + 1, 7), 8);
+        assert_eq!(size_limit(100 << 30, 0, 7), 7);
     }
 }

@@ -24,11 +24,11 @@ pub struct Query {
 
 /// The result of a search.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Found {
+pub struct SearchResult {
     /// Newest first.
     pub records: Vec<DeliveryRecord>,
     /// Whether the whole log was read; not when the limit or the time ran out before, or a file could not be read.
-    pub is_whole: bool,
+    pub is_complete: bool,
 }
 
 impl Query {
@@ -53,11 +53,11 @@ impl Query {
 
     /// Also finds the mail for this account that came by another address, an alias or a catch-all.
     #[must_use]
-    pub fn or_for(self, account: Option<AccountId>) -> Self {
+    pub fn or_account(self, account: Option<AccountId>) -> Self {
         Self { account, ..self }
     }
 
-    fn fits(&self, record: &DeliveryRecord) -> bool {
+    fn matches(&self, record: &DeliveryRecord) -> bool {
         record.id.eq_ignore_ascii_case(&self.text)
             || record.message_id.as_ref() == Some(&self.text)
             || contains(&record.recipient, &self.text)
@@ -74,11 +74,11 @@ fn contains(text: &str, part: &str) -> bool {
 }
 
 /// Reads the days below `dir` from the newest line on.
-pub(super) fn search(dir: &Path, query: &Query) -> io::Result<Found> {
+pub(super) fn search(dir: &Path, query: &Query) -> io::Result<SearchResult> {
     let deadline = Instant::now() + SEARCH_TIME_MAX;
-    let mut found = Found {
+    let mut found = SearchResult {
         records: Vec::new(),
-        is_whole: true,
+        is_complete: true,
     };
     for (_, path) in days_in(dir)?.into_iter().rev() {
         let is_more_wanted =
@@ -86,12 +86,12 @@ pub(super) fn search(dir: &Path, query: &Query) -> io::Result<Found> {
                 Ok(is_more_wanted) => is_more_wanted,
                 Err(error) => {
                     tracing::warn!(path = %path.display(), %error, "failed to read a delivery log file");
-                    found.is_whole = false;
+                    found.is_complete = false;
                     true
                 }
             };
         if !is_more_wanted {
-            found.is_whole = false;
+            found.is_complete = false;
             break;
         }
     }
@@ -107,7 +107,7 @@ fn search_day(file: File, query: &Query, deadline: Instant, found: &mut Vec<Deli
         }
         // A line that does not parse was truncated by a crash.
         let record = serde_json::from_slice(&line).ok();
-        found.extend(record.filter(|record| query.fits(record)));
+        found.extend(record.filter(|record| query.matches(record)));
     }
     Ok(true)
 }

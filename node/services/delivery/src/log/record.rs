@@ -3,7 +3,7 @@
 //! Invariant: fields are only added, and with a default, so that every line ever written can be read.
 
 use mail_model::AccountId;
-use mailstore::front::Placed;
+use mailstore::front::StoredDelivery;
 use serde::{Deserialize, Serialize};
 
 use super::limits::{ACCOUNTS_PER_RECORD_MAX, MESSAGE_ID_BYTES_MAX, NAME_BYTES_MAX, TEXT_BYTES_MAX};
@@ -147,7 +147,7 @@ impl AttemptResult {
 impl LoggedOutcome {
     /// In the mailbox of `account`; `first` is the id of the transaction that this one repeats.
     #[must_use]
-    pub fn placed(account: AccountId, placed: &Placed, first: Option<String>) -> Self {
+    pub fn placed(account: AccountId, placed: &StoredDelivery, first: Option<String>) -> Self {
         Self::Accepted {
             account: account.0,
             mailbox: Some(placed.mailbox.0),
@@ -177,7 +177,7 @@ impl DeliveryRecord {
     }
 
     /// Truncates client-controlled fields, so that a line stays within the reader's limit.
-    pub(super) fn clip(&mut self) {
+    pub(super) fn truncate_fields(&mut self) {
         for name in [
             &mut self.id,
             &mut self.node,
@@ -186,39 +186,39 @@ impl DeliveryRecord {
             &mut self.sender,
             &mut self.recipient,
         ] {
-            clip(name, NAME_BYTES_MAX);
+            truncate(name, NAME_BYTES_MAX);
         }
         self.accounts.truncate(ACCOUNTS_PER_RECORD_MAX);
-        clip_some(&mut self.helo, NAME_BYTES_MAX);
-        clip_some(&mut self.message_id, MESSAGE_ID_BYTES_MAX);
-        clip_some(&mut self.screened, TEXT_BYTES_MAX);
+        truncate_optional(&mut self.helo, NAME_BYTES_MAX);
+        truncate_optional(&mut self.message_id, MESSAGE_ID_BYTES_MAX);
+        truncate_optional(&mut self.screened, TEXT_BYTES_MAX);
         match &mut self.outcome {
             LoggedOutcome::Accepted { email, first, .. } => {
-                clip_some(email, NAME_BYTES_MAX);
-                clip_some(first, NAME_BYTES_MAX);
+                truncate_optional(email, NAME_BYTES_MAX);
+                truncate_optional(first, NAME_BYTES_MAX);
             }
             LoggedOutcome::Attempted { text, remote, .. } => {
-                clip(text, TEXT_BYTES_MAX);
-                clip_some(remote, NAME_BYTES_MAX);
+                truncate(text, TEXT_BYTES_MAX);
+                truncate_optional(remote, NAME_BYTES_MAX);
             }
             LoggedOutcome::Queued { to, first, .. } => {
-                clip(to, NAME_BYTES_MAX);
-                clip_some(first, NAME_BYTES_MAX);
+                truncate(to, NAME_BYTES_MAX);
+                truncate_optional(first, NAME_BYTES_MAX);
             }
             LoggedOutcome::Refused { enhanced, text, .. } | LoggedOutcome::Deferred { enhanced, text, .. } => {
-                clip_some(enhanced, NAME_BYTES_MAX);
-                clip(text, TEXT_BYTES_MAX);
+                truncate_optional(enhanced, NAME_BYTES_MAX);
+                truncate(text, TEXT_BYTES_MAX);
             }
         }
     }
 }
 
-fn clip_some(text: &mut Option<String>, bytes_max: usize) {
+fn truncate_optional(text: &mut Option<String>, bytes_max: usize) {
     if let Some(text) = text {
-        clip(text, bytes_max);
+        truncate(text, bytes_max);
     }
 }
 
-fn clip(text: &mut String, bytes_max: usize) {
+fn truncate(text: &mut String, bytes_max: usize) {
     text.truncate(text.floor_char_boundary(bytes_max));
 }

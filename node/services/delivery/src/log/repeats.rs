@@ -27,7 +27,7 @@ pub(super) struct Repeats(HashMap<Key, Option<Line>>);
 
 impl Repeats {
     /// The line to write now, unless the record is a repetition.
-    pub(super) fn pass(&mut self, record: DeliveryRecord) -> Option<Line> {
+    pub(super) fn filter(&mut self, record: DeliveryRecord) -> Option<Line> {
         if let Some(key) = key(&record) {
             if let Some(last) = self.0.get_mut(&key) {
                 let before = last.as_ref().map(|line| line.repeats.map_or(0, NonZeroU64::get));

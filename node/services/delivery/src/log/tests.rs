@@ -84,7 +84,7 @@ async fn a_record_is_found_by_id_message_id_and_part_of_an_address() {
         assert_eq!(ids(&log, text, 10).await, [""; 0], "{text}");
     }
     let found = log.search(Query::new("bob@other.test", 10)).await.unwrap();
-    assert_eq!((found.records, found.is_whole), (vec![other], true));
+    assert_eq!((found.records, found.is_complete), (vec![other], true));
 }
 
 #[tokio::test]
@@ -106,7 +106,7 @@ async fn the_newest_records_come_first_over_days_and_restarts() {
     });
     assert_eq!(ids(&log, "a@demo.test", 10).await, ["id-3", "id-2", "id-1", "id-0"]);
     let found = log.search(Query::new("a@demo.test", 2)).await.unwrap();
-    assert_eq!((found.records.len(), found.is_whole), (2, false));
+    assert_eq!((found.records.len(), found.is_complete), (2, false));
 }
 
 #[tokio::test]
@@ -142,7 +142,7 @@ async fn only_the_owner_may_read_the_log() {
 }
 
 #[tokio::test]
-async fn old_days_go_and_nothing_else_does() {
+async fn only_expired_day_files_are_removed() {
     let dir = tempfile::tempdir().unwrap();
     let below = dir.path().join(DIR);
     fs::create_dir(&below).unwrap();
@@ -176,7 +176,7 @@ async fn old_days_go_and_nothing_else_does() {
 }
 
 #[tokio::test]
-async fn a_line_that_a_crash_cut_off_hides_no_other() {
+async fn line_truncated_by_a_crash_does_not_hide_other_lines() {
     let dir = tempfile::tempdir().unwrap();
     let log = open(&dir);
     log.record(record(1, "a@demo.test"));
@@ -193,7 +193,7 @@ async fn a_line_that_a_crash_cut_off_hides_no_other() {
 }
 
 #[tokio::test]
-async fn a_line_beyond_all_bounds_is_skipped() {
+async fn oversized_line_is_skipped() {
     let dir = tempfile::tempdir().unwrap();
     let log = open(&dir);
     log.record(record(1, "a@demo.test"));
@@ -208,7 +208,7 @@ async fn a_line_beyond_all_bounds_is_skipped() {
 }
 
 #[tokio::test]
-async fn what_clients_make_endless_is_cut() {
+async fn client_controlled_fields_are_truncated() {
     let dir = tempfile::tempdir().unwrap();
     let log = open(&dir);
     let endless = "\u{1}\u{e4}".repeat(LINE_BYTES_MAX);
@@ -223,11 +223,11 @@ async fn what_clients_make_endless_is_cut() {
 }
 
 #[test]
-fn a_record_without_room_is_dropped_at_once() {
+fn full_queue_drops_records_without_blocking() {
     let (orders, taken) = mpsc::sync_channel(1);
     let inner = Arc::new(Inner {
         dir: PathBuf::new(),
-        orders,
+        commands: orders,
     });
     let log = DeliveryLog { inner };
     for number in 0..RECORDS_QUEUED_MAX as u64 {
@@ -238,7 +238,7 @@ fn a_record_without_room_is_dropped_at_once() {
 }
 
 #[tokio::test]
-async fn a_directory_that_cannot_be_written_stops_nobody() {
+async fn unwritable_directory_does_not_block_callers() {
     let dir = tempfile::tempdir().unwrap();
     let log = open(&dir);
     fs::remove_dir(dir.path().join(DIR)).unwrap();

@@ -49,40 +49,43 @@ impl Writer {
     }
 
     /// Works until the last handle is gone and everything is written.
-    pub(super) fn run(mut self, orders: &Receiver<WriterCommand>) {
+    pub(super) fn run(mut self, commands: &Receiver<WriterCommand>) {
         let mut lines = Vec::new();
         let mut flushes = Vec::new();
-        let mut tended = Instant::now();
+        let mut last_maintenance = Instant::now();
         loop {
-            if tended.elapsed() >= TENDED_EVERY {
-                tended = Instant::now();
+            if last_maintenance.elapsed() >= TENDED_EVERY {
+                last_maintenance = Instant::now();
                 self.write_repeats();
-                self.files.tend(day_at(now_ms()), tended);
+                self.files.maintain(day_at(now_ms()), last_maintenance);
             }
-            let first = match orders.recv_timeout(TENDED_EVERY) {
+            let first = match commands.recv_timeout(TENDED_EVERY) {
                 Ok(first) => first,
                 Err(RecvTimeoutError::Timeout) => continue,
                 Err(RecvTimeoutError::Disconnected) => return self.write_repeats(),
             };
-            let mut taken = 0;
-            for order in std::iter::once(first).chain(orders.try_iter()).take(RECORDS_PER_WRITE) {
-                taken += 1;
-                match order {
-                    WriterCommand::Write(record) => lines.extend(self.repeats.pass(*record)),
+            let mut batch_len = 0;
+            for command in std::iter::once(first)
+                .chain(commands.try_iter())
+                .take(RECORDS_PER_WRITE)
+            {
+                batch_len += 1;
+                match command {
+                    WriterCommand::Write(record) => lines.extend(self.repeats.filter(*record)),
                     WriterCommand::Flush(done) => flushes.push(done),
                 }
             }
             self.write(&lines);
             lines.clear();
-            let is_asked = !flushes.is_empty();
-            if is_asked {
+            let is_flush_requested = !flushes.is_empty();
+            if is_flush_requested {
                 self.write_repeats();
             }
             for done in flushes.drain(..) {
                 // The caller may have stopped waiting.
                 let _ = done.send(());
             }
-            if taken < RECORDS_PER_WRITE && !is_asked {
+            if batch_len < RECORDS_PER_WRITE && !is_flush_requested {
                 thread::sleep(GATHER);
             }
         }
@@ -119,7 +122,7 @@ impl Writer {
             bytes.push(b'\n');
             if !self
                 .files
-                .take(day, (bytes.len() - before) as u64, line.record.is_refusal())
+                .reserve(day, (bytes.len() - before) as u64, line.record.is_refusal())
             {
                 bytes.truncate(before);
                 count_lost(1);

@@ -24,14 +24,14 @@ struct Change<'w> {
     filter: &'w QueueFilter,
     deadline: Instant,
     /// Groups that took no delivery. The pass waits for each only once.
-    out_of_reach: BTreeSet<GroupId>,
+    unreachable: BTreeSet<GroupId>,
     /// Senders whose DSN failed. The pass waits for each only once.
-    untold: BTreeSet<String>,
+    failed_senders: BTreeSet<String>,
     changed: QueueChanged,
 }
 
 /// A delivery that waits in `group`, as administrators see it.
-pub fn listed(group: GroupId, delivery: &QueuedDelivery) -> QueueRow {
+pub fn queue_row(group: GroupId, delivery: &QueuedDelivery) -> QueueRow {
     let row = delivery.row();
     QueueRow {
         id: delivery.id_text(),
@@ -43,8 +43,8 @@ pub fn listed(group: GroupId, delivery: &QueuedDelivery) -> QueueRow {
         queued_ms: row.queued_ms,
         attempts: row.attempts,
         next_ms: row.next_ms,
-        is_full: row.heeds_quota,
-        reason: Some(if row.heeds_quota {
+        is_full: row.enforces_quota,
+        reason: Some(if row.enforces_quota {
             QueueReason::Full
         } else {
             QueueReason::Group
@@ -69,8 +69,8 @@ impl QueueWorker {
             queue: self.store.queue(group),
             filter,
             deadline: Instant::now() + QUEUE_CHANGED_WITHIN,
-            out_of_reach: BTreeSet::new(),
-            untold: BTreeSet::new(),
+            unreachable: BTreeSet::new(),
+            failed_senders: BTreeSet::new(),
             changed: QueueChanged::default(),
         };
         change.queue.catch_up().await?;
@@ -105,9 +105,9 @@ impl Change<'_> {
         while let Some(page) = self.next_page(&mut after).await? {
             self.changed.waiting += page.len();
         }
-        if self.changed.waiting > 0 && self.is_late() {
-            let trouble = "the time for one call ran out: give the command again";
-            self.changed.troubles.push(trouble.to_owned());
+        if self.changed.waiting > 0 && self.is_past_deadline() {
+            let problem = "the call timed out: repeat the command";
+            self.changed.troubles.push(problem.to_owned());
         }
         Ok(())
     }
@@ -116,23 +116,23 @@ impl Change<'_> {
     async fn next_page(&self, after: &mut Option<QueuedDelivery>) -> Result<Option<Vec<QueuedDelivery>>, StoreError> {
         let mut page = self.queue.page(after.as_ref()).await?;
         *after = page.last().cloned();
-        page.retain(|delivery| self.filter.selects(&listed(self.queue.group(), delivery)));
+        page.retain(|delivery| self.filter.selects(&queue_row(self.queue.group(), delivery)));
         Ok(after.is_some().then_some(page))
     }
 
-    fn is_late(&self) -> bool {
+    fn is_past_deadline(&self) -> bool {
         Instant::now() >= self.deadline
     }
 
     async fn retry<'q>(&mut self, page: &'q [QueuedDelivery]) -> Done<'q> {
         let mut done = Vec::new();
         for batch in QueueBatch::all_of(page) {
-            if self.is_late() {
+            if self.is_past_deadline() {
                 break;
             }
-            let mut attempts = Attempts::new(self.worker, &self.queue, AttemptTrigger::Asked, &mut self.out_of_reach);
-            attempts.make(batch).await;
-            done.extend(attempts.end().0);
+            let mut attempts = Attempts::new(self.worker, &self.queue, AttemptTrigger::Manual, &mut self.unreachable);
+            attempts.try_batch(batch).await;
+            done.extend(attempts.finish().0);
         }
         done
     }
@@ -141,15 +141,15 @@ impl Change<'_> {
         let (mut done, how) = (Vec::new(), Settled::Undeliverable(Undeliverable::Removed));
         for delivery in page {
             let sender = &delivery.row().sender;
-            if self.is_late() || self.untold.contains(sender) {
+            if self.is_past_deadline() || self.failed_senders.contains(sender) {
                 continue;
             }
             match self.worker.notify(&self.queue, delivery, how).await {
                 Ok(()) => done.push((delivery, how)),
                 Err(reason) => {
-                    self.untold.insert(sender.clone());
-                    let trouble = format!("mail from <{sender}> stays queued, because its DSN failed: {reason}");
-                    self.changed.troubles.push(trouble);
+                    self.failed_senders.insert(sender.clone());
+                    let problem = format!("mail from <{sender}> stays queued, because its DSN failed: {reason}");
+                    self.changed.troubles.push(problem);
                 }
             }
         }

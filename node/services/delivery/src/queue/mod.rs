@@ -7,7 +7,7 @@
 
 mod attempt;
 mod change;
-mod notice;
+mod dsn;
 #[cfg(test)]
 mod tests;
 
@@ -17,7 +17,7 @@ use attempt::Attempts;
 use cluster_directory::Directory;
 use futures::StreamExt;
 use mail_model::GroupId;
-use mailstore::front::{GroupQueue, LedQueues, Placed, QueueBatch, QueuedDelivery};
+use mailstore::front::{GroupQueue, LedQueues, QueueBatch, QueuedDelivery, StoredDelivery};
 use mailstore::{Mailstore, StoreError};
 use node_base::clock::now_ms;
 use node_base::settings::Settings;
@@ -28,7 +28,7 @@ use super::Notifier;
 use super::limits::{QUEUE_COUNT_TURNS, QUEUE_EVERY, QUEUE_PAGES_PER_TURN, QUEUES_AT_ONCE};
 use crate::DeliveryContext;
 use crate::log::{DeliveryLog, DeliveryRecord, LoggedOutcome};
-pub use change::listed;
+pub use change::queue_row;
 
 /// The protocol name of queued deliveries in the delivery log.
 const PROTOCOL: &str = "queue";
@@ -50,7 +50,7 @@ enum Undeliverable {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Settled {
     /// It is in the mailbox.
-    Placed(Placed),
+    Placed(StoredDelivery),
     /// It is given up. Its sender gets a bounce, unless the message was itself a DSN.
     Undeliverable(Undeliverable),
 }
@@ -71,13 +71,13 @@ impl Worker for QueueWorker {
 
     /// Runs for ever. Cancel safe: every step may be repeated.
     async fn work(&self) {
-        let mut turns = tokio::time::interval(QUEUE_EVERY);
-        turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        for turn in 0_u32.. {
-            turns.tick().await;
-            self.turn(now_ms()).await;
-            if turn % QUEUE_COUNT_TURNS == 0 {
-                self.count().await;
+        let mut ticker = tokio::time::interval(QUEUE_EVERY);
+        ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        for round in 0_u32.. {
+            ticker.tick().await;
+            self.run_round(now_ms()).await;
+            if round % QUEUE_COUNT_TURNS == 0 {
+                self.update_gauge().await;
             }
         }
     }
@@ -86,7 +86,7 @@ impl Worker for QueueWorker {
 impl QueueWorker {
     /// Creates a worker for whichever groups this node currently leads.
     pub fn new(context: &DeliveryContext) -> Self {
-        Self::over(
+        Self::with_notifier(
             Notifier::new(context),
             context.delivery_log.clone(),
             context.settings.clone(),
@@ -94,7 +94,7 @@ impl QueueWorker {
         )
     }
 
-    fn over(notifier: Notifier, delivery_log: DeliveryLog, settings: Settings, zone: ClusterZone) -> Self {
+    fn with_notifier(notifier: Notifier, delivery_log: DeliveryLog, settings: Settings, zone: ClusterZone) -> Self {
         Self {
             queues: LedQueues::new(notifier.store.clone()),
             store: notifier.store.clone(),
@@ -107,9 +107,9 @@ impl QueueWorker {
     }
 
     /// Runs one round over all groups that this node leads.
-    async fn turn(&self, now_ms: u64) {
+    async fn run_round(&self, now_ms: u64) {
         let work = |group| async move {
-            if let Err(error) = self.work_off(group, now_ms).await {
+            if let Err(error) = self.process_group(group, now_ms).await {
                 tracing::debug!(%group, %error, "failed to process the delivery queue, will retry");
             }
         };
@@ -120,27 +120,27 @@ impl QueueWorker {
     }
 
     #[expect(clippy::cast_precision_loss, reason = "a gauge is a float, and the count is bounded")]
-    async fn count(&self) {
+    async fn update_gauge(&self) {
         let waiting = self.queues.count().await;
         metrics::gauge!("holdfast_queue_deliveries").set(waiting as f64);
     }
 
     /// Completes or defers every due delivery of a group.
-    async fn work_off(&self, group: GroupId, now_ms: u64) -> Result<(), StoreError> {
+    async fn process_group(&self, group: GroupId, now_ms: u64) -> Result<(), StoreError> {
         let mut queue = self.store.queue(group);
         // Wait for an unreachable group only once per round.
-        let mut out_of_reach = BTreeSet::new();
+        let mut unreachable = BTreeSet::new();
         for _ in 0..QUEUE_PAGES_PER_TURN {
             let page = queue.due(now_ms).await?;
             if page.is_empty() {
                 break;
             }
-            let mut attempts = Attempts::new(self, &queue, attempt::AttemptTrigger::Due { now_ms }, &mut out_of_reach);
+            let mut attempts = Attempts::new(self, &queue, attempt::AttemptTrigger::Due { now_ms }, &mut unreachable);
             for batch in QueueBatch::all_of(&page) {
-                attempts.make(batch).await;
+                attempts.try_batch(batch).await;
             }
-            let (done, put_off) = attempts.end();
-            queue.put_off(&put_off).await?;
+            let (done, deferred) = attempts.finish();
+            queue.defer(&deferred).await?;
             self.settle(&mut queue, &done).await?;
         }
         Ok(())
@@ -161,7 +161,7 @@ impl QueueWorker {
         let (outcome, label) = match how {
             Settled::Placed(placed) => (LoggedOutcome::placed(row.account, &placed, None), "delivered"),
             Settled::Undeliverable(why) => {
-                let (enhanced, text) = notice::status(why);
+                let (enhanced, text) = dsn::status(why);
                 let (code, enhanced, text) = (550, Some(enhanced.to_string()), text.to_owned());
                 (LoggedOutcome::Refused { code, enhanced, text }, "failed")
             }

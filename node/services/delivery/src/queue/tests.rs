@@ -1,13 +1,13 @@
 //! Tests of the queue (DESIGN M13, D17): a message that a group cannot take now is delivered once, however the steps fail or
 //! repeat.
 
-mod asked;
 mod change;
 mod forged;
+mod requested_dsn;
 
 use std::time::Duration;
 
-use auth::testing::founding;
+use auth::testing::bootstrap_command;
 use cluster_directory::testing::{address, empty_group};
 use cluster_directory::{ActivateAccount, AddAccount, AddDomain, Credential, Directory, RemoveAccount};
 use mail_model::{AccountId, Domain, GroupId, ReplicaId};
@@ -37,8 +37,8 @@ fn to(account: AccountId, group: GroupId) -> DeliverRecipient {
         group,
         prefix: format!("Delivered-To: {account}\r\n").into_bytes(),
         path: format!("{account}@test.example"),
-        has_room: true,
-        asked: None,
+        has_free_quota: true,
+        requested_dsn: None,
         is_junk: false,
     }
 }
@@ -67,7 +67,7 @@ struct World {
 
 impl World {
     async fn new(accounts: &[(AccountId, GroupId)]) -> Self {
-        Self::with_directory(accounts, founded().await).await
+        Self::with_directory(accounts, bootstrapped_directory().await).await
     }
 
     async fn with_directory(accounts: &[(AccountId, GroupId)], directory: Directory) -> Self {
@@ -84,9 +84,9 @@ impl World {
             dkim: dkim::Dkim::default(),
             store: cluster.mailstore().clone(),
             directory: directory.clone(),
-            way_out: RelayPolicy::default(),
+            relay_policy: RelayPolicy::default(),
         };
-        let worker = QueueWorker::over(notifier, delivery_log.clone(), settings(), ClusterZone::default());
+        let worker = QueueWorker::with_notifier(notifier, delivery_log.clone(), settings(), ClusterZone::default());
         Self {
             cluster,
             accounts: handles,
@@ -115,7 +115,7 @@ impl World {
                 .await
                 .open;
             return Deliveries {
-                answers,
+                results: answers,
                 outgoing: None,
                 open,
             };
@@ -124,7 +124,7 @@ impl World {
         match writer.finish().await {
             Ok(body) => store.deliver(body, &delivery, &recipients).await,
             Err(error) => Deliveries {
-                answers: vec![Err(error); recipients.len()],
+                results: vec![Err(error); recipients.len()],
                 outgoing: None,
                 open: store
                     .deliver(self.cluster.body(&[ONE], b"").await, &delivery, &[])
@@ -138,20 +138,20 @@ impl World {
         self.cluster.now_ms(ONE)
     }
 
-    fn pass(&self, time: Duration) {
+    fn advance_clock(&self, time: Duration) {
         for group in [ONE, TWO, THREE] {
-            self.cluster.pass(group, time);
+            self.cluster.advance_time(group, time);
         }
     }
 
     async fn work(&self) {
-        self.worker.turn(self.now_ms()).await;
+        self.worker.run_round(self.now_ms()).await;
     }
 
     /// Works on until nothing waits.
-    async fn work_off(&self) {
+    async fn drain_queues(&self) {
         for _ in 0..4 {
-            self.pass(Duration::from_millis(QUEUE_RETRY_MS_MAX));
+            self.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MAX));
             self.work().await;
         }
         for group in [ONE, TWO, THREE] {
@@ -201,7 +201,7 @@ async fn bytes_of(account: &Account, at: u32) -> Vec<u8> {
 }
 
 #[tokio::test]
-async fn mail_with_smtputf8_gets_its_downgraded_form_through_the_queue_too() {
+async fn queued_smtputf8_mail_gets_its_downgraded_form() {
     for (protocol, has_downgrade) in [("UTF8SMTPS", true), ("ESMTPS", false)] {
         let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
         world
@@ -218,8 +218,8 @@ async fn mail_with_smtputf8_gets_its_downgraded_form_through_the_queue_too() {
         delivery.sender = Some("jörg@a.example".to_owned());
         world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
         let delivered = world.cluster.mailstore().deliver(body, &delivery, &recipients).await;
-        assert!(is_queued(&delivered.answers[1]));
-        world.work_off().await;
+        assert!(is_queued(&delivered.results[1]));
+        world.drain_queues().await;
         let bob = &world.accounts[1];
         let inbox = bob.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
         let (found, _) = bob.summaries(inbox, &[uid(1)], false).await.unwrap();
@@ -228,7 +228,7 @@ async fn mail_with_smtputf8_gets_its_downgraded_form_through_the_queue_too() {
 }
 
 #[tokio::test]
-async fn m13_what_one_group_cannot_take_waits_in_another_and_arrives_as_it_was_sent() {
+async fn m13_mail_for_an_unavailable_group_is_queued_and_arrives_unchanged() {
     let cases = [
         (message(1), Fault::NotDone),
         (noise(600_000), Fault::NotDone),
@@ -242,8 +242,8 @@ async fn m13_what_one_group_cannot_take_waits_in_another_and_arrives_as_it_was_s
         let delivered = store
             .deliver(body, &transaction(world.now_ms()), &world.recipients())
             .await;
-        assert!(matches!(delivered.answers[0], Ok(Accepted::Placed(_))));
-        assert!(is_queued(&delivered.answers[1]));
+        assert!(matches!(delivered.results[0], Ok(Accepted::Placed(_))));
+        assert!(is_queued(&delivered.results[1]));
         let waiting = store.queued(ONE, u64::MAX, None).await.unwrap();
         assert_eq!(waiting.len(), 1);
         let row = waiting[0].row();
@@ -251,14 +251,14 @@ async fn m13_what_one_group_cannot_take_waits_in_another_and_arrives_as_it_was_s
         // Not before its time, and then once.
         world.work().await;
         assert_eq!(world.count(1).await, 0);
-        world.pass(Duration::from_millis(QUEUE_RETRY_MS_MIN));
+        world.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MIN));
         world.work().await;
         assert_eq!(world.count(1).await, 1);
         assert_eq!(
             bytes_of(&world.accounts[1], 1).await,
             [b"Delivered-To: 12\r\n", &*bytes].concat()
         );
-        world.work_off().await;
+        world.drain_queues().await;
         assert_eq!((world.count(0).await, world.count(1).await), (1, 1));
         let logged = world.logged("12@test.example").await;
         assert!(
@@ -277,7 +277,7 @@ async fn m13_what_one_group_cannot_take_waits_in_another_and_arrives_as_it_was_s
 }
 
 #[tokio::test]
-async fn m13_nothing_is_queued_where_nothing_is_committed_or_somebody_is_refused() {
+async fn m13_nothing_is_queued_without_a_commit_or_after_a_refusal() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO), (CAT, THREE)]).await;
     let store = world.cluster.mailstore();
     for fault in [Fault::NotDone, Fault::NoSpace] {
@@ -285,7 +285,7 @@ async fn m13_nothing_is_queued_where_nothing_is_committed_or_somebody_is_refused
             world.cluster.groups.plan(group, [Some(fault)]);
         }
         let delivered = world.send(store, &message(1)).await;
-        assert!(delivered.answers.iter().all(|answer| {
+        assert!(delivered.results.iter().all(|answer| {
             answer
                 .as_ref()
                 .is_err_and(|error| error.class() == ErrorClass::Temporary)
@@ -297,15 +297,15 @@ async fn m13_nothing_is_queued_where_nothing_is_committed_or_somebody_is_refused
     let mut recipients = world.recipients();
     recipients[0].account = AccountId(99);
     let delivered = store.deliver(body, &transaction(world.now_ms()), &recipients).await;
-    assert!(delivered.answers[0].is_err() && delivered.answers[1].is_err() && delivered.answers[2].is_ok());
+    assert!(delivered.results[0].is_err() && delivered.results[1].is_err() && delivered.results[2].is_ok());
     // And LMTP has an answer for each.
     world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let body = world.cluster.body(&[ONE, TWO, THREE], &message(3)).await;
     let mut lmtp = transaction(world.now_ms());
     lmtp.may_queue = false;
     let delivered = store.deliver(body, &lmtp, &world.recipients()).await;
-    assert!(delivered.answers[0].is_ok() && delivered.answers[1].is_err());
-    world.work_off().await;
+    assert!(delivered.results[0].is_ok() && delivered.results[1].is_err());
+    world.drain_queues().await;
     assert_eq!(world.count(1).await, 0);
     world.check();
 }
@@ -315,42 +315,42 @@ async fn m13_a_queued_message_is_delivered_beyond_the_quota() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
     world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let delivered = world.send(world.cluster.mailstore(), &message(1)).await;
-    assert!(is_queued(&delivered.answers[1]));
+    assert!(is_queued(&delivered.results[1]));
     world.accounts[1].set_quota(Some(0)).await.unwrap();
-    world.work_off().await;
+    world.drain_queues().await;
     assert_eq!(world.count(1).await, 1, "nothing bounces after 250");
     world.check();
 }
 
 #[tokio::test]
-async fn a_group_in_which_nothing_waits_is_read_again_once_something_changes() {
+async fn empty_queue_is_read_again_after_a_change() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
-    world.worker.count().await;
+    world.worker.update_gauge().await;
     let before = world.cluster.groups.counts(ONE).queries;
     world.work().await;
     assert_eq!(world.cluster.groups.counts(ONE).queries, before);
     world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let delivered = world.send(world.cluster.mailstore(), &message(1)).await;
-    assert!(is_queued(&delivered.answers[1]));
-    world.work_off().await;
+    assert!(is_queued(&delivered.results[1]));
+    world.drain_queues().await;
     assert_eq!(world.count(1).await, 1);
 }
 
 #[tokio::test]
-async fn a_target_out_of_reach_is_tried_again_later_and_later() {
+async fn unreachable_target_is_retried_with_backoff() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
     world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     drop(world.send(world.cluster.mailstore(), &message(1)).await);
     let store = world.cluster.mailstore();
     for (attempts, pause_ms) in (1..).zip([10_000, 20_000, 40_000]) {
         let due_ms = store.queued(ONE, u64::MAX, None).await.unwrap()[0].row().next_ms;
-        world.pass(Duration::from_millis(due_ms - world.now_ms()));
+        world.advance_clock(Duration::from_millis(due_ms - world.now_ms()));
         world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
         world.work().await;
         let row = store.queued(ONE, u64::MAX, None).await.unwrap()[0].row().clone();
         assert_eq!((row.attempts, row.next_ms - world.now_ms()), (attempts, pause_ms));
     }
-    world.work_off().await;
+    world.drain_queues().await;
     assert_eq!(world.count(1).await, 1);
     world.check();
 }
@@ -360,32 +360,32 @@ async fn the_queue_takes_a_message_once_and_shares_its_body() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO), (CAT, TWO)]).await;
     world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let delivered = world.send(world.cluster.mailstore(), &message(1)).await;
-    assert!(is_queued(&delivered.answers[1]) && is_queued(&delivered.answers[2]));
+    assert!(is_queued(&delivered.results[1]) && is_queued(&delivered.results[2]));
     assert_eq!(world.cluster.live_blobs(ONE), 1);
-    world.work_off().await;
+    world.drain_queues().await;
     assert_eq!((world.count(1).await, world.count(2).await), (1, 1));
     assert_eq!(world.cluster.live_blobs(TWO), 1);
     world.check();
 }
 
 #[tokio::test]
-async fn m13_a_large_message_is_queued_also_where_everybody_else_has_it_already() {
+async fn m13_large_message_is_queued_even_if_other_recipients_have_it() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
     for _ in 0..2 {
         // Its piece, and the delivery; our reply is lost both times.
         world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
         let delivered = world.send(world.cluster.mailstore(), &noise(600_000)).await;
-        assert!(matches!(delivered.answers[0], Ok(Accepted::Placed(_))));
-        assert!(is_queued(&delivered.answers[1]));
-        world.pass(Duration::from_millis(10));
+        assert!(matches!(delivered.results[0], Ok(Accepted::Placed(_))));
+        assert!(is_queued(&delivered.results[1]));
+        world.advance_clock(Duration::from_millis(10));
     }
-    world.work_off().await;
+    world.drain_queues().await;
     assert_eq!((world.count(0).await, world.count(1).await), (1, 1));
 }
 
 /// A directory that knows the groups `ONE` and `TWO`.
-async fn founded() -> Directory {
-    let mut found = founding();
+async fn bootstrapped_directory() -> Directory {
+    let mut found = bootstrap_command();
     let mut second = found.replicas.last().unwrap().clone();
     (second.id, second.group) = (ReplicaId(3), TWO);
     found.groups.push(TWO);
@@ -397,7 +397,7 @@ async fn founded() -> Directory {
 
 /// A directory with postmaster@a.org and bob@a.org, and their accounts in the groups that it gave them.
 async fn with_names() -> (World, AccountId) {
-    let directory = founded().await;
+    let directory = bootstrapped_directory().await;
     let domain = Domain::new("a.org").unwrap();
     directory.change(AddDomain { domain }).await.unwrap();
     let mut accounts = Vec::new();
@@ -432,8 +432,8 @@ fn enqueue_with(world: &World, sender: &str, account: AccountId, prefix: &str, a
         prefix: prefix.into(),
         key: DeliveryKey([u8::try_from(account.0).unwrap(); 16]),
         recipient: "gone@a.org".to_owned(),
-        heeds_quota: false,
-        asked,
+        enforces_quota: false,
+        requested_dsn: asked,
         is_junk: false,
     };
     world.cluster.enqueue(THREE, &message(7), sender, to);
@@ -445,7 +445,7 @@ fn is_gone(outcome: &LoggedOutcome) -> bool {
 }
 
 #[tokio::test]
-async fn m13_the_sender_is_told_once_of_what_cannot_be_delivered_and_nobody_of_a_notice() {
+async fn m13_undeliverable_mail_bounces_once_and_a_dsn_never_bounces() {
     let nobody = AccountId(99);
     for (sender, teller) in [
         ("bob@a.org", 1),
@@ -467,9 +467,9 @@ async fn m13_the_sender_is_told_once_of_what_cannot_be_delivered_and_nobody_of_a
             .cluster
             .groups
             .plan(THREE, [Some(Fault::NotDone), Some(Fault::LostAnswer)]);
-        world.pass(Duration::from_millis(QUEUE_RETRY_MS_MIN));
+        world.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MIN));
         world.work().await;
-        world.work_off().await;
+        world.drain_queues().await;
         let counts = (world.count(0).await, world.count(1).await);
         assert_eq!(counts, [(1, 0), (0, 1), (0, 0)][teller], "{sender}");
         if teller < 2 {
@@ -489,13 +489,13 @@ async fn m13_the_sender_is_told_once_of_what_cannot_be_delivered_and_nobody_of_a
 }
 
 #[tokio::test]
-async fn m13_a_removed_account_counts_as_gone_only_by_the_word_of_the_directory() {
+async fn m13_account_counts_as_removed_only_if_the_directory_confirms_it() {
     let (world, bob) = with_names().await;
     let postmaster = &world.accounts[0];
     // It is in another group than the queue believes: that group has no such account, and the directory knows better.
     assert_ne!(postmaster.group(), TWO);
     enqueue(&world, CARL, postmaster.id());
-    world.work_off().await;
+    world.drain_queues().await;
     let logged = world.logged("gone@a.org").await;
     assert!(
         matches!(logged.as_slice(), [LoggedOutcome::Accepted { .. }]),
@@ -504,7 +504,7 @@ async fn m13_a_removed_account_counts_as_gone_only_by_the_word_of_the_directory(
     assert_eq!(world.count(0).await, 1, "it follows the account");
     world.directory.change(RemoveAccount { account: bob }).await.unwrap();
     enqueue(&world, "bob@a.org", AccountId(98));
-    world.work_off().await;
+    world.drain_queues().await;
     assert_eq!(
         world.count(0).await,
         2,
@@ -514,7 +514,7 @@ async fn m13_a_removed_account_counts_as_gone_only_by_the_word_of_the_directory(
 }
 
 #[tokio::test]
-async fn m13_after_five_days_the_sender_is_told() {
+async fn m13_queued_delivery_bounces_after_five_days() {
     let (world, _) = with_names().await;
     let bob = to(world.accounts[1].id(), world.accounts[1].group());
     let store = world.cluster.mailstore();
@@ -527,15 +527,15 @@ async fn m13_after_five_days_the_sender_is_told() {
         let mut delivery = transaction(world.now_ms());
         delivery.sender = Some("postmaster@a.org".to_owned());
         let delivered = store.deliver(body, &delivery, &[to(CAT, other), bob.clone()]).await;
-        assert!(is_queued(&delivered.answers[1]));
+        assert!(is_queued(&delivered.results[1]));
         // Nothing runs for all that time. Then there are two more attempts, since the group may be about to return as well.
-        world.pass(Duration::from_millis(QUEUED_MS));
+        world.advance_clock(Duration::from_millis(QUEUED_MS));
         for _ in 0..2 {
             if !is_back {
                 world.cluster.groups.plan(bob.group, [Some(Fault::NotDone)]);
             }
             world.work().await;
-            world.pass(Duration::from_millis(QUEUE_RETRY_MS_MAX));
+            world.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MAX));
         }
         world.work().await;
         assert_eq!((world.count(0).await, world.count(1).await), (1, u64::from(is_back)));
@@ -545,33 +545,33 @@ async fn m13_after_five_days_the_sender_is_told() {
 }
 
 #[tokio::test]
-async fn i19_a_queued_delivery_goes_to_a_junk_that_is_made_for_it() {
+async fn i19_queued_delivery_creates_a_missing_junk_mailbox() {
     let (world, _) = &with_names().await;
     let (first, bob) = (&world.accounts[0], &world.accounts[1]);
     bob.delete(name("Junk")).await.unwrap();
     let body = world.cluster.body(&[ONE, TWO, THREE], &message(1)).await;
     let waiting = DeliverRecipient {
-        has_room: false,
+        has_free_quota: false,
         is_junk: true,
         ..to(bob.id(), bob.group())
     };
     let (delivery, both) = (transaction(world.now_ms()), [to(first.id(), first.group()), waiting]);
     let delivered = world.cluster.mailstore().deliver(body, &delivery, &both).await;
-    assert!(is_queued(&delivered.answers[1]));
-    world.work_off().await;
+    assert!(is_queued(&delivered.results[1]));
+    world.drain_queues().await;
     let junk = bob.mailbox(name("Junk"), Freshness::Latest).await.unwrap().info;
     assert_eq!((junk.messages, world.count(1).await), (1, 1));
 }
 
 #[tokio::test]
-async fn m13_a_full_mailbox_gets_what_others_have_once_there_is_room_or_the_sender_is_told() {
+async fn m13_mail_for_a_full_mailbox_waits_for_space_or_bounces() {
     let (world, _) = &with_names().await;
     let store = world.cluster.mailstore();
     let (first, bob) = (&world.accounts[0], &world.accounts[1]);
     let send = |number: u64| async move {
         let body = world.cluster.body(&[ONE, TWO, THREE], &message(number)).await;
         let full = DeliverRecipient {
-            has_room: false,
+            has_free_quota: false,
             ..to(bob.id(), bob.group())
         };
         let mut delivery = transaction(world.now_ms());
@@ -585,24 +585,24 @@ async fn m13_a_full_mailbox_gets_what_others_have_once_there_is_room_or_the_send
     bob.set_quota(Some(0)).await.unwrap();
     for number in 1..=2 {
         let delivered = send(number).await;
-        assert!(matches!(delivered.answers[0], Ok(Accepted::Placed(_))));
-        assert!(is_queued(&delivered.answers[1]));
+        assert!(matches!(delivered.results[0], Ok(Accepted::Placed(_))));
+        assert!(is_queued(&delivered.results[1]));
         delivered.open.close();
-        DeliveryCloser::new(store.clone()).turn().await;
-        world.pass(Duration::from_millis(QUEUE_RETRY_MS_MAX));
+        DeliveryCloser::new(store.clone()).run_once().await;
+        world.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MAX));
         world.work().await;
         assert_eq!((world.count(0).await, world.count(1).await), (number, number - 1));
         if number == 1 {
             bob.set_quota(None).await.unwrap();
-            world.work_off().await;
+            world.drain_queues().await;
             assert_eq!(world.count(1).await, 1);
             bob.set_quota(Some(0)).await.unwrap();
         }
     }
-    world.pass(Duration::from_millis(QUEUED_MS));
+    world.advance_clock(Duration::from_millis(QUEUED_MS));
     for _ in 0..3 {
         world.work().await;
-        world.pass(Duration::from_millis(QUEUE_RETRY_MS_MAX));
+        world.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MAX));
     }
     assert_eq!((world.count(0).await, world.count(1).await), (3, 1));
     let text = String::from_utf8(bytes_of(first, 3).await).unwrap();
@@ -610,11 +610,11 @@ async fn m13_a_full_mailbox_gets_what_others_have_once_there_is_room_or_the_send
     // If all accounts are over quota, the client gets a refusal.
     let body = world.cluster.body(&[ONE, TWO, THREE], &message(3)).await;
     let full = DeliverRecipient {
-        has_room: false,
+        has_free_quota: false,
         ..to(bob.id(), bob.group())
     };
     let refused = store.deliver(body, &transaction(world.now_ms()), &[full]).await;
-    let error = refused.answers[0].as_ref().unwrap_err();
+    let error = refused.results[0].as_ref().unwrap_err();
     assert_eq!(error.rejection(), Some(mailstore::Rejection::OverQuota));
     world.check();
 }
@@ -683,9 +683,9 @@ impl Client {
     /// A close reaches the other nodes within a second. Before that, a message that is resent on purpose counts as a duplicate.
     async fn close(&self) {
         for closer in &self.closers {
-            closer.turn().await;
-            closer.turn().await;
-            closer.turn().await;
+            closer.run_once().await;
+            closer.run_once().await;
+            closer.run_once().await;
         }
     }
 
@@ -700,8 +700,8 @@ impl Client {
             noise(300_000)
         };
         let delivered = world.send(&self.nodes[node], &bytes).await;
-        world.pass(Duration::from_millis(10));
-        if heard && delivered.answers.iter().all(Result::is_ok) {
+        world.advance_clock(Duration::from_millis(10));
+        if heard && delivered.results.iter().all(Result::is_ok) {
             *waits = false;
             delivered.open.close();
         }
@@ -730,7 +730,7 @@ async fn history(steps: Vec<(Step, [Vec<Option<Fault>>; 3])>) {
             Step::WorkAndClose => {
                 tokio::join!(world.work(), client.close());
             }
-            Step::Pass { seconds } => world.pass(Duration::from_secs(seconds)),
+            Step::Pass { seconds } => world.advance_clock(Duration::from_secs(seconds)),
         }
     }
     world.cluster.groups.heal();
@@ -741,13 +741,13 @@ async fn history(steps: Vec<(Step, [Vec<Option<Fault>>; 3])>) {
             client.close().await;
         }
     }
-    world.work_off().await;
+    world.drain_queues().await;
     client.close().await;
     let meant = client.meant[0].0 + client.meant[1].0;
     for at in 0..3 {
         assert_eq!(world.count(at).await, meant, "account {at}");
     }
-    world.cluster.assert_uploads_end().await;
+    world.cluster.assert_uploads_expire().await;
     world.check();
 }
 
@@ -755,7 +755,7 @@ proptest! {
     #![proptest_config(ProptestConfig { max_shrink_iters: 4_000, ..ProptestConfig::with_cases(200) })]
 
     #[test]
-    fn m13_m14_however_steps_fail_each_message_arrives_as_often_as_it_was_meant(steps in steps()) {
+    fn m13_m14_each_intended_message_arrives_once_under_any_faults(steps in steps()) {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().unwrap();
         runtime.block_on(history(steps));
     }

@@ -47,13 +47,13 @@ impl Worker for UndeliverableExpiry {
     /// Runs for ever. Cancel safe: every step may be repeated.
     async fn work(&self) {
         describe_metrics();
-        tokio::join!(self.keep_counting(), self.keep_expiring());
+        tokio::join!(self.count_loop(), self.expiry_loop());
     }
 }
 
 impl UndeliverableExpiry {
     #[expect(clippy::cast_precision_loss, reason = "a gauge is a float")]
-    async fn keep_counting(&self) {
+    async fn count_loop(&self) {
         loop {
             let mut total = UndeliverableMail::default();
             for group in self.context.store.led_groups() {
@@ -74,7 +74,7 @@ impl UndeliverableExpiry {
         }
     }
 
-    async fn keep_expiring(&self) {
+    async fn expiry_loop(&self) {
         let (mut unreported, mut reported_at) = (0, None::<Instant>);
         loop {
             sleep(UNDELIVERABLE_EXPIRY_INTERVAL).await;
@@ -86,7 +86,7 @@ impl UndeliverableExpiry {
                     "undeliverable mail exceeded its size limit, so the oldest was removed early (messages: {unreported})"
                 );
                 let subject = Subject::Node(self.node);
-                self.journal.note(EventKind::UndeliverableDropped, subject, text);
+                self.journal.record(EventKind::UndeliverableDropped, subject, text);
                 (unreported, reported_at) = (0, Some(Instant::now()));
             }
         }
@@ -111,7 +111,7 @@ pub async fn expire(context: &DeliveryContext, now_ms: u64) -> u64 {
         .filter(|(queue, size)| queue.is_led_here() && *size > 0)
     {
         let expired = async {
-            remove_old(context, queue, retention.kept_ms(), now_ms).await?;
+            remove_old(context, queue, retention.duration_ms(), now_ms).await?;
             remove_surplus(context, queue, bytes_max, &mut early).await
         };
         if let Err(error) = expired.await {
@@ -144,16 +144,22 @@ fn share(mut sizes: Vec<u64>, mut bytes: u64) -> u64 {
 async fn remove_old(
     context: &DeliveryContext,
     queue: &OutboundQueue,
-    kept_ms: u64,
+    retention_ms: u64,
     now_ms: u64,
 ) -> Result<(), StoreError> {
     loop {
         let page = queue.undeliverable(None).await?;
         let old = page
             .iter()
-            .filter(|entry| now_ms.saturating_sub(entry.name.queued_ms) >= kept_ms);
+            .filter(|entry| now_ms.saturating_sub(entry.name.queued_ms) >= retention_ms);
         let old = Vec::from_iter(old.map(|entry| (entry, entry.select(|_| true))));
-        let removed = remove(context, queue, &old, (kept_ms, "it was undeliverable, and has expired")).await?;
+        let removed = remove(
+            context,
+            queue,
+            &old,
+            (retention_ms, "it was undeliverable, and has expired"),
+        )
+        .await?;
         if removed.messages == 0 {
             return Ok(());
         }

@@ -7,7 +7,7 @@ mod release;
 use cluster_config::limits::{UNDELIVERABLE_BYTES_DEFAULT, UNDELIVERABLE_DAYS_DEFAULT};
 use cluster_directory::Policy;
 use mailstore::StoreError;
-use mailstore::command::SomeRecipients;
+use mailstore::command::RecipientSelection;
 use mailstore::front::OutboundQueue;
 use mailstore::query::UndeliverableEntry;
 use mailstore::record::{DsnTarget, Undeliverable};
@@ -15,7 +15,7 @@ use mailstore::record::{DsnTarget, Undeliverable};
 pub use self::expiry::UndeliverableExpiry;
 #[cfg(any(test, feature = "testing"))]
 pub use self::expiry::expire;
-pub use self::release::{NotReleased, Recipients, release};
+pub use self::release::{Recipients, ReleaseError, release};
 use node_base::clock::now_ms;
 
 use crate::DeliveryContext;
@@ -38,7 +38,7 @@ impl Retention {
         }
     }
 
-    pub fn kept_ms(self) -> u64 {
+    pub fn duration_ms(self) -> u64 {
         u64::from(self.days) * 86_400_000
     }
 }
@@ -47,7 +47,7 @@ impl Retention {
 pub async fn remove(
     context: &DeliveryContext,
     queue: &OutboundQueue,
-    chosen: &[(&UndeliverableEntry, SomeRecipients)],
+    chosen: &[(&UndeliverableEntry, RecipientSelection)],
     (kept_ms, why): (u64, &str),
 ) -> Result<Removed, StoreError> {
     let names = Vec::from_iter(chosen.iter().map(|(_, selected)| selected.clone()));
@@ -59,7 +59,7 @@ pub async fn remove(
             .message
             .recipients
             .iter()
-            .filter(|to| selected.places.contains(&to.place))
+            .filter(|to| selected.indexes.contains(&to.index))
         {
             removed.recipients += 1;
             let outcome = LoggedOutcome::Refused {
@@ -90,8 +90,8 @@ fn record(context: &DeliveryContext, message: &Undeliverable, recipient: String,
         peer: "local".to_owned(),
         tls: false,
         helo: None,
-        sender: match &message.envelope.notices_to {
-            DsnTarget::Known(sender) | DsnTarget::Unproven(sender) => sender.to_string(),
+        sender: match &message.envelope.dsn_target {
+            DsnTarget::Trusted(sender) | DsnTarget::Unverified(sender) => sender.to_string(),
             DsnTarget::Nobody => String::new(),
         },
         recipient,

@@ -11,7 +11,7 @@ use mail_message::{PartKind, Structure, TransferEncoding};
 use mail_session::channel::Channel;
 use mailstore::StoreError;
 
-use super::section::{Cut, cut, send_part};
+use super::section::{SectionError, partial_range, send_part};
 use crate::decoder::{Checkpoints, Decoder, Part};
 use crate::error::Failure;
 use crate::limits::BINARY_BYTES_KEPT;
@@ -80,27 +80,28 @@ pub(super) async fn write(
     structure: Option<&Structure>,
     octets: &Octets,
     checkpoints: &mut Checkpoints,
-) -> Result<(), Cut> {
+) -> Result<(), SectionError> {
     let Some(part) = part_of(&item.section, structure, octets) else {
         reply.section_nil(&mut channel.out, item);
         return Ok(());
     };
-    let wanted = cut(&(0..u64::MAX), item.partial);
-    let counted = Counted::of(Decoder::new(octets, &part, wanted.start, checkpoints), &wanted).await;
-    let Counted { len, has_nul, kept } = counted.map_err(Cut::Before)?;
+    let wanted = partial_range(&(0..u64::MAX), item.partial);
+    let counted = MeasuredSection::of(Decoder::new(octets, &part, wanted.start, checkpoints), &wanted).await;
+    let MeasuredSection { len, has_nul, buffered } = counted.map_err(SectionError::BeforeLiteral)?;
     if has_nul {
         reply.section_with_nul(&mut channel.out, item, len);
     } else {
         reply.section(&mut channel.out, item, len);
     }
-    if let Some(kept) = kept {
-        return Ok(channel.send(&kept).await?);
+    if let Some(buffered) = buffered {
+        return Ok(channel.send(&buffered).await?);
     }
     let (wanted, mut left) = (wanted.start..wanted.start + len, len);
     let mut decoder = Decoder::new(octets, &part, wanted.start, checkpoints);
     while left > 0 {
-        let next = decoder.next(wanted.end).await.map_err(Cut::Within)?;
-        let (mut at, decoded) = next.ok_or_else(|| Cut::Within(StoreError::Broken("a part ended early".to_owned())))?;
+        let next = decoder.next(wanted.end).await.map_err(SectionError::InLiteral)?;
+        let (mut at, decoded) =
+            next.ok_or_else(|| SectionError::InLiteral(StoreError::Inconsistent("a part ended early".to_owned())))?;
         left -= send_part(channel, &decoded, &mut at, &wanted).await?;
     }
     Ok(())
@@ -125,24 +126,24 @@ fn part_of(section: &Section, structure: Option<&Structure>, octets: &Octets) ->
 }
 
 /// The decoded octets in a range: their count, whether they contain NUL, and the octets themselves if there are few.
-struct Counted {
+struct MeasuredSection {
     len: u64,
     has_nul: bool,
-    kept: Option<Vec<u8>>,
+    buffered: Option<Vec<u8>>,
 }
 
-impl Counted {
+impl MeasuredSection {
     async fn of(mut decoder: Decoder<'_>, wanted: &Range<u64>) -> Result<Self, StoreError> {
-        let (mut len, mut has_nul, mut kept) = (0, false, Some(Vec::new()));
+        let (mut len, mut has_nul, mut buffered) = (0, false, Some(Vec::new()));
         while let Some((at, decoded)) = decoder.next(wanted.end).await? {
             let inside = slice(&decoded, at, wanted);
             len += inside.len() as u64;
             has_nul |= inside.contains(&0);
-            match &mut kept {
-                Some(kept) if len <= BINARY_BYTES_KEPT as u64 => kept.extend_from_slice(inside),
-                _ => kept = None,
+            match &mut buffered {
+                Some(buffered) if len <= BINARY_BYTES_KEPT as u64 => buffered.extend_from_slice(inside),
+                _ => buffered = None,
             }
         }
-        Ok(Self { len, has_nul, kept })
+        Ok(Self { len, has_nul, buffered })
     }
 }

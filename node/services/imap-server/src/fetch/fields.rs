@@ -7,12 +7,12 @@ use imap_wire::command::{FetchItem, SectionText};
 use mailbox::limits::FIELDS_READ_MESSAGES_MIN;
 use mailstore::front::{FieldList, MailboxView};
 
-use super::Answers;
-use super::message::Needs;
+use super::FetchWriter;
+use super::message::RequiredData;
 use crate::error::Failure;
 
 /// The cache for the fields, if `items` form such a FETCH.
-pub(super) fn list(view: &MailboxView, items: &[FetchItem], downgrades: bool) -> Option<FieldList> {
+pub(super) fn field_cache(view: &MailboxView, items: &[FetchItem], downgrades: bool) -> Option<FieldList> {
     let mut sections = items.iter().filter_map(|item| match item {
         FetchItem::Section(item) => Some(&item.section),
         _ => None,
@@ -21,7 +21,7 @@ pub(super) fn list(view: &MailboxView, items: &[FetchItem], downgrades: bool) ->
     if !section.part.is_empty() || sections.next().is_some() {
         return None;
     }
-    let others = needs_beside_sections(items);
+    let others = needs_without_sections(items);
     if others.octets || others.cold_row {
         return None;
     }
@@ -39,28 +39,28 @@ pub(super) fn list(view: &MailboxView, items: &[FetchItem], downgrades: bool) ->
     Some(view.account().field_list(view.mailbox(), &choice))
 }
 
-fn needs_beside_sections(items: &[FetchItem]) -> Needs {
+fn needs_without_sections(items: &[FetchItem]) -> RequiredData {
     let mut others = items.to_vec();
     others.retain(|item| !matches!(item, FetchItem::Section(_)));
-    Needs::of(&others)
+    RequiredData::of(&others)
 }
 
-impl Answers<'_> {
+impl FetchWriter<'_> {
     /// Answers runs of messages from `list`. On a cache miss, reads the bodies and fills `list`.
     pub(super) async fn write_fields(&mut self, mut positions: &[usize], list: &FieldList) -> Result<(), Failure> {
-        let needs = needs_beside_sections(self.items);
+        let needs = needs_without_sections(self.items);
         let view = &self.selected.view;
         let uid = |at: &usize| view.entries().get(*at).map(|entry| entry.uid);
         while !positions.is_empty() {
-            let kept = list.leading(positions.iter().map_while(uid));
+            let cached = list.get_leading(positions.iter().map_while(uid));
             let run;
-            if kept.is_empty() {
-                let missing = list.missing(positions.iter().map_while(uid));
+            if cached.is_empty() {
+                let missing = list.count_leading_misses(positions.iter().map_while(uid));
                 (run, positions) = positions.split_at(missing.max(FIELDS_READ_MESSAGES_MIN).min(positions.len()));
                 self.write_messages(run).await?;
             } else {
-                (run, positions) = positions.split_at(kept.len());
-                self.write_rows(run, needs, &kept).await?;
+                (run, positions) = positions.split_at(cached.len());
+                self.write_rows(run, needs, &cached).await?;
             }
         }
         Ok(())

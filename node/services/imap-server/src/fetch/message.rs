@@ -16,7 +16,7 @@ use mailstore::query::Summary;
 use mailstore::record::{ColdRow, HotRow};
 use mailstore::{Account, StoreError};
 
-use super::section::{self, Cut};
+use super::section::{self, SectionError};
 use super::{binary, preview, rev2};
 use crate::decoder::Checkpoints;
 use crate::error::{End, Failure};
@@ -26,7 +26,7 @@ use crate::selection::seq_at;
 
 /// The data to read for a message. The view has the rest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Needs {
+pub(super) struct RequiredData {
     /// Date, size and modseq.
     pub(super) row: bool,
     /// The object ids and the save date.
@@ -41,7 +41,7 @@ pub(super) struct Needs {
     pub(super) octets: bool,
 }
 
-impl Needs {
+impl RequiredData {
     /// What `items` need.
     pub(super) fn of(items: &[FetchItem]) -> Self {
         let any = |is: fn(&FetchItem) -> bool| items.iter().any(is);
@@ -98,18 +98,18 @@ impl<'a> MessageData<'a> {
         selected: &Selected,
         items: &[FetchItem],
         summary: &'a Summary,
-        needs: Needs,
+        needs: RequiredData,
     ) -> Result<Self, StoreError> {
         let account = selected.view.account();
-        let mut known = Self::read(account, summary, needs).await?;
-        if let Some(structure) = known.structure.as_mut().filter(|_| selected.is_rev2) {
+        let mut data = Self::read(account, summary, needs).await?;
+        if let Some(structure) = data.structure.as_mut().filter(|_| selected.is_rev2) {
             rev2::adapt(structure, account, summary.hot.body, items).await?;
         }
-        Ok(known)
+        Ok(data)
     }
 
-    async fn read(account: &Account, summary: &'a Summary, needs: Needs) -> Result<Self, StoreError> {
-        let mut known = Self {
+    async fn read(account: &Account, summary: &'a Summary, needs: RequiredData) -> Result<Self, StoreError> {
+        let mut data = Self {
             hot: &summary.hot,
             cold: None,
             envelope: Vec::new(),
@@ -120,8 +120,8 @@ impl<'a> MessageData<'a> {
             let row = account.structure(summary).await?;
             if needs.envelope {
                 // The envelope is about as long as the row, so this avoids reallocation.
-                known.envelope.reserve(row.len());
-                StructureRow::append_envelope(&row, &mut known.envelope)?;
+                data.envelope.reserve(row.len());
+                StructureRow::append_envelope(&row, &mut data.envelope)?;
             }
             if needs.parts {
                 let mut row = StructureRow::decode(&row)?;
@@ -129,52 +129,52 @@ impl<'a> MessageData<'a> {
                     let again = Box::pin(account.read_structure(summary.hot.body, StructureReader::new()));
                     row = StructureRow::decode(&again.await?)?;
                 }
-                known.structure = Some(row.structure);
+                data.structure = Some(row.structure);
             }
         }
-        Ok(known)
+        Ok(data)
     }
 }
 
 /// Writes a response that needs no body.
-pub(super) fn write_small(
+pub(super) fn write_without_body(
     selected: &Selected,
     out: &mut BytesMut,
     position: usize,
     items: &[FetchItem],
-    known: Option<&MessageData<'_>>,
+    data: Option<&MessageData<'_>>,
 ) {
     let mut reply = FetchReply::begin(out, seq_at(position));
     for item in items {
-        write_small_item(&mut reply, selected, out, position, item, known);
+        write_item_without_body(&mut reply, selected, out, position, item, data);
     }
     reply.finish(out);
 }
 
-fn write_small_item(
+fn write_item_without_body(
     reply: &mut FetchReply,
     selected: &Selected,
     out: &mut BytesMut,
     position: usize,
     item: &FetchItem,
-    known: Option<&MessageData<'_>>,
+    data: Option<&MessageData<'_>>,
 ) {
     let Some(entry) = selected.view.entries().get(position) else {
         return;
     };
-    let structure = known.and_then(|known| known.structure.as_ref());
-    match (item, known, structure) {
+    let structure = data.and_then(|data| data.structure.as_ref());
+    match (item, data, structure) {
         (FetchItem::Flags, ..) => reply.flags(out, &selected.flags_of(entry), selected.view.is_recent(entry.uid)),
         (FetchItem::Uid, ..) => reply.uid(out, entry.uid),
-        (FetchItem::InternalDate, Some(known), _) => reply.internal_date(out, known.hot.date),
-        (FetchItem::Size, Some(known), _) => reply.size(out, known.hot.size.into()),
-        (FetchItem::ModSeq, Some(known), _) => reply.modseq(out, selected.view.modseq(known.hot.modseq)),
+        (FetchItem::InternalDate, Some(data), _) => reply.internal_date(out, data.hot.date),
+        (FetchItem::Size, Some(data), _) => reply.size(out, data.hot.size.into()),
+        (FetchItem::ModSeq, Some(data), _) => reply.modseq(out, selected.view.modseq(data.hot.modseq)),
         (FetchItem::EmailId, Some(MessageData { cold: Some(cold), .. }), _) => reply.email_id(out, cold.email),
         (FetchItem::ThreadId, Some(MessageData { cold: Some(cold), .. }), _) => reply.thread_id(out, cold.thread),
         (FetchItem::SaveDate, Some(MessageData { cold: Some(cold), .. }), _) => {
             reply.save_date(out, selected.zone.date_of(cold.saved_ms))
         }
-        (FetchItem::Envelope, Some(known), _) => reply.envelope(out, &known.envelope),
+        (FetchItem::Envelope, Some(data), _) => reply.envelope(out, &data.envelope),
         (FetchItem::Body, _, Some(structure)) => {
             let mut text = Vec::new();
             append_body(structure, &mut text);
@@ -202,24 +202,24 @@ pub(super) async fn write(
     selected: &Selected,
     position: usize,
     items: &[FetchItem],
-    needs: Needs,
+    needs: RequiredData,
     octets: &Octets,
     caches: Caches<'_>,
 ) -> Result<(), Failure> {
-    let mut known = MessageData::read_for(selected, items, octets.summary(), needs).await?;
-    known.cold = Some(octets.cold_row());
-    binary::check_encodings(items, known.structure.as_ref())?;
+    let mut data = MessageData::read_for(selected, items, octets.summary(), needs).await?;
+    data.cold = Some(octets.cold_row());
+    binary::check_encodings(items, data.structure.as_ref())?;
     let (mark, sent) = (channel.out.len(), channel.sent());
-    match write_items(channel, selected, position, items, &known, octets, caches).await {
+    match write_items(channel, selected, position, items, &data, octets, caches).await {
         Ok(()) => Ok(()),
-        Err(Cut::Gone(gone)) => Err(gone.into()),
-        Err(Cut::Before(error)) => {
+        Err(SectionError::Gone(gone)) => Err(gone.into()),
+        Err(SectionError::BeforeLiteral(error)) => {
             if channel.sent() == sent {
                 channel.out.truncate(mark);
             }
             Err(error.into())
         }
-        Err(Cut::Within(error)) => {
+        Err(SectionError::InLiteral(error)) => {
             tracing::warn!(%error, "failed to read a message while sending it");
             Err(End::Silent.into())
         }
@@ -232,12 +232,12 @@ async fn write_items(
     selected: &Selected,
     position: usize,
     items: &[FetchItem],
-    known: &MessageData<'_>,
+    data: &MessageData<'_>,
     octets: &Octets,
     caches: Caches<'_>,
-) -> Result<(), Cut> {
+) -> Result<(), SectionError> {
     let mut reply = FetchReply::begin(&mut channel.out, seq_at(position));
-    let (structure, sent, mut failure) = (known.structure.as_ref(), channel.sent(), None);
+    let (structure, sent, mut failure) = (data.structure.as_ref(), channel.sent(), None);
     for item in items {
         // Boxed, so that the decoders do not enlarge the future of an ordinary FETCH.
         let written = match item {
@@ -258,23 +258,23 @@ async fn write_items(
             FetchItem::BinarySize(section) => Box::pin(binary::size(section, structure, octets, caches.checkpoints))
                 .await
                 .map(|size| reply.binary_size(&mut channel.out, section, size))
-                .map_err(Cut::Before),
+                .map_err(SectionError::BeforeLiteral),
             FetchItem::Preview => Box::pin(preview::read(structure, octets))
                 .await
                 .map(|text| reply.preview(&mut channel.out, &text))
-                .map_err(Cut::Before),
+                .map_err(SectionError::BeforeLiteral),
             _ => {
-                write_small_item(&mut reply, selected, &mut channel.out, position, item, Some(known));
+                write_item_without_body(&mut reply, selected, &mut channel.out, position, item, Some(data));
                 Ok(())
             }
         };
         match written {
-            Err(Cut::Before(error)) if channel.sent() != sent => failure = Some(error),
+            Err(SectionError::BeforeLiteral(error)) if channel.sent() != sent => failure = Some(error),
             written => written?,
         }
     }
     reply.finish(&mut channel.out);
-    failure.map(Cut::Before).map_or(Ok(()), Err)
+    failure.map(SectionError::BeforeLiteral).map_or(Ok(()), Err)
 }
 
 #[cfg(test)]
@@ -286,7 +286,7 @@ mod tests {
     use crate::tests::harness::{account, node_and_client};
 
     #[tokio::test]
-    async fn an_attachment_gets_the_encoding_that_an_older_reader_missed() {
+    async fn encoding_missed_by_an_older_parser_is_recovered() {
         let (node, mut client) = node_and_client().await;
         client
             .append(
@@ -306,7 +306,7 @@ mod tests {
         let mut old = StructureRow::decode(&stored.bytes).unwrap();
         (old.parser_version, old.structure.parts[0].mime.encoding) = (3, None);
         stored.bytes = old.encode();
-        let known = MessageData::read(&account, &summary, Needs::of(&[FetchItem::BodyStructure]))
+        let known = MessageData::read(&account, &summary, RequiredData::of(&[FetchItem::BodyStructure]))
             .await
             .unwrap();
         assert_eq!(

@@ -43,7 +43,7 @@ use mailstore::command::StoreMode;
 use mailstore::front::{FieldList, Fields, MailboxView};
 use mailstore::query::{Details, Summary};
 use mailstore::record::ColdRow;
-use message::{Caches, MessageData, Needs};
+use message::{Caches, MessageData, RequiredData};
 
 use super::error::Failure;
 use super::limits::BATCH_BYTES;
@@ -58,13 +58,13 @@ use mailbox::rows::{Page, Pages};
 
 /// The outcome of one FETCH, by message.
 #[derive(Default)]
-pub(super) struct Sent {
+pub(super) struct FetchOutcome {
     /// Sent messages that lack `\Seen`.
     unseen: Vec<Uid>,
     /// Messages that were sent in their downgraded form.
     downgraded: Vec<Uid>,
     /// Some messages are permanently gone.
-    gone: bool,
+    has_expunged: bool,
     /// Some messages have no intact copy. The others are still sent.
     damaged: bool,
 }
@@ -72,8 +72,8 @@ pub(super) struct Sent {
 impl Session {
     pub(super) async fn fetch(&mut self, mut command: Fetch) -> CommandResult {
         require_uid(&mut command);
-        let positions = self.asked_for(&command).await?;
-        let sent = self.send_answers(&command.items, &positions).await?;
+        let positions = self.requested_positions(&command).await?;
+        let sent = self.send_fetch_responses(&command.items, &positions).await?;
         if command.sets_seen() && self.selected()?.is_writable() {
             self.set_seen(&sent.unseen, UpdateMode::during(command.numbering))
                 .await?;
@@ -82,7 +82,7 @@ impl Session {
             let text = "some of the messages are damaged, the administrator has been told";
             return Err(Failure::no(Code::Corruption, text));
         }
-        if sent.gone {
+        if sent.has_expunged {
             return Err(Failure::no(Code::ExpungeIssued, "some of the messages were expunged"));
         }
         if !sent.downgraded.is_empty() {
@@ -92,7 +92,7 @@ impl Session {
     }
 
     /// The positions that the set and the modifiers select. PARTIAL applies before CHANGEDSINCE (RFC 9394, section 3.4).
-    async fn asked_for(&mut self, command: &Fetch) -> Result<Vec<usize>, Failure> {
+    async fn requested_positions(&mut self, command: &Fetch) -> Result<Vec<usize>, Failure> {
         let selected = self.selected()?;
         let mut positions = selected.positions(command.numbering, &command.set)?;
         if let Some(window) = command.window {
@@ -100,12 +100,12 @@ impl Session {
         }
         if let Some(since) = command.changed_since {
             // For VANISHED, `*` also covers UIDs that were expunged from the end of the mailbox.
-            let asked = if command.set.is_saved() {
+            let requested = if command.set.is_saved() {
                 selected.saved.clone()
             } else {
                 command.set.resolve(u32::MAX)
             };
-            let changed = Box::pin(self.changed_since(since, command.vanished.then_some(&asked))).await?;
+            let changed = Box::pin(self.changed_since(since, command.vanished.then_some(&requested))).await?;
             let entries = self.selected()?.view.entries();
             positions.retain(|at| entries.get(*at).is_some_and(|entry| changed.contains(entry.uid.get())));
         }
@@ -113,25 +113,29 @@ impl Session {
     }
 
     /// Sends `items` of the messages at `positions`, which ascend.
-    pub(super) async fn send_answers(&mut self, items: &[FetchItem], positions: &[usize]) -> Result<Sent, Failure> {
+    pub(super) async fn send_fetch_responses(
+        &mut self,
+        items: &[FetchItem],
+        positions: &[usize],
+    ) -> Result<FetchOutcome, Failure> {
         let selected = self.selected.as_ref().ok_or(Failure::NOT_SELECTED)?;
         let downgrades = self.machine.encoding() == Encoding::Ascii;
-        let field_list = fields::list(&selected.view, items, downgrades);
-        let mut answers = Answers {
+        let field_list = fields::field_cache(&selected.view, items, downgrades);
+        let mut answers = FetchWriter {
             channel: &mut self.channel,
             selected,
             items,
-            needs: Needs::of(items),
+            needs: RequiredData::of(items),
             field_list: field_list.as_ref(),
             checkpoints: &mut self.checkpoints,
             downgrades,
-            sent: Sent::default(),
+            sent: FetchOutcome::default(),
         };
         answers.write(positions).await?;
         Ok(answers.sent)
     }
 
-    async fn set_seen(&mut self, uids: &[Uid], telling: UpdateMode) -> Result<(), Failure> {
+    async fn set_seen(&mut self, uids: &[Uid], update_mode: UpdateMode) -> Result<(), Failure> {
         let Some(selected) = self.selected.as_mut().filter(|_| !uids.is_empty()) else {
             return Ok(());
         };
@@ -141,27 +145,27 @@ impl Session {
             .account()
             .store_flags(view.mailbox(), uids, StoreMode::Add, &seen)
             .await;
-        stored.map_err(Failure::of_selected)?;
+        stored.map_err(Failure::from_selected_error)?;
         let channel = &mut self.channel;
-        Ok(selected.try_report_updates(channel, telling).await?)
+        Ok(selected.try_report_updates(channel, update_mode).await?)
     }
 }
 
 /// Writes the responses of one FETCH.
-struct Answers<'a> {
+struct FetchWriter<'a> {
     channel: &'a mut Channel,
     selected: &'a Selected,
     items: &'a [FetchItem],
-    needs: Needs,
+    needs: RequiredData,
     /// The cache for the only section, if that is a list of header fields.
     field_list: Option<&'a FieldList>,
     checkpoints: &'a mut Checkpoints,
     /// The client expects ASCII in headers.
     downgrades: bool,
-    sent: Sent,
+    sent: FetchOutcome,
 }
 
-impl Answers<'_> {
+impl FetchWriter<'_> {
     async fn write(&mut self, positions: &[usize]) -> Result<(), Failure> {
         if let Some(list) = self.field_list {
             Box::pin(self.write_fields(positions, list)).await
@@ -177,13 +181,13 @@ impl Answers<'_> {
     }
 
     async fn write_from_view(&mut self, positions: &[usize]) -> Result<(), Failure> {
-        for turn in positions.chunks(MESSAGES_PER_TURN) {
+        for chunk in positions.chunks(MESSAGES_PER_TURN) {
             self.channel.check()?;
-            for at in turn {
-                message::write_small(self.selected, &mut self.channel.out, *at, self.items, None);
+            for at in chunk {
+                message::write_without_body(self.selected, &mut self.channel.out, *at, self.items, None);
                 self.channel.flush_if_full().await?;
             }
-            if turn.len() == MESSAGES_PER_TURN {
+            if chunk.len() == MESSAGES_PER_TURN {
                 tokio::task::yield_now().await;
             }
         }
@@ -191,13 +195,16 @@ impl Answers<'_> {
     }
 
     /// `cached` has the header fields for each position, or is empty if the command has no section.
-    async fn write_rows(&mut self, positions: &[usize], needs: Needs, kept: &[Fields]) -> Result<(), Failure> {
-        let (structure, mut kept) = (needs.structure(), kept.iter());
+    async fn write_rows(&mut self, positions: &[usize], needs: RequiredData, cached: &[Fields]) -> Result<(), Failure> {
+        let (structure, mut cached) = (needs.structure(), cached.iter());
         let mut pages = Pages::new(&self.selected.view, positions);
         let mut page = pages.summaries(structure).await?;
         while !page.is_empty() {
             // Prefetch the next page while this one is sent. The read is polled first, so that it starts before a write blocks.
-            let (next, written) = join!(pages.summaries(structure), self.write_page(page, needs, &mut kept, &[]));
+            let (next, written) = join!(
+                pages.summaries(structure),
+                self.write_page(page, needs, &mut cached, &[])
+            );
             written?;
             page = next?;
         }
@@ -206,7 +213,7 @@ impl Answers<'_> {
 
     async fn write_cold_rows(&mut self, positions: &[usize]) -> Result<(), Failure> {
         let mut pages = Pages::new(&self.selected.view, positions);
-        while !pages.is_over() {
+        while !pages.is_done() {
             let page = pages.details(self.needs.structure()).await?.into_iter();
             let (page, cold): (Vec<_>, Vec<_>) = page
                 .map(|(at, details)| {
@@ -223,20 +230,20 @@ impl Answers<'_> {
     async fn write_page(
         &mut self,
         page: Page<Summary>,
-        needs: Needs,
-        kept: &mut slice::Iter<'_, Fields>,
+        needs: RequiredData,
+        cached: &mut slice::Iter<'_, Fields>,
         cold: &[Option<ColdRow>],
     ) -> Result<(), Failure> {
         for (nth, (at, summary)) in page.into_iter().enumerate() {
             // A slow client takes long to read a page.
             self.channel.check()?;
-            let kept = kept.next();
+            let cached = cached.next();
             let Some(mut summary) = summary else {
-                self.sent.gone = true;
+                self.sent.has_expunged = true;
                 continue;
             };
-            let fields = kept.and_then(|kept| kept.checked(&summary));
-            if kept.is_some() && fields.is_none() {
+            let fields = cached.and_then(|cached| cached.checked(&summary));
+            if cached.is_some() && fields.is_none() {
                 tracing::warn!("cached header fields failed verification, reading them again");
                 Box::pin(self.write_messages(&[at])).await?;
                 continue;
@@ -252,11 +259,11 @@ impl Answers<'_> {
                 self.sent.downgraded.push(summary.uid);
             }
             match MessageData::read_for(self.selected, self.items, &summary, needs).await {
-                Ok(mut known) => {
-                    known.fields = fields;
-                    known.cold = cold.get(nth).and_then(Option::as_ref);
+                Ok(mut data) => {
+                    data.fields = fields;
+                    data.cold = cold.get(nth).and_then(Option::as_ref);
                     let items = self.items;
-                    message::write_small(self.selected, &mut self.channel.out, at, items, Some(&known));
+                    message::write_without_body(self.selected, &mut self.channel.out, at, items, Some(&data));
                     if fields.is_some() {
                         self.note_sent(at);
                     }
@@ -279,14 +286,14 @@ impl Answers<'_> {
         let mut messages = reader.next().await?;
         while !messages.is_empty() {
             // Prefetch the next messages while these are sent.
-            let (next, written) = join!(reader.next(), self.write_some(messages));
+            let (next, written) = join!(reader.next(), self.write_batch(messages));
             written?;
             messages = next?;
         }
         Ok(())
     }
 
-    async fn write_some(&mut self, messages: Vec<Message>) -> Result<(), Failure> {
+    async fn write_batch(&mut self, messages: Vec<Message>) -> Result<(), Failure> {
         for (at, octets) in messages {
             self.channel.check()?;
             let written = match octets {
@@ -325,7 +332,7 @@ impl Answers<'_> {
     /// Skips a message that is expunged or unreadable. Returns any other error.
     async fn skip_message(&mut self, at: usize, error: StoreError) -> Result<(), Failure> {
         match error {
-            StoreError::Expunged => self.sent.gone = true,
+            StoreError::Expunged => self.sent.has_expunged = true,
             error if error.is_unreadable() => {
                 Box::pin(unreadable::report(self.channel, &self.selected.view, at, &error)).await?;
                 self.sent.damaged = true;
@@ -352,7 +359,7 @@ struct Reader<'a> {
 impl Reader<'_> {
     /// The next messages; empty when there is none left.
     async fn next(&mut self) -> Result<Vec<Message>, Failure> {
-        if self.batches.is_empty() && !self.pages.is_over() {
+        if self.batches.is_empty() && !self.pages.is_done() {
             self.batches = batches(self.pages.details(self.structure).await?);
         }
         let count = self.batches.len().min(BATCHES_AT_ONCE);
@@ -367,20 +374,20 @@ impl Reader<'_> {
 /// Splits a page into batches for reading: one large message, or several small ones.
 fn batches(page: Page<Details>) -> VecDeque<Page<Details>> {
     let mut batches: VecDeque<Page<Details>> = VecDeque::new();
-    let mut room = 0;
+    let mut bytes_left = 0;
     for (at, details) in page {
         let size = details.as_ref().map_or(0, |details| details.body.facts.size);
         match batches
             .back_mut()
-            .filter(|batch| size <= room && batch.len() < BATCH_MESSAGES)
+            .filter(|batch| size <= bytes_left && batch.len() < BATCH_MESSAGES)
         {
             Some(batch) => batch.push((at, details)),
             None => {
                 batches.push_back(vec![(at, details)]);
-                room = BATCH_BYTES;
+                bytes_left = BATCH_BYTES;
             }
         }
-        room = room.saturating_sub(size);
+        bytes_left = bytes_left.saturating_sub(size);
     }
     batches
 }
@@ -398,7 +405,7 @@ async fn load(view: &MailboxView, batch: Page<Details>, downgrades: bool) -> Vec
     } else {
         Vec::new()
     };
-    let is_here = listed.len() > 1 && bodies.iter().all(Option::is_some);
+    let all_in_memory = listed.len() > 1 && bodies.iter().all(Option::is_some);
     let mut bodies = bodies.into_iter();
     let loads = batch.into_iter().map(|(at, details)| {
         let body = details.as_ref().and_then(|_| bodies.next().flatten());
@@ -417,7 +424,7 @@ async fn load(view: &MailboxView, batch: Page<Details>, downgrades: bool) -> Vec
         };
         (at, octets)
     };
-    if !is_here {
+    if !all_in_memory {
         let loads: Vec<_> = loads.collect();
         return stream::iter(loads)
             .map(load)

@@ -20,7 +20,7 @@ pub(super) async fn adapt(
     let mut sections = items.iter().filter_map(section_of);
     if has_global && (shows_all || sections.any(|section| may_be_inside_global(structure, section))) {
         // Boxed to keep the future small for other messages.
-        let row = Box::pin(account.read_structure(body, StructureReader::opening_global())).await?;
+        let row = Box::pin(account.read_structure(body, StructureReader::with_global_messages())).await?;
         *structure = StructureRow::decode(&row)?.structure;
     }
     if shows_all {

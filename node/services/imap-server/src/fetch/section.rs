@@ -10,7 +10,7 @@ use bytes::BytesMut;
 use imap_wire::command::{FieldName, Partial, SectionItem, SectionText};
 use imap_wire::response::FetchReply;
 use mail_message::{HeaderFilter, Section, SectionBytes, SectionText as Text, Structure};
-use mail_session::channel::{Channel, Gone};
+use mail_session::channel::{Channel, Disconnected};
 use mailstore::StoreError;
 use mailstore::front::FieldList;
 
@@ -19,17 +19,17 @@ use crate::octets::{Chunks, Octets, slice};
 
 /// Why a section was not written.
 #[derive(Debug)]
-pub(super) enum Cut {
+pub(super) enum SectionError {
     /// The client is gone.
-    Gone(Gone),
+    Gone(Disconnected),
     /// A read failed before the literal's length was written.
-    Before(StoreError),
+    BeforeLiteral(StoreError),
     /// A read failed inside the literal, so the reply is broken.
-    Within(StoreError),
+    InLiteral(StoreError),
 }
 
-impl From<Gone> for Cut {
-    fn from(gone: Gone) -> Self {
+impl From<Disconnected> for SectionError {
+    fn from(gone: Disconnected) -> Self {
         Self::Gone(gone)
     }
 }
@@ -42,36 +42,38 @@ pub(super) async fn write(
     structure: Option<&Structure>,
     octets: &Octets,
     list: Option<&FieldList>,
-) -> Result<(), Cut> {
+) -> Result<(), SectionError> {
     match locate(item, structure, octets) {
         None => {
             reply.section_nil(&mut channel.out, item);
             Ok(())
         }
         Some(SectionBytes::Range(range)) => {
-            let range = cut(&range, item.partial);
-            let mut chunks = octets.open_checked(range).await.map_err(Cut::Before)?;
-            reply.section(&mut channel.out, item, chunks.left());
+            let range = partial_range(&range, item.partial);
+            let mut chunks = octets.open_checked(range).await.map_err(SectionError::BeforeLiteral)?;
+            reply.section(&mut channel.out, item, chunks.remaining());
             send(channel, &mut chunks).await
         }
         Some(SectionBytes::Filtered { header, filter }) => {
             let counted = Filtered::count(octets, header.clone(), filter)
                 .await
-                .map_err(Cut::Before)?;
-            let part = cut(&(0..counted.len), item.partial);
+                .map_err(SectionError::BeforeLiteral)?;
+            let part = partial_range(&(0..counted.len), item.partial);
             let part = part.start.min(counted.len)..part.end.min(counted.len);
             reply.section(&mut channel.out, item, part.end - part.start);
-            if let Some(kept) = counted.kept {
+            if let Some(buffered) = counted.buffered {
                 if let Some(list) = list {
-                    list.keep(octets.summary(), &kept);
+                    list.insert(octets.summary(), &buffered);
                 }
-                return Ok(channel.send(slice(&kept, 0, &part)).await?);
+                return Ok(channel.send(slice(&buffered, 0, &part)).await?);
             }
             match locate(item, structure, octets) {
                 Some(SectionBytes::Filtered { filter, .. }) => {
                     send_filtered(channel, octets, header, filter, part).await
                 }
-                _ => Err(Cut::Within(StoreError::Broken("a section has moved".to_owned()))),
+                _ => Err(SectionError::InLiteral(StoreError::Inconsistent(
+                    "a section has moved".to_owned(),
+                ))),
             }
         }
     }
@@ -79,7 +81,7 @@ pub(super) async fn write(
 
 /// Writes a section from the `fields` that an earlier FETCH cached.
 pub(super) fn write_cached(out: &mut BytesMut, reply: &mut FetchReply, item: &SectionItem, fields: &[u8]) {
-    let part = slice(fields, 0, &cut(&(0..fields.len() as u64), item.partial));
+    let part = slice(fields, 0, &partial_range(&(0..fields.len() as u64), item.partial));
     reply.section(out, item, part.len() as u64);
     out.extend_from_slice(part);
 }
@@ -103,18 +105,22 @@ fn locate(item: &SectionItem, structure: Option<&Structure>, octets: &Octets) ->
 }
 
 /// The part of `range` that the client asks for, clamped to its end.
-pub(super) fn cut(range: &Range<u64>, partial: Option<Partial>) -> Range<u64> {
+pub(super) fn partial_range(range: &Range<u64>, partial: Option<Partial>) -> Range<u64> {
     let Some(partial) = partial else { return range.clone() };
     let from = range.start.saturating_add(partial.first).min(range.end);
     let to = from.saturating_add(partial.len.get()).min(range.end);
     from..to
 }
 
-async fn send(channel: &mut Channel, chunks: &mut Chunks) -> Result<(), Cut> {
-    while chunks.left() > 0 {
-        match chunks.next().await.map_err(Cut::Within)? {
+async fn send(channel: &mut Channel, chunks: &mut Chunks) -> Result<(), SectionError> {
+    while chunks.remaining() > 0 {
+        match chunks.next().await.map_err(SectionError::InLiteral)? {
             Some(octets) => channel.send(&octets).await?,
-            None => return Err(Cut::Within(StoreError::Broken("a message ended early".to_owned()))),
+            None => {
+                return Err(SectionError::InLiteral(StoreError::Inconsistent(
+                    "a message ended early".to_owned(),
+                )));
+            }
         }
     }
     Ok(())
@@ -123,28 +129,28 @@ async fn send(channel: &mut Channel, chunks: &mut Chunks) -> Result<(), Cut> {
 /// The filtered header: its length, and its octets unless it is large.
 struct Filtered {
     len: u64,
-    kept: Option<Vec<u8>>,
+    buffered: Option<Vec<u8>>,
 }
 
 impl Filtered {
     async fn count(octets: &Octets, header: Range<u64>, mut filter: HeaderFilter) -> Result<Self, StoreError> {
         let mut counted = Self {
             len: 0,
-            kept: Some(Vec::new()),
+            buffered: Some(Vec::new()),
         };
         let mut chunks = octets.open(header);
         while let Some(chunk) = chunks.next().await? {
-            filter.push(&chunk, &mut |passed| counted.take(passed));
+            filter.push(&chunk, &mut |passed| counted.append(passed));
         }
-        filter.finish(&mut |passed| counted.take(passed));
+        filter.finish(&mut |passed| counted.append(passed));
         Ok(counted)
     }
 
-    fn take(&mut self, passed: &[u8]) {
+    fn append(&mut self, passed: &[u8]) {
         self.len += passed.len() as u64;
-        match &mut self.kept {
-            Some(kept) if self.len <= FILTERED_BYTES_KEPT as u64 => kept.extend_from_slice(passed),
-            _ => self.kept = None,
+        match &mut self.buffered {
+            Some(buffered) if self.len <= FILTERED_BYTES_KEPT as u64 => buffered.extend_from_slice(passed),
+            _ => self.buffered = None,
         }
     }
 }
@@ -156,11 +162,11 @@ async fn send_filtered(
     header: Range<u64>,
     mut filter: HeaderFilter,
     part: Range<u64>,
-) -> Result<(), Cut> {
+) -> Result<(), SectionError> {
     let mut chunks = octets.open(header);
     let (mut at, mut sent) = (0, 0);
     let mut passed = Vec::new();
-    while let Some(chunk) = chunks.next().await.map_err(Cut::Within)? {
+    while let Some(chunk) = chunks.next().await.map_err(SectionError::InLiteral)? {
         filter.push(&chunk, &mut |octets| passed.extend_from_slice(octets));
         sent += send_part(channel, &passed, &mut at, &part).await?;
         passed.clear();
@@ -170,7 +176,9 @@ async fn send_filtered(
     if sent == part.end - part.start {
         Ok(())
     } else {
-        Err(Cut::Within(StoreError::Broken("a header ended early".to_owned())))
+        Err(SectionError::InLiteral(StoreError::Inconsistent(
+            "a header ended early".to_owned(),
+        )))
     }
 }
 
@@ -180,7 +188,7 @@ pub(super) async fn send_part(
     passed: &[u8],
     at: &mut u64,
     part: &Range<u64>,
-) -> Result<u64, Gone> {
+) -> Result<u64, Disconnected> {
     let octets = slice(passed, *at, part);
     *at += passed.len() as u64;
     channel.send(octets).await?;
@@ -199,11 +207,11 @@ mod tests {
     }
 
     #[test]
-    fn a_partial_range_ends_with_its_section() {
-        assert_eq!(cut(&(10..20), None), 10..20);
-        assert_eq!(cut(&(10..20), partial(0, 4)), 10..14);
-        assert_eq!(cut(&(10..20), partial(8, 100)), 18..20);
-        assert_eq!(cut(&(10..20), partial(10, 1)), 20..20);
-        assert_eq!(cut(&(10..20), partial(u64::MAX, u64::MAX)), 20..20);
+    fn partial_range_is_clamped_to_its_section() {
+        assert_eq!(partial_range(&(10..20), None), 10..20);
+        assert_eq!(partial_range(&(10..20), partial(0, 4)), 10..14);
+        assert_eq!(partial_range(&(10..20), partial(8, 100)), 18..20);
+        assert_eq!(partial_range(&(10..20), partial(10, 1)), 20..20);
+        assert_eq!(partial_range(&(10..20), partial(u64::MAX, u64::MAX)), 20..20);
     }
 }

@@ -9,7 +9,6 @@
 
 mod watched;
 
-use crate::subscription::{Notifying, Watched};
 use imap_wire::command::{FetchItem, Notify};
 use imap_wire::response::{Code, Status, write_untagged};
 use mail_model::Uid;
@@ -18,55 +17,58 @@ use mailstore::front::Freshness;
 use super::error::Failure;
 use super::limits::NOTIFIED_MESSAGES_MAX;
 use super::outcome::{CommandResult, Done};
-use super::selected::Tracking;
-use super::selected::UpdateMode;
+use super::selected::{Tracking, UpdateMode};
 use super::session::Session;
+use crate::subscription::{NotifyState, Watched};
 
 impl Session {
-    pub(super) async fn notify(&mut self, wishes: Notify) -> CommandResult {
+    pub(super) async fn notify(&mut self, request: Notify) -> CommandResult {
         let metadata = self.offers_metadata();
-        if wishes.has_unknown_event {
+        if request.has_unknown_event {
             return Err(Failure::no(
                 Code::BadEvent { metadata },
                 "only these events are known here",
             ));
         }
-        if wishes.wants_metadata() && !metadata {
+        if request.wants_metadata() && !metadata {
             let text = "events of METADATA need an upgrade of the server: holdfast upgrade finish";
             return Err(Failure::no(Code::BadEvent { metadata }, text));
         }
         let mut watched = None;
-        if wishes.wants_others() {
-            let watch = self.account()?.watch(wishes.wants_metadata()).await?;
+        if request.wants_others() {
+            let watch = self.account()?.watch(request.wants_metadata()).await?;
             // The new watch has begun before the old one ends.
             self.report_watched(Freshness::Latest).await?;
-            if wishes.status {
-                self.report_initial_status(&wishes, &watch).await?;
+            if request.status {
+                self.report_initial_status(&request, &watch).await?;
             }
             watched = Some(Watched::new(watch));
         }
         if let Some(selected) = &mut self.selected {
-            selected.names_uids = true;
+            selected.always_sends_uid = true;
             selected.unfetched_from = selected.view.uid_next();
-            if wishes.is_set {
+            if request.is_set {
                 selected
-                    .tell(&mut self.channel, Freshness::Latest, UpdateMode::ALL)
+                    .report_updates(&mut self.channel, Freshness::Latest, UpdateMode::ALL)
                     .await?;
             }
         }
-        self.notifying = Some(Box::new(Notifying { wishes, watched }));
+        self.notify_state = Some(Box::new(NotifyState { request, watched }));
         Ok(Done::new("as you wish"))
     }
 
     /// Whether notifications are pending that no feed will announce.
-    pub(super) fn owes_notifications(&self) -> bool {
-        let watched = self.notifying.as_ref().and_then(|notifying| notifying.watched.as_ref());
-        self.has_unfetched() || watched.is_some_and(|watched| watched.owes(self.selected_id()))
+    pub(super) fn has_pending_notifications(&self) -> bool {
+        let watched = self
+            .notify_state
+            .as_ref()
+            .and_then(|notifying| notifying.watched.as_ref());
+        self.has_unfetched() || watched.is_some_and(|watched| watched.has_pending(self.selected_id()))
     }
 
     /// The FETCH items that the client wants for each new message.
-    fn items_of_new(&self) -> &[FetchItem] {
-        let events = self.notifying.as_ref().and_then(|it| it.wishes.selected.as_ref());
+    fn new_message_items(&self) -> &[FetchItem] {
+        let events = self.notify_state.as_ref().and_then(|it| it.request.selected.as_ref());
         events.map_or(&[], |events| &events.items)
     }
 
@@ -75,7 +77,7 @@ impl Session {
             .selected
             .as_ref()
             .is_some_and(|it| it.unfetched_from < it.view.uid_next());
-        has_grown && !self.items_of_new().is_empty()
+        has_grown && !self.new_message_items().is_empty()
     }
 
     /// Sends the items of each new message that is not in `own` (section 5.2). No item sets `\Seen`, since the user has not read
@@ -92,7 +94,7 @@ impl Session {
             .filter(is_foreign)
             .collect();
         if positions.len() > NOTIFIED_MESSAGES_MAX {
-            self.notifying = Some(Box::default());
+            self.notify_state = Some(Box::default());
             let code = Code::NotificationOverflow;
             write_untagged(
                 &mut self.channel.out,
@@ -102,17 +104,17 @@ impl Session {
             );
             return Ok(());
         }
-        let mut items = self.items_of_new().to_vec();
+        let mut items = self.new_message_items().to_vec();
         if !items.contains(&FetchItem::Uid) {
             items.insert(0, FetchItem::Uid);
         }
         if self.tracking != Tracking::Off && items.contains(&FetchItem::Flags) && !items.contains(&FetchItem::ModSeq) {
             items.push(FetchItem::ModSeq);
         }
-        let sent = self.send_answers(&items, &positions).await;
+        let sent = self.send_fetch_responses(&items, &positions).await;
         if matches!(sent, Err(Failure::No(..))) {
             // BINARY cannot decode some part, and never will. The client gets the reason when it asks.
-            self.send_answers(&[FetchItem::Uid], &positions).await?;
+            self.send_fetch_responses(&[FetchItem::Uid], &positions).await?;
         } else {
             sent?;
         }

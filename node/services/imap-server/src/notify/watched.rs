@@ -2,8 +2,6 @@
 //!
 //! A client's own changes to names, subscriptions and metadata are suppressed, unless their origin is uncertain.
 
-use crate::subscription::Own;
-use crate::subscription::Watched;
 use imap_wire::Command;
 use imap_wire::command::{Events, Notify, StatusItem};
 use imap_wire::response::write_changed_entries;
@@ -15,7 +13,7 @@ use super::super::error::Failure;
 use super::super::list::write_listing;
 use super::super::selected::Tracking;
 use super::super::session::Session;
-
+use crate::subscription::{Own, Watched};
 
 impl Own {
     fn of(command: &Command) -> Option<Self> {
@@ -44,17 +42,19 @@ impl Watched {
     pub(super) fn new(watch: AccountWatch) -> Self {
         Self {
             watch,
-            own: None,
-            passed_over: None,
+            own_change: None,
+            deferred_status: None,
         }
     }
 
-    pub(super) fn owes(&self, selected: Option<MailboxId>) -> bool {
-        self.own.is_some() || self.has_left(selected)
+    pub(super) fn has_pending(&self, selected: Option<MailboxId>) -> bool {
+        self.own_change.is_some() || self.has_left(selected)
     }
 
     fn has_left(&self, selected: Option<MailboxId>) -> bool {
-        self.passed_over.as_ref().is_some_and(|(id, _)| Some(*id) != selected)
+        self.deferred_status
+            .as_ref()
+            .is_some_and(|(id, _)| Some(*id) != selected)
     }
 }
 
@@ -65,26 +65,30 @@ impl Session {
 
     /// The change that a command is about to make, if the watch will see it.
     pub(in super::super) fn expected_change(&mut self, command: &Command) -> Option<(Own, ModSeq)> {
-        let watch = self.notifying.as_mut()?.watch()?;
-        Own::of(command).zip(watch.rests_at())
+        let watch = self.notify_state.as_mut()?.watch()?;
+        Own::of(command).zip(watch.idle_modseq())
     }
 
     /// Records that the command has made that change.
-    pub(in super::super) fn note_own(&mut self, own: (Own, ModSeq)) {
-        if let Some(watched) = self.notifying.as_mut().and_then(|it| it.watched.as_mut()) {
-            watched.own = Some(own);
+    pub(in super::super) fn record_own_change(&mut self, own: (Own, ModSeq)) {
+        if let Some(watched) = self.notify_state.as_mut().and_then(|it| it.watched.as_mut()) {
+            watched.own_change = Some(own);
         }
     }
 
     /// The answer to NOTIFY SET STATUS (section 3.1).
-    pub(super) async fn report_initial_status(&mut self, wishes: &Notify, watch: &AccountWatch) -> Result<(), Failure> {
+    pub(super) async fn report_initial_status(
+        &mut self,
+        request: &Notify,
+        watch: &AccountWatch,
+    ) -> Result<(), Failure> {
         let selected = self.selected_id();
         let others = watch.list().mailboxes.iter();
         for info in others.filter(|info| !info.no_select && Some(info.id) != selected) {
             let Ok(name) = MailboxName::new(&info.name) else {
                 continue;
             };
-            let events = events_of(wishes, watch.list(), &name);
+            let events = events_of(request, watch.list(), &name);
             if events.messages {
                 let mut items = vec![StatusItem::Messages, StatusItem::UidNext, StatusItem::UidValidity];
                 items.extend(events.flags.then_some(StatusItem::Unseen));
@@ -99,28 +103,28 @@ impl Session {
 
     /// Reports the changes that the watch finds, if there is a watch.
     pub(in super::super) async fn report_watched(&mut self, freshness: Freshness) -> Result<(), Failure> {
-        let Some(mut notifying) = self.notifying.take() else {
+        let Some(mut notifying) = self.notify_state.take() else {
             return Ok(());
         };
-        let told = match &mut notifying.watched {
+        let reported = match &mut notifying.watched {
             // Boxed to keep the future of other sessions small.
-            Some(watched) => Box::pin(self.report_changes(&notifying.wishes, watched, freshness)).await,
+            Some(watched) => Box::pin(self.report_changes(&notifying.request, watched, freshness)).await,
             None => Ok(()),
         };
-        self.notifying = Some(notifying);
-        told
+        self.notify_state = Some(notifying);
+        reported
     }
 
     async fn report_changes(
         &mut self,
-        wishes: &Notify,
+        request: &Notify,
         watched: &mut Watched,
         freshness: Freshness,
     ) -> Result<(), Failure> {
-        let own = watched.own.take();
+        let own = watched.own_change.take();
         // The event of the client's own command may not have arrived yet.
         let freshness = if own.is_some() { Freshness::Latest } else { freshness };
-        let mut changes = watched.watch.look(freshness).await?;
+        let mut changes = watched.watch.poll_changes(freshness).await?;
         if let Some((own, before)) = own {
             let after = self.account()?.quota(Freshness::Seen).await;
             // If the modseq rose by more than one, another session may have changed the same thing.
@@ -130,7 +134,7 @@ impl Session {
         }
         let selected = self.selected_id();
         if watched.has_left(selected)
-            && let Some((mailbox, before)) = watched.passed_over.take()
+            && let Some((mailbox, before)) = watched.deferred_status.take()
         {
             changes.retain(
                 |change| !matches!(change, Change::Messages { mailbox: other, before: Some(_) } if *other == mailbox),
@@ -140,19 +144,19 @@ impl Session {
         for change in changes {
             match change {
                 Change::Messages { mailbox, before } if Some(mailbox) == selected => {
-                    watched.passed_over.get_or_insert((mailbox, before));
+                    watched.deferred_status.get_or_insert((mailbox, before));
                 }
-                change => self.report_change(wishes, &watched.watch, change).await?,
+                change => self.report_change(request, &watched.watch, change).await?,
             }
             self.channel.flush_if_full().await?;
         }
         Ok(())
     }
 
-    async fn report_change(&mut self, wishes: &Notify, watch: &AccountWatch, change: Change) -> Result<(), Failure> {
+    async fn report_change(&mut self, request: &Notify, watch: &AccountWatch, change: Change) -> Result<(), Failure> {
         let (list, encoding) = (watch.list(), self.machine.encoding());
-        let wants_name = |name: &MailboxName| events_of(wishes, list, name).names;
-        let mut tell_name = |name: &MailboxName, old_name: Option<&str>| {
+        let wants_name = |name: &MailboxName| events_of(request, list, name).names;
+        let mut write_name = |name: &MailboxName, old_name: Option<&str>| {
             write_listing(
                 &mut self.channel.out,
                 &list.listing(name.as_str()),
@@ -162,7 +166,7 @@ impl Session {
             );
         };
         match change {
-            Change::Name(name) if wants_name(&name) => tell_name(&name, None),
+            Change::Name(name) if wants_name(&name) => write_name(&name, None),
             Change::Renamed {
                 from,
                 to,
@@ -170,16 +174,16 @@ impl Session {
             } if wants_name(&from) || wants_name(&to) => {
                 let mut parents = from.parent().into_iter().chain(to.parent());
                 if !(follows_parent && parents.any(|parent| wants_name(&parent))) {
-                    tell_name(&to, Some(from.as_str()));
+                    write_name(&to, Some(from.as_str()));
                 }
             }
             // A group for subscribed names covers the name before or after the change.
-            Change::Subscription(name) if wishes.events_of(&name, is_inbox(list, &name), true).subscriptions => {
-                tell_name(&name, None);
+            Change::Subscription(name) if request.events_of(&name, is_inbox(list, &name), true).subscriptions => {
+                write_name(&name, None);
             }
             Change::Entries { mailbox, names } => {
-                let wants_entries = |name: &MailboxName| events_of(wishes, list, name).metadata;
-                if mailbox.as_ref().map_or(wishes.server_metadata, wants_entries) {
+                let wants_entries = |name: &MailboxName| events_of(request, list, name).metadata;
+                if mailbox.as_ref().map_or(request.server_metadata, wants_entries) {
                     write_changed_entries(&mut self.channel.out, mailbox.as_ref(), &names, encoding);
                 }
             }
@@ -190,7 +194,7 @@ impl Session {
                 let Ok(name) = MailboxName::new(&info.name) else {
                     return Ok(());
                 };
-                let items = changed_items(events_of(wishes, list, &name), self.tracking, before.as_ref(), info);
+                let items = changed_items(events_of(request, list, &name), self.tracking, before.as_ref(), info);
                 if !items.is_empty() {
                     self.report_status(&name, info, &items).await?;
                 }
@@ -201,12 +205,12 @@ impl Session {
     }
 }
 
-fn events_of(wishes: &Notify, list: &MailboxList, name: &MailboxName) -> Events {
+fn events_of(request: &Notify, list: &MailboxList, name: &MailboxName) -> Events {
     let is_subscribed = list.is_subscribed(name.as_str());
-    if list.hidden_top(name.as_str()).is_some() && !is_subscribed && !wishes.names(name) {
+    if list.hidden_top(name.as_str()).is_some() && !is_subscribed && !request.names(name) {
         return Events::default();
     }
-    wishes.events_of(name, is_inbox(list, name), is_subscribed)
+    request.events_of(name, is_inbox(list, name), is_subscribed)
 }
 
 /// Whether mail is delivered there (section 6.3).
@@ -224,19 +228,22 @@ fn changed_items(
     let is_tracked = tracking != Tracking::Off;
     let (messages, uid_next, unseen) =
         before.map_or((0, 1, 0), |before| (before.messages, before.uid_next, before.unseen));
-    let tells_counts = events.messages && (messages, uid_next) != (now.messages, now.uid_next);
-    let tells_unseen = events.flags && unseen != now.unseen;
+    let reports_counts = events.messages && (messages, uid_next) != (now.messages, now.uid_next);
+    let reports_unseen = events.flags && unseen != now.unseen;
     // Another mailbox may have had the name.
-    let tells_validity = (events.flags && (is_tracked || before.is_none())) || (tells_counts && before.is_none());
+    let reports_validity = (events.flags && (is_tracked || before.is_none())) || (reports_counts && before.is_none());
     let items = [
-        (StatusItem::Messages, tells_counts),
-        (StatusItem::UidNext, tells_counts),
-        (StatusItem::UidValidity, tells_validity),
-        (StatusItem::Unseen, tells_unseen),
-        (StatusItem::HighestModSeq, is_tracked && (tells_counts || events.flags)),
+        (StatusItem::Messages, reports_counts),
+        (StatusItem::UidNext, reports_counts),
+        (StatusItem::UidValidity, reports_validity),
+        (StatusItem::Unseen, reports_unseen),
+        (
+            StatusItem::HighestModSeq,
+            is_tracked && (reports_counts || events.flags),
+        ),
     ];
     items
         .into_iter()
-        .filter_map(|(item, is_told)| is_told.then_some(item))
+        .filter_map(|(item, is_reported)| is_reported.then_some(item))
         .collect()
 }

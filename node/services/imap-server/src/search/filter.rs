@@ -2,14 +2,13 @@
 //!
 //! Invariant: recursion is bounded, since the wire bounds the depth of keys.
 
-use mail_model::NumberRanges;
 use std::cell::OnceCell;
 use std::sync::Arc;
 
 use imap_wire::command::SearchKey;
 use imap_wire::{Numbering, SequenceSet};
 use mail_message::SearchScope;
-use mail_model::SystemFlags;
+use mail_model::{NumberRanges, SystemFlags};
 use mailbox::{AddressField, DayRange, Filter};
 
 use crate::selected::Selected;

@@ -7,9 +7,7 @@ use bytes::BytesMut;
 use imap_wire::command::{Returns, Search, Sort, Thread};
 use imap_wire::response::{Found, write_esearch, write_search, write_sort, write_thread};
 use imap_wire::{Numbering, Tag};
-use mail_model::ModSeq;
-use mail_model::NumberRanges;
-use mail_model::ThreadToken;
+use mail_model::{ModSeq, NumberRanges, ThreadToken};
 use mailbox::rows::modseqs;
 use mailstore::front::MailboxView;
 
@@ -33,7 +31,7 @@ impl Session {
         let (view, filter) = (&selected.view, filter(&command.key, selected));
         let mut progress = ProgressLines::new(&mut self.channel, view, &self.context);
         let found = self.context.mail.search(view, &filter, &mut progress).await;
-        let found = found.map_err(|error| progress.failure(error, Failure::of_selected));
+        let found = found.map_err(|error| progress.failure(error, Failure::from_selected_error));
         self.report_found(tag, &command, found, write_search).await
     }
 
@@ -42,7 +40,7 @@ impl Session {
         let (view, filter) = (&selected.view, filter(&search.key, selected));
         let mut progress = ProgressLines::new(&mut self.channel, view, &self.context);
         let sorted = self.context.mail.sort(view, &filter, &order, &mut progress).await;
-        let sorted = sorted.map_err(|error| progress.failure(error, Failure::of_selected));
+        let sorted = sorted.map_err(|error| progress.failure(error, Failure::from_selected_error));
         self.report_found(tag, &search, sorted, write_sort).await
     }
 
@@ -51,7 +49,7 @@ impl Session {
         let (view, filter) = (&selected.view, filter(&search.key, selected));
         let mut progress = ProgressLines::new(&mut self.channel, view, &self.context);
         let tokens = self.context.mail.thread(view, &filter, algorithm, &mut progress).await;
-        let tokens = tokens.map_err(|error| progress.failure(error, Failure::of_selected))?;
+        let tokens = tokens.map_err(|error| progress.failure(error, Failure::from_selected_error))?;
         let numbered = tokens.into_iter().filter_map(|token| match token {
             ThreadToken::Message(at) => number_at(view, search.numbering, at as usize).map(ThreadToken::Message),
             parenthesis => Some(parenthesis),
@@ -101,7 +99,7 @@ async fn highest_modseq(view: &MailboxView, mut positions: Vec<usize>) -> Result
     positions.dedup();
     Ok(modseqs(view, &positions)
         .await
-        .map_err(Failure::of_selected)?
+        .map_err(Failure::from_selected_error)?
         .into_iter()
         .map(|(_, modseq)| modseq)
         .max())

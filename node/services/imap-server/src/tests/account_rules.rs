@@ -6,7 +6,7 @@ use mailstore::testing::Fault;
 use super::harness::at_the_highest_level;
 
 #[tokio::test]
-async fn create_takes_special_uses_once_the_group_has_the_level() {
+async fn create_accepts_special_uses_once_the_group_has_the_level() {
     let (_nodes, cluster, account, mut client) = at_the_highest_level().await;
     cluster.set_level(account.group(), Level::RISKY_DRAINS);
     assert!(!client.command("CAPABILITY").await[0].contains("CREATE-SPECIAL-USE"));
@@ -37,7 +37,7 @@ async fn create_takes_special_uses_once_the_group_has_the_level() {
 }
 
 #[tokio::test]
-async fn d18_the_client_is_told_what_the_steps_before_a_failure_did() {
+async fn d18_steps_completed_before_a_failure_are_reported() {
     let (_nodes, cluster, account, mut client) = at_the_highest_level().await;
     cluster.fill(&account, MailboxId(1), 2_001, 1);
     client.command("SELECT INBOX").await;
@@ -57,7 +57,7 @@ async fn d18_the_client_is_told_what_the_steps_before_a_failure_did() {
 }
 
 #[tokio::test]
-async fn a_full_account_saves_what_it_has_sent() {
+async fn account_over_quota_can_still_save_sent_mail() {
     let (_nodes, _cluster, account, mut client) = at_the_highest_level().await;
     account.set_quota(Some(1)).await.unwrap();
     client

@@ -9,7 +9,7 @@ use super::super::limits::MULTIAPPEND_WITHIN;
 use super::harness::{Client, account, check, node_and_client};
 
 /// Asserts that nothing was appended and that the session continues.
-async fn nothing_came(node: &TestNode, client: &mut Client) {
+async fn assert_nothing_appended(node: &TestNode, client: &mut Client) {
     client
         .run("C: z STATUS INBOX (MESSAGES UIDNEXT)\nS: * STATUS INBOX (MESSAGES 0 UIDNEXT 1)\nS: z OK that is all")
         .await;
@@ -17,7 +17,7 @@ async fn nothing_came(node: &TestNode, client: &mut Client) {
 }
 
 #[tokio::test]
-async fn messages_of_one_command_keep_their_flags_dates_and_order() {
+async fn multiappend_preserves_flags_dates_and_order() {
     let (node, mut client) = node_and_client().await;
     client
         .run(
@@ -54,7 +54,7 @@ async fn messages_of_one_command_keep_their_flags_dates_and_order() {
 }
 
 #[tokio::test]
-async fn large_and_small_messages_come_together() {
+async fn multiappend_accepts_mixed_large_and_small_messages() {
     let (node, mut client) = node_and_client().await;
     let messages: Vec<Vec<u8>> = [10, 900_000, 1, 300_000, 256 << 10, 50]
         .iter()
@@ -76,7 +76,7 @@ async fn large_and_small_messages_come_together() {
 }
 
 #[tokio::test]
-async fn a_message_that_is_refused_takes_those_before_it_along() {
+async fn rejected_message_aborts_the_whole_multiappend() {
     let (node, mut client) = node_and_client().await;
     for (next, answer) in [
         (r"{99999999999}", "NO [TOOBIG] …"),
@@ -90,7 +90,7 @@ async fn a_message_that_is_refused_takes_those_before_it_along() {
                 "C: a APPEND INBOX {{5}}\nS: + go on\nC: 12345 {next}\nS: a {answer}"
             ))
             .await;
-        nothing_came(&node, &mut client).await;
+        assert_nothing_appended(&node, &mut client).await;
     }
     // Non-synchronizing literals are discarded.
     client
@@ -103,7 +103,7 @@ async fn a_message_that_is_refused_takes_those_before_it_along() {
                S: c NO [TRYCREATE] …"#,
         )
         .await;
-    nothing_came(&node, &mut client).await;
+    assert_nothing_appended(&node, &mut client).await;
 }
 
 #[tokio::test]
@@ -116,7 +116,7 @@ async fn a_quota_counts_all_messages_of_a_command() {
             "C: a APPEND INBOX {{60}}\nS: + go on\nC: {text} {{41}}\nS: a NO [OVERQUOTA] the quota is used up"
         ))
         .await;
-    nothing_came(&node, &mut client).await;
+    assert_nothing_appended(&node, &mut client).await;
     client
         .run(&format!(
             "C: b APPEND INBOX {{60}}\nS: + go on\nC: {text} {{40}}\nS: + go on\nC: {}\nS: * 2 EXISTS\nS: * 2 RECENT\nS: b OK …",
@@ -126,7 +126,7 @@ async fn a_quota_counts_all_messages_of_a_command() {
 }
 
 #[tokio::test]
-async fn a_mailbox_that_goes_meanwhile_takes_no_message() {
+async fn multiappend_fails_if_the_mailbox_is_deleted_meanwhile() {
     let (node, mut client) = node_and_client().await;
     let mut other = Client::logged_in(&node.services).await;
     other.command("CREATE gone").await;
@@ -135,11 +135,11 @@ async fn a_mailbox_that_goes_meanwhile_takes_no_message() {
         .await;
     other.command("DELETE gone").await;
     client.run("C: 12345\nS: a NO [TRYCREATE] …").await;
-    nothing_came(&node, &mut client).await;
+    assert_nothing_appended(&node, &mut client).await;
 }
 
 #[tokio::test]
-async fn too_many_keywords_of_a_later_message_refuse_all() {
+async fn keyword_limit_in_a_later_message_rejects_all_messages() {
     let (node, mut client) = node_and_client().await;
     // 10 messages with 100 keywords each fill the mailbox's registry; one of the next is one too many.
     let mut command = "a APPEND INBOX".to_owned();
@@ -151,11 +151,11 @@ async fn too_many_keywords_of_a_later_message_refuse_all() {
     client
         .run("C:\nS: a NO [LIMIT] too many keywords in this mailbox")
         .await;
-    nothing_came(&node, &mut client).await;
+    assert_nothing_appended(&node, &mut client).await;
 }
 
 #[tokio::test]
-async fn a_client_that_breaks_off_between_messages_leaves_nothing() {
+async fn disconnect_between_messages_appends_nothing() {
     let (node, mut client) = node_and_client().await;
     client
         .run("C: a APPEND INBOX {5}\nS: + go on\nC: 12345 {400000+}")
@@ -164,11 +164,11 @@ async fn a_client_that_breaks_off_between_messages_leaves_nothing() {
     client.run("C:  {5}\nS: + go on\nC= 12").await;
     drop(client);
     let mut client = Client::logged_in(&node.services).await;
-    nothing_came(&node, &mut client).await;
+    assert_nothing_appended(&node, &mut client).await;
 }
 
 #[tokio::test]
-async fn later_messages_have_one_time_together_before_the_first_is_swept() {
+async fn later_messages_share_a_deadline_before_the_first_is_swept() {
     let (node, mut slow) = node_and_client().await;
     slow.run("C: a APPEND INBOX {5}\nS: + go on\nC: 12345 {9000000}\nS: + go on")
         .await;
@@ -188,5 +188,5 @@ async fn later_messages_have_one_time_together_before_the_first_is_swept() {
     );
     tokio::time::resume();
     let mut client = Client::logged_in(&node.services).await;
-    nothing_came(&node, &mut client).await;
+    assert_nothing_appended(&node, &mut client).await;
 }

@@ -11,7 +11,7 @@ use rand::{RngExt, SeedableRng};
 use super::harness::{Client, account, node_and_client};
 
 #[tokio::test]
-async fn rfc3516_4_2_parts_come_without_their_encoding() {
+async fn rfc3516_4_2_parts_are_returned_decoded() {
     let (_node, mut client) = node_and_client().await;
     let part = |encoding, body| format!("--b\r\nContent-Transfer-Encoding: {encoding}\r\n\r\n{body}\r\n");
     let parts = [
@@ -57,7 +57,7 @@ async fn rfc3516_4_2_a_large_part_streams() {
 }
 
 #[tokio::test]
-async fn a_later_chunk_reads_nothing_from_the_start_of_its_part() {
+async fn later_chunk_does_not_reread_the_start_of_its_part() {
     const CHUNK: usize = 100_000;
     let (faulty, octets) = (faulty_node(1).await, noise(12 * CHUNK));
     let mut client = Client::selected(&faulty.services).await;
@@ -82,7 +82,7 @@ async fn a_later_chunk_reads_nothing_from_the_start_of_its_part() {
 }
 
 #[tokio::test]
-async fn chunks_in_any_order_and_of_any_encoding_are_those_of_the_whole() {
+async fn chunks_match_the_whole_part_in_any_order_and_encoding() {
     let (_node, mut client) = node_and_client().await;
     let (binary, text) = (noise(1_200_000), "ä=b c".repeat(70_000));
     let parts = [
@@ -111,7 +111,7 @@ async fn chunks_in_any_order_and_of_any_encoding_are_those_of_the_whole() {
 }
 
 #[tokio::test]
-async fn rfc3516_4_4_append_takes_literal8_without_nul() {
+async fn rfc3516_4_4_append_accepts_literal8_without_nul() {
     let (_node, mut client) = node_and_client().await;
     client
         .run(

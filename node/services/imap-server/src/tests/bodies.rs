@@ -98,7 +98,7 @@ async fn round_trip(client: &mut Client, messages: &[Vec<u8>]) {
 }
 
 #[tokio::test]
-async fn odd_messages_come_back_byte_for_byte() {
+async fn malformed_messages_round_trip_byte_for_byte() {
     let (node, mut client) = node_and_client().await;
     round_trip(&mut client, &odd_messages()).await;
     let (other_node, mut client) = node_and_client().await;
@@ -166,12 +166,12 @@ async fn deliver(node: &TestNode, prefix: &str, message: &str) {
         group: account.group(),
         prefix: prefix.as_bytes().to_vec(),
         path: String::new(),
-        has_room: true,
-        asked: None,
+        has_free_quota: true,
+        requested_dsn: None,
         is_junk: false,
     };
     let delivered = store.deliver(body, &delivery, &[to]).await;
-    assert!(delivered.answers[0].is_ok(), "{:?}", delivered.answers[0]);
+    assert!(delivered.results[0].is_ok(), "{:?}", delivered.results[0]);
 }
 
 #[tokio::test]
@@ -192,7 +192,7 @@ async fn header_fields_and_their_complement_make_the_header() {
 }
 
 #[tokio::test]
-async fn partial_fetches_put_together_are_the_message() {
+async fn concatenated_partial_fetches_equal_the_message() {
     let (_node, mut client) = node_and_client().await;
     let mut message = b"Subject: parts\r\n\r\n".to_vec();
     message.extend((0..700_000_u32).map(|at| b'!' + u8::try_from(at % 89).unwrap()));

@@ -11,7 +11,7 @@ use node_testing::node_with_accounts;
 use super::harness::{Client, account, check, node_and_client};
 
 #[tokio::test]
-async fn append_is_refused_for_now_while_other_messages_hold_the_share_of_the_account() {
+async fn append_fails_temporarily_while_the_upload_budget_is_in_use() {
     let (node, mut client) = node_and_client().await;
     let uploads = &node.services.budgets.uploads;
     let owner = net::budget::Client::Account(account(&node).await.id());
@@ -24,19 +24,19 @@ async fn append_is_refused_for_now_while_other_messages_hold_the_share_of_the_ac
     assert_eq!(client.answer("APPEND INBOX {1+}\r\n1 {1+}\r\n2").await, [refused]);
     drop(disk);
     assert!(client.append("INBOX", &large).await.ends_with(" 1] appended"));
-    assert_eq!(uploads.held(), Default::default());
+    assert_eq!(uploads.total_charge(), Default::default());
     check(&node).await;
 }
 
 #[tokio::test]
-async fn heavy_commands_wait_for_a_turn_and_light_ones_do_not() {
+async fn heavy_commands_wait_for_a_permit_and_light_ones_do_not() {
     let (node, mut client) = node_and_client().await;
     client.append("INBOX", b"Subject: 1\r\n\r\nword\r\n").await;
     for _ in 0..10 {
         client.command("COPY 1:* INBOX").await;
     }
     let id = account(&node).await.id();
-    let take_all = || join_all((0..HEAVY_PER_ACCOUNT).map(|_| node.services.budgets.turns.take(id)));
+    let take_all = || join_all((0..HEAVY_PER_ACCOUNT).map(|_| node.services.budgets.heavy_commands.acquire(id)));
     let turns = take_all().await;
     for light in ["SEARCH UNSEEN SMALLER 5", "COPY 1:10 INBOX", "FETCH 1 BODY.PEEK[]"] {
         client.command(light).await;
@@ -56,7 +56,7 @@ async fn heavy_commands_wait_for_a_turn_and_light_ones_do_not() {
 }
 
 #[tokio::test]
-async fn an_account_with_too_many_connections_is_told_so_and_logs_in_when_one_has_ended() {
+async fn login_over_the_connection_limit_fails_until_one_closes() {
     let node = node_with_accounts(1).await;
     let (admission, peer) = (
         Admission::new(AdmissionLimits::total(1_000).with_client_max(1)),

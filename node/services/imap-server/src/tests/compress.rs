@@ -82,19 +82,19 @@ async fn rfc4978_3_messages_pass_in_both_directions() {
 }
 
 #[tokio::test]
-async fn rfc4978_3_it_needs_a_log_in_the_one_algorithm_and_a_place() {
+async fn rfc4978_3_compress_requires_login_deflate_and_a_permit() {
     let (node, mut client) = node_and_client().await;
     let mut stranger = Client::connect(&node.services);
     stranger.run("S: * OK …\nC: a COMPRESS DEFLATE\nS: a BAD …").await;
     client.run("C: b COMPRESS ZSTD\nS: b BAD expected DEFLATE …").await;
-    let places: Vec<_> = std::iter::from_fn(|| node.services.budgets.compressed.take()).collect();
+    let places: Vec<_> = std::iter::from_fn(|| node.services.budgets.compressed.try_acquire()).collect();
     client.run("C: c COMPRESS DEFLATE\nS: c NO [UNAVAILABLE] …").await;
     drop(places);
     client.run("C: d COMPRESS DEFLATE\nS: d OK …").await;
 }
 
 #[tokio::test]
-async fn what_follows_the_command_is_not_taken_in_clear() {
+async fn input_after_compress_is_not_treated_as_uncompressed() {
     let (_node, mut client) = node_and_client().await;
     client
         .run("C= a COMPRESS DEFLATE\\r\\ng NOOP\\r\\n\nS: a OK …\nS! closed")
@@ -102,7 +102,7 @@ async fn what_follows_the_command_is_not_taken_in_clear() {
 }
 
 #[tokio::test]
-async fn the_bound_of_a_line_counts_inflated_octets() {
+async fn line_limit_counts_inflated_octets() {
     let (_node, client) = node_and_client().await;
     Compressed::new(client)
         .await

@@ -5,7 +5,7 @@ use node_testing::{OtherNode, node_with_accounts};
 use super::harness::{Client, check, run};
 
 #[tokio::test]
-async fn expunges_are_told_only_where_they_may_be() {
+async fn expunges_are_reported_only_when_allowed() {
     let node = node_with_accounts(1).await;
     let elsewhere = OtherNode::of(&node);
     let mut one = Client::selected(&node.services).await;
@@ -56,7 +56,7 @@ async fn expunges_are_told_only_where_they_may_be() {
 }
 
 #[tokio::test]
-async fn m11_an_expunged_message_is_fetched_until_the_client_is_told() {
+async fn m11_expunged_message_is_fetchable_until_reported() {
     let node = node_with_accounts(1).await;
     let elsewhere = OtherNode::of(&node);
     let mut one = Client::selected(&node.services).await;
@@ -142,7 +142,7 @@ async fn m8_a_message_is_recent_in_one_session() {
 }
 
 #[tokio::test]
-async fn idle_tells_what_happens_at_once() {
+async fn idle_reports_changes_immediately() {
     let node = node_with_accounts(1).await;
     let elsewhere = OtherNode::of(&node);
     let mut idler = Client::selected(&node.services).await;
@@ -183,7 +183,7 @@ async fn idle_tells_what_happens_at_once() {
 }
 
 #[tokio::test]
-async fn silent_hides_only_what_the_client_did_itself() {
+async fn silent_store_suppresses_only_the_clients_own_changes() {
     let node = node_with_accounts(1).await;
     let elsewhere = OtherNode::of(&node);
     let mut one = Client::selected(&node.services).await;

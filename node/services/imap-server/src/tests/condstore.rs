@@ -8,7 +8,7 @@ use node_testing::{OtherNode, TestNode};
 use super::harness::{Client, at_the_highest_level, run};
 
 /// An INBOX whose UIDs 1 to 4 have MODSEQ 2 to 5 and are not recent, and a logged-in client at each of two nodes.
-pub(super) struct Scene {
+pub(super) struct Fixture {
     _nodes: (TestNode, OtherNode, OtherNode),
     pub(super) cluster: Cluster,
     pub(super) account: Account,
@@ -16,7 +16,7 @@ pub(super) struct Scene {
     pub(super) two: Client,
 }
 
-impl Scene {
+impl Fixture {
     /// The second client has selected the INBOX.
     pub(super) async fn new() -> Self {
         let ((node, front), cluster, account, one) = at_the_highest_level().await;
@@ -47,7 +47,7 @@ impl Scene {
 
 #[tokio::test]
 async fn rfc7162_is_offered_once_the_group_has_the_level() {
-    let mut scene = Scene::new().await;
+    let mut scene = Fixture::new().await;
     scene.cluster.set_level(scene.account.group(), Level::MAIL_OUT);
     assert!(!scene.one.command("CAPABILITY").await[0].contains("CONDSTORE"));
     let script = r"C: a ENABLE CONDSTORE QRESYNC
@@ -63,7 +63,7 @@ async fn rfc7162_is_offered_once_the_group_has_the_level() {
 }
 
 #[tokio::test]
-async fn rfc7162_3_1_the_first_use_turns_it_on_and_nothing_else_does() {
+async fn rfc7162_3_1_condstore_is_enabled_only_by_first_use() {
     let script = r"C: a STORE 1 +FLAGS (\Seen)
         S: * 1 FETCH (FLAGS (\Seen))
         S: a OK stored
@@ -88,11 +88,11 @@ async fn rfc7162_3_1_the_first_use_turns_it_on_and_nothing_else_does() {
         S: + idling
         2C: g UID STORE 1 FLAGS.SILENT (\Draft)
         S: * 1 FETCH (UID 1 FLAGS (\Draft) MODSEQ (10))";
-    Scene::new().await.run(&["SELECT INBOX"], script).await;
+    Fixture::new().await.run(&["SELECT INBOX"], script).await;
 }
 
 #[tokio::test]
-async fn rfc7162_3_1_2_and_3_1_7_select_and_status_name_the_highest() {
+async fn rfc7162_3_1_2_and_3_1_7_select_and_status_return_highestmodseq() {
     let script = r"C: a EXAMINE INBOX (CONDSTORE)
         S# 8
         S: * OK [HIGHESTMODSEQ 5] …
@@ -109,11 +109,11 @@ async fn rfc7162_3_1_2_and_3_1_7_select_and_status_name_the_highest() {
         S: d BAD …
         C: e SELECT INBOX (ANNOTATE)
         S: e BAD expected one of CONDSTORE, QRESYNC …";
-    Scene::new().await.run(&[], script).await;
+    Fixture::new().await.run(&[], script).await;
 }
 
 #[tokio::test]
-async fn rfc7162_3_1_2_a_plain_select_names_the_highest_and_turns_nothing_on() {
+async fn rfc7162_3_1_2_plain_select_returns_highestmodseq_without_enabling() {
     let script = r"C: a SELECT INBOX
         S# 8
         S: * OK [HIGHESTMODSEQ 5] …
@@ -121,7 +121,7 @@ async fn rfc7162_3_1_2_a_plain_select_names_the_highest_and_turns_nothing_on() {
         C: b STORE 1 +FLAGS (\Draft)
         S: * 1 FETCH (FLAGS (\Draft))
         S: b OK …";
-    Scene::new().await.run(&[], script).await;
+    Fixture::new().await.run(&[], script).await;
 }
 
 #[tokio::test]
@@ -142,12 +142,12 @@ async fn rfc7162_3_1_3_the_group_decides_a_conditional_store() {
         S: e BAD …
         C: f STORE 1 (UNCHANGEDSINCE 1 UNCHANGEDSINCE 2) FLAGS ()
         S: f BAD …";
-    Scene::new().await.run(&["SELECT INBOX (CONDSTORE)"], script).await;
+    Fixture::new().await.run(&["SELECT INBOX (CONDSTORE)"], script).await;
 }
 
 #[tokio::test]
-async fn rfc7162_3_1_3_of_two_claims_at_two_nodes_one_succeeds() {
-    let mut scene = Scene::new().await;
+async fn rfc7162_3_1_3_only_one_of_two_racing_conditional_stores_succeeds() {
+    let mut scene = Fixture::new().await;
     scene.one.command("SELECT INBOX").await;
     let claim = "UID STORE 1 (UNCHANGEDSINCE 2) +FLAGS ($Claimed)";
     let (one, two) = tokio::join!(scene.one.command(claim), scene.two.command(claim));
@@ -159,8 +159,8 @@ async fn rfc7162_3_1_3_of_two_claims_at_two_nodes_one_succeeds() {
 }
 
 #[tokio::test]
-async fn rfc7162_3_1_3_a_store_that_the_group_did_not_take_is_refused() {
-    let mut scene = Scene::new().await;
+async fn rfc7162_3_1_3_store_not_accepted_by_the_group_fails() {
+    let mut scene = Fixture::new().await;
     scene.one.command("SELECT INBOX (CONDSTORE)").await;
     scene.cluster.groups.plan(scene.account.group(), [Some(Fault::NotDone)]);
     scene
@@ -172,7 +172,7 @@ async fn rfc7162_3_1_3_a_store_that_the_group_did_not_take_is_refused() {
 }
 
 #[tokio::test]
-async fn rfc7162_3_1_4_changedsince_leaves_out_what_is_known() {
+async fn rfc7162_3_1_4_changedsince_omits_unchanged_messages() {
     let script = r"C: a UID FETCH 2:* FLAGS (CHANGEDSINCE 4)
         S: * 4 FETCH (UID 4 FLAGS () MODSEQ (5))
         S: a OK …
@@ -187,11 +187,11 @@ async fn rfc7162_3_1_4_changedsince_leaves_out_what_is_known() {
         C: e FETCH 1 UID (CHANGEDSINCE 1 CHANGEDSINCE 2)
         S: e BAD …";
     let before = ["SELECT INBOX (CONDSTORE)", r"STORE 1 FLAGS (\Seen)"];
-    Scene::new().await.run(&before, script).await;
+    Fixture::new().await.run(&before, script).await;
 }
 
 #[tokio::test]
-async fn a_modseq_is_never_newer_than_the_flags_beside_it() {
+async fn modseq_is_never_newer_than_the_flags_sent_with_it() {
     let script = r"2C: a STORE 1 +FLAGS.SILENT (\Flagged)
         2S: a OK …
         C: b STATUS Sent (MESSAGES)
@@ -200,11 +200,11 @@ async fn a_modseq_is_never_newer_than_the_flags_beside_it() {
         S: * 1 FETCH (FLAGS () MODSEQ (5))
         S: * 1 FETCH (UID 1 FLAGS (\Flagged) MODSEQ (6))
         S: c OK …";
-    Scene::new().await.run(&["SELECT INBOX (CONDSTORE)"], script).await;
+    Fixture::new().await.run(&["SELECT INBOX (CONDSTORE)"], script).await;
 }
 
 #[tokio::test]
-async fn rfc7162_3_1_5_search_names_the_highest_modseq_of_its_answer() {
+async fn rfc7162_3_1_5_search_returns_highest_modseq_of_its_results() {
     let script = r#"C: a SEARCH MODSEQ "/flags/\\draft" all 3 1:3
         S: * SEARCH 2 3 (MODSEQ 4)
         S: a OK …
@@ -219,5 +219,5 @@ async fn rfc7162_3_1_5_search_names_the_highest_modseq_of_its_answer() {
         S: d OK …
         C: e SEARCH MODSEQ "/flags/a" mine 3
         S: e BAD …"#;
-    Scene::new().await.run(&["SELECT INBOX (CONDSTORE)"], script).await;
+    Fixture::new().await.run(&["SELECT INBOX (CONDSTORE)"], script).await;
 }

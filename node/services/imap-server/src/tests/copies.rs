@@ -6,7 +6,7 @@ use mail_model::MailboxId;
 use mailstore::front::Freshness;
 use mailstore::testing::noise;
 
-use super::condstore::Scene;
+use super::condstore::Fixture;
 
 #[derive(Default)]
 struct LocalCopy {
@@ -19,7 +19,7 @@ fn between<'a>(line: &'a str, before: &str, after: char) -> Option<&'a str> {
 }
 
 impl LocalCopy {
-    fn take(&mut self, answer: &[String]) {
+    fn apply_response(&mut self, answer: &[String]) {
         let number = |text: &str| text.parse::<u32>().unwrap();
         let mut said = None;
         for line in answer {
@@ -56,8 +56,8 @@ fn command(kind: u8, message: u8, modseq: u64) -> String {
 }
 
 #[tokio::test]
-async fn a_copy_is_right_after_every_return() {
-    let mut scene = Scene::new().await;
+async fn client_cache_is_correct_after_every_reconnect() {
+    let mut scene = Fixture::new().await;
     scene.cluster.fill(&scene.account, MailboxId(1), 200, 1);
     scene.two.command("SELECT INBOX").await;
     for client in [&mut scene.one, &mut scene.two] {
@@ -68,14 +68,14 @@ async fn a_copy_is_right_after_every_return() {
     let mut copy = LocalCopy::default();
     for (visit, dice) in noise(100 * 15).chunks(15).enumerate() {
         let select = format!("SELECT INBOX (QRESYNC ({} {}))", inbox.info.uid_validity, copy.modseq);
-        copy.take(&ours.command(&select).await);
+        copy.apply_response(&ours.command(&select).await);
         let mut truth = LocalCopy::default();
-        truth.take(&ours.command("UID FETCH 1:* FLAGS").await);
+        truth.apply_response(&ours.command("UID FETCH 1:* FLAGS").await);
         assert_eq!(copy.flags, truth.flags, "visit {visit}");
         for &[who, kind, message] in dice.as_chunks::<3>().0 {
             let command = command(kind, 1 + message % 6, copy.modseq);
             if who.is_multiple_of(2) {
-                copy.take(&ours.answer(&command).await);
+                copy.apply_response(&ours.answer(&command).await);
             } else {
                 theirs.answer(&command).await;
             }

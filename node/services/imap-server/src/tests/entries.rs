@@ -3,12 +3,12 @@
 use node_testing::faults::{Fault, faulty_node};
 
 use super::harness::Client;
-use super::utf8::raise;
+use super::utf8::raise_level;
 
 const SEEN: &str = "STORE 1 +FLAGS (\\Seen)";
 
 #[tokio::test]
-async fn d6_a_store_takes_no_entry_only_if_the_latest_state_has_the_flags() {
+async fn d6_store_skips_the_log_only_if_the_latest_state_has_the_flags() {
     let faulty = faulty_node(1).await;
     let mut other = Client::selected(&faulty.node.services).await;
     other.append("INBOX (\\Seen)", b"To: a\r\n\r\n").await;
@@ -27,9 +27,9 @@ async fn d6_a_store_takes_no_entry_only_if_the_latest_state_has_the_flags() {
 }
 
 #[tokio::test]
-async fn m8_an_append_to_the_selected_mailbox_takes_recent_in_its_own_entry() {
+async fn m8_append_to_selected_mailbox_claims_recent_in_the_same_entry() {
     let faulty = faulty_node(1).await;
-    raise(&faulty.node).await;
+    raise_level(&faulty.node).await;
     let mut client = Client::selected(&faulty.services).await;
     let before = faulty.groups.total().proposals;
     client.append("INBOX", b"To: a\r\n\r\n").await;

@@ -9,7 +9,7 @@ use node_testing::faults::{Fault, FaultyNode, faulty_node};
 use super::harness::{Client, at_the_highest_level, check};
 
 /// A client at a node with fault injection, with two messages in its INBOX.
-async fn trouble() -> (FaultyNode, Client) {
+async fn faulty_node_and_client() -> (FaultyNode, Client) {
     let faulty = faulty_node(1).await;
     let mut client = Client::selected(&faulty.services).await;
     client.append("INBOX", b"Subject: 1\r\n\r\none\r\n").await;
@@ -20,8 +20,8 @@ async fn trouble() -> (FaultyNode, Client) {
 }
 
 #[tokio::test]
-async fn p6_what_had_no_effect_is_a_no() {
-    let (faulty, mut client) = trouble().await;
+async fn p6_failure_without_effect_gets_no() {
+    let (faulty, mut client) = faulty_node_and_client().await;
     faulty.groups.set_all(Fault::NotDone);
     client
         .run(
@@ -58,7 +58,7 @@ async fn p6_what_had_no_effect_is_a_no() {
 }
 
 #[tokio::test]
-async fn p6_what_is_uncertain_gets_bye_and_no_tagged_reply() {
+async fn p6_uncertain_outcome_gets_bye_and_no_tagged_reply() {
     for command in [
         r"STORE 1 +FLAGS (\Seen)",
         "COPY 1 Archive",
@@ -67,7 +67,7 @@ async fn p6_what_is_uncertain_gets_bye_and_no_tagged_reply() {
         "SUBSCRIBE Sent",
         "FETCH 1 RFC822.TEXT",
     ] {
-        let (faulty, mut client) = trouble().await;
+        let (faulty, mut client) = faulty_node_and_client().await;
         faulty.groups.set_all(Fault::LostAnswer);
         client.send(format!("a {command}\r\nb NOOP\r\n").as_bytes()).await;
         let mut lines = Vec::new();
@@ -87,8 +87,8 @@ async fn p6_what_is_uncertain_gets_bye_and_no_tagged_reply() {
 }
 
 #[tokio::test]
-async fn p6_an_upload_that_is_uncertain_is_certainly_no_message() {
-    let (faulty, mut client) = trouble().await;
+async fn p6_uncertain_upload_never_becomes_a_message() {
+    let (faulty, mut client) = faulty_node_and_client().await;
     faulty.groups.set_all(Fault::LostAnswer);
     let large = vec![b'x'; 700_000];
     let answer = client.append("INBOX", &large).await;
@@ -101,8 +101,8 @@ async fn p6_an_upload_that_is_uncertain_is_certainly_no_message() {
 }
 
 #[tokio::test]
-async fn p6_several_messages_are_none_or_all_whatever_is_uncertain() {
-    let (faulty, mut client) = trouble().await;
+async fn p6_multiappend_is_atomic_under_uncertain_outcomes() {
+    let (faulty, mut client) = faulty_node_and_client().await;
     // The upload of the first one is uncertain, but it certainly has not become a message.
     faulty.groups.set_all(Fault::LostAnswer);
     client
@@ -139,7 +139,7 @@ async fn p6_several_messages_are_none_or_all_whatever_is_uncertain() {
 
 #[tokio::test]
 async fn p1_ok_waits_for_the_group() {
-    let (faulty, mut client) = trouble().await;
+    let (faulty, mut client) = faulty_node_and_client().await;
     for command in [
         "STORE 1 +FLAGS.SILENT (\\Flagged)",
         "UID COPY 1 Archive",
@@ -172,8 +172,8 @@ async fn p1_ok_waits_for_the_group() {
 }
 
 #[tokio::test]
-async fn what_cannot_be_read_is_refused_for_now() {
-    let (faulty, mut client) = trouble().await;
+async fn failed_read_gets_a_temporary_error() {
+    let (faulty, mut client) = faulty_node_and_client().await;
     faulty.groups.set_all(Fault::Unreadable);
     client
         .run(
@@ -195,8 +195,8 @@ async fn what_cannot_be_read_is_refused_for_now() {
 }
 
 #[tokio::test]
-async fn an_idler_is_told_later_what_could_not_be_read() {
-    let (faulty, mut idler) = trouble().await;
+async fn idle_retries_updates_that_could_not_be_read() {
+    let (faulty, mut idler) = faulty_node_and_client().await;
     let mut other = Client::selected(&faulty.node.services).await;
     idler.run("C: a IDLE\nS: + idling").await;
     faulty.groups.set_all(Fault::Unreadable);
@@ -212,8 +212,8 @@ async fn an_idler_is_told_later_what_could_not_be_read() {
 }
 
 #[tokio::test]
-async fn m11_a_message_that_is_gone_for_good_is_expungeissued() {
-    let (faulty, mut client) = trouble().await;
+async fn m11_permanently_removed_message_gets_expungeissued() {
+    let (faulty, mut client) = faulty_node_and_client().await;
     faulty.groups.set_all(Fault::BlobsGone { after: 0 });
     client
         .run(
@@ -228,8 +228,8 @@ async fn m11_a_message_that_is_gone_for_good_is_expungeissued() {
 }
 
 #[tokio::test]
-async fn a_damaged_message_is_not_told_as_expunged_and_holds_up_no_other() {
-    let (faulty, mut client) = trouble().await;
+async fn damaged_message_is_not_reported_expunged_and_blocks_no_other() {
+    let (faulty, mut client) = faulty_node_and_client().await;
     faulty.groups.set_all(Fault::BlobsDamaged { after: 0 });
     client
         .run(
@@ -255,7 +255,7 @@ async fn a_damaged_message_is_not_told_as_expunged_and_holds_up_no_other() {
 
 #[tokio::test]
 async fn a_literal_that_cannot_be_finished_ends_the_session() {
-    let (faulty, mut client) = trouble().await;
+    let (faulty, mut client) = faulty_node_and_client().await;
     // All five pieces pass the check before the literal, and are gone when they are read again.
     faulty.groups.set_all(Fault::BlobsGone { after: 5 });
     client
@@ -274,8 +274,8 @@ async fn a_literal_that_cannot_be_finished_ends_the_session() {
 }
 
 #[tokio::test]
-async fn a_silent_store_that_another_client_takes_back_is_told() {
-    let (faulty, mut client) = trouble().await;
+async fn silent_store_reverted_by_another_client_is_reported() {
+    let (faulty, mut client) = faulty_node_and_client().await;
     let mut other = Client::selected(&faulty.node.services).await;
     // The session cannot read the result, so its view never has the flag.
     faulty.groups.set_all(Fault::Unreadable);
@@ -288,7 +288,7 @@ async fn a_silent_store_that_another_client_takes_back_is_told() {
 }
 
 #[tokio::test]
-async fn copy_by_number_refuses_an_expunged_message_before_the_feed_tells_of_it() {
+async fn copy_by_number_rejects_expunged_message_before_feed_reports_it() {
     let (_nodes, cluster, account, mut client) = at_the_highest_level().await;
     client.append("INBOX", b"Subject: 1\r\n\r\n").await;
     client.append("INBOX", b"Subject: 2\r\n\r\n").await;
@@ -311,8 +311,8 @@ async fn copy_by_number_refuses_an_expunged_message_before_the_feed_tells_of_it(
 }
 
 #[tokio::test]
-async fn news_during_a_uid_copy_that_fails_have_the_uid() {
-    let (faulty, mut client) = trouble().await;
+async fn updates_during_a_failed_uid_copy_include_the_uid() {
+    let (faulty, mut client) = faulty_node_and_client().await;
     let mut other = Client::selected(&faulty.node.services).await;
     other.command(r"STORE 2 +FLAGS (\Seen)").await;
     faulty.groups.set_all(Fault::NotDone);

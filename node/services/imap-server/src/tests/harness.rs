@@ -7,16 +7,16 @@
 //! - `S! closed` expects that the session has ended.
 //! - `S# number` skips so many lines.
 
-use mailbox::MailLayer;
-use net::peer::Peer;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use mail_model::Secret;
+use mailbox::MailLayer;
 use mailstore::Account;
 use mailstore::testing::Cluster;
 use net::connection::Connection;
+use net::peer::Peer;
 use node_testing::transcript::Stream;
 use node_testing::{OtherNode, PASSWORD, TestNode, TestServices, node_with_accounts};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, DuplexStream, ReadHalf, WriteHalf};
@@ -28,7 +28,7 @@ use crate::ImapContext;
 /// Bytes that a stream holds between the two ends.
 const STREAM_BYTES: usize = 8 << 10;
 /// Timeout for one line.
-const PATIENCE: Duration = Duration::from_secs(120);
+const LINE_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// One end of a session.
 pub(crate) struct Client {
@@ -97,13 +97,13 @@ impl Client {
 
     /// The next line without its end; `None` when the session has ended.
     pub(super) async fn line(&mut self) -> Option<String> {
-        self.patient_line(PATIENCE).await
+        self.line_with_timeout(LINE_TIMEOUT).await
     }
 
     /// Like `line`, with a given timeout.
-    pub(super) async fn patient_line(&mut self, patience: Duration) -> Option<String> {
+    pub(super) async fn line_with_timeout(&mut self, line_timeout: Duration) -> Option<String> {
         let mut line = Vec::new();
-        let read = timeout(patience, self.reader.read_until(b'\n', &mut line)).await;
+        let read = timeout(line_timeout, self.reader.read_until(b'\n', &mut line)).await;
         read.expect("a line in time").expect("a stream in memory does not fail");
         let line = line.strip_suffix(b"\n")?;
         Some(String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(line)).into_owned())
@@ -112,7 +112,7 @@ impl Client {
     /// The next octets.
     pub(super) async fn octets(&mut self, len: usize) -> Vec<u8> {
         let mut octets = vec![0; len];
-        let read = timeout(PATIENCE, self.reader.read_exact(&mut octets)).await;
+        let read = timeout(LINE_TIMEOUT, self.reader.read_exact(&mut octets)).await;
         read.expect("octets in time").expect("so many octets");
         octets
     }
@@ -137,7 +137,7 @@ impl Client {
         let (mut answer, mut line_start) = (Vec::new(), 0);
         while !answer[line_start..].starts_with(b"tag ") {
             line_start = answer.len();
-            let read = timeout(PATIENCE, self.reader.read_until(b'\n', &mut answer)).await;
+            let read = timeout(LINE_TIMEOUT, self.reader.read_until(b'\n', &mut answer)).await;
             assert!(matches!(read, Ok(Ok(1..))), "{command}: {read:?}");
         }
         answer.escape_ascii().to_string()

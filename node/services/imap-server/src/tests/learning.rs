@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use node_testing::node_that_screens;
-use screening::filters::testing::{FakeSpamd, Mood, inbound_with};
+use screening::filters::testing::{Behavior, FakeSpamd, inbound_with};
 use screening::learning::FilterTrainer;
 use screening::learning::limits::{ACCOUNT_LESSONS_MAX, LEARN_AFTER};
 use tokio::time::Instant;
@@ -11,8 +11,8 @@ use tokio::time::Instant;
 use super::harness::Client;
 
 #[tokio::test]
-async fn only_a_move_into_junk_or_out_of_it_teaches_and_only_later() {
-    let spamd = FakeSpamd::start(Mood::Well).await;
+async fn only_moves_into_or_out_of_junk_train_and_training_is_deferred() {
+    let spamd = FakeSpamd::start(Behavior::Healthy).await;
     let node = node_that_screens(inbound_with(&[&spamd], &format!("learn_hosts = [{}]", spamd.host())), 1).await;
     let (teacher, mut given) = (
         FilterTrainer(node.services.screening.clone(), node.services.directory.clone()),
@@ -48,9 +48,9 @@ async fn only_a_move_into_junk_or_out_of_it_teaches_and_only_later() {
             client.command(command).await;
         }
         teacher.round(began + LEARN_AFTER / 2, &mut given).await;
-        assert!(spamd.asked.lock().unwrap().is_empty());
+        assert!(spamd.requests.lock().unwrap().is_empty());
         teacher.round(Instant::now() + LEARN_AFTER, &mut given).await;
-        let asked = std::mem::take(&mut *spamd.asked.lock().unwrap());
+        let asked = std::mem::take(&mut *spamd.requests.lock().unwrap());
         assert!(asked.iter().all(|question| question.ends_with(&message)), "{asked:?}");
         let classes = asked
             .iter()
@@ -64,7 +64,7 @@ async fn only_a_move_into_junk_or_out_of_it_teaches_and_only_later() {
     client.command("MOVE 1:* Junk").await;
     teacher.round(Instant::now() + LEARN_AFTER, &mut given).await;
     assert_eq!(
-        spamd.asked.lock().unwrap().len(),
+        spamd.requests.lock().unwrap().len(),
         1,
         "the account has taught enough for today"
     );

@@ -1,10 +1,10 @@
 //! Timeouts and limits of a session, and how it ends.
 
-use net::peer::Peer;
 use std::time::Duration;
 
 use imap_wire::limits::{AUTOLOGOUT, AUTOLOGOUT_BEFORE_LOGIN};
 use net::budget::limits::UPLOAD_LAG_MAX;
+use net::peer::Peer;
 use node_testing::{node_with_accounts, transcript};
 use tokio::time::Instant;
 
@@ -27,10 +27,10 @@ async fn a_silent_client_is_sent_away_before_log_in_and_after() {
     let mut user = Client::logged_in(&node.services).await;
     tokio::time::pause();
     let start = Instant::now();
-    let bye = quiet.patient_line(AUTOLOGOUT).await;
+    let bye = quiet.line_with_timeout(AUTOLOGOUT).await;
     assert_eq!(bye.as_deref(), Some("* BYE no command for too long"));
     assert!(start.elapsed() >= AUTOLOGOUT_BEFORE_LOGIN - Duration::from_secs(1));
-    let bye = user.patient_line(2 * AUTOLOGOUT).await;
+    let bye = user.line_with_timeout(2 * AUTOLOGOUT).await;
     assert_eq!(bye.as_deref(), Some("* BYE no command for too long"));
     assert!(start.elapsed() >= AUTOLOGOUT - Duration::from_secs(1));
 }
@@ -42,7 +42,7 @@ async fn an_idle_session_is_kept_alive_for_as_long_as_its_client_is_there() {
     tokio::time::pause();
     let start = Instant::now();
     while start.elapsed() < 2 * AUTOLOGOUT {
-        let line = client.patient_line(AUTOLOGOUT).await;
+        let line = client.line_with_timeout(AUTOLOGOUT).await;
         assert_eq!(line.as_deref(), Some("* OK still here"));
     }
     tokio::time::resume();

@@ -53,7 +53,7 @@ async fn rfc5258_3_1_subscribed_names_need_no_mailbox() {
 }
 
 #[tokio::test]
-async fn rfc5258_3_5_a_parent_stands_in_for_subscriptions_that_do_not_match() {
+async fn rfc5258_3_5_parent_is_listed_for_unmatched_subscriptions() {
     transcript(
         r#"C: a LIST (SUBSCRIBED RECURSIVEMATCH) "" (x x/%)
            S: * LIST (\HasChildren) "/" x ("CHILDINFO" ("SUBSCRIBED"))

@@ -7,7 +7,7 @@ use node_testing::{PASSWORD, node_with_accounts};
 use super::harness::{Client, account};
 
 #[tokio::test]
-async fn capabilities_follow_the_log_in() {
+async fn capabilities_change_after_login() {
     let node = node_with_accounts(1).await;
     let mut client = Client::connect(&node.services);
     client
@@ -39,7 +39,7 @@ async fn capabilities_follow_the_log_in() {
 }
 
 #[tokio::test]
-async fn authenticate_takes_plain_and_login_with_and_without_initial_response() {
+async fn authenticate_accepts_plain_and_login_with_or_without_sasl_ir() {
     let node = node_with_accounts(1).await;
     // NUL user1@demo.test NUL demo
     let plain = "AHVzZXIxQGRlbW8udGVzdABkZW1v";
@@ -78,7 +78,7 @@ async fn authenticate_takes_plain_and_login_with_and_without_initial_response() 
 }
 
 #[tokio::test]
-async fn a_failed_log_in_says_why() {
+async fn failed_login_reports_the_reason() {
     let node = node_with_accounts(2).await;
     let mut client = Client::connect(&node.services);
     client
@@ -107,7 +107,7 @@ async fn a_failed_log_in_says_why() {
 }
 
 #[tokio::test]
-async fn a_connection_that_guesses_passwords_ends() {
+async fn repeated_login_failures_close_the_connection() {
     let node = node_with_accounts(1).await;
     let mut client = Client::connect(&node.services);
     client.run("S# 1").await;
@@ -126,7 +126,7 @@ async fn a_connection_that_guesses_passwords_ends() {
 }
 
 #[tokio::test]
-async fn i32_no_password_is_taken_in_clear_from_a_foreign_network() {
+async fn i32_cleartext_password_from_untrusted_network_is_rejected() {
     let node = node_with_accounts(1).await;
     let mut client = Client::connect_from(&node.services, [192, 0, 2, 7].into());
     client
@@ -165,7 +165,7 @@ async fn bad_commands_are_answered_and_too_many_end_the_session() {
 }
 
 #[tokio::test]
-async fn a_closed_account_says_good_bye_to_its_sessions_and_a_new_password_to_those_of_the_old() {
+async fn closing_account_or_changing_password_ends_affected_sessions() {
     let node = node_with_accounts(2).await;
     let services = &node.services;
     let (mut waiting, mut idling) = (Client::logged_in(services).await, Client::selected(services).await);
@@ -197,7 +197,7 @@ async fn a_closed_account_says_good_bye_to_its_sessions_and_a_new_password_to_th
 }
 
 #[tokio::test]
-async fn a_full_id_and_bare_line_feeds_are_taken() {
+async fn full_id_command_and_bare_line_feeds_are_accepted() {
     let node = node_with_accounts(1).await;
     let mut client = Client::connect(&node.services);
     let pairs: Vec<_> = (0..30)

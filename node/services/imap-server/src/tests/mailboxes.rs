@@ -5,7 +5,7 @@ use node_testing::node_with_accounts;
 use super::harness::{Client, check, node_and_client};
 
 #[tokio::test]
-async fn a_new_account_has_its_mailboxes_with_their_uses() {
+async fn new_account_has_default_mailboxes_with_special_uses() {
     let node = node_with_accounts(1).await;
     let mut client = Client::logged_in(&node.services).await;
     client
@@ -100,7 +100,7 @@ async fn mailboxes_are_made_renamed_and_deleted() {
 }
 
 #[tokio::test]
-async fn subscriptions_are_names() {
+async fn subscriptions_are_independent_of_mailboxes() {
     let node = node_with_accounts(1).await;
     let mut client = Client::logged_in(&node.services).await;
     client
@@ -250,7 +250,7 @@ async fn status_counts_without_selecting() {
 }
 
 #[tokio::test]
-async fn rename_of_inbox_moves_its_messages_and_leaves_it() {
+async fn renaming_inbox_moves_its_messages_and_keeps_inbox() {
     let (node, mut client) = node_and_client().await;
     client.append("INBOX", b"Subject: 1\r\n\r\n1\r\n").await;
     client
@@ -271,7 +271,7 @@ async fn rename_of_inbox_moves_its_messages_and_leaves_it() {
 }
 
 #[tokio::test]
-async fn whoever_deletes_the_selected_mailbox_has_none_selected() {
+async fn deleting_the_selected_mailbox_deselects_it() {
     let node = node_with_accounts(1).await;
     let mut client = Client::logged_in(&node.services).await;
     client
@@ -297,7 +297,7 @@ async fn whoever_deletes_the_selected_mailbox_has_none_selected() {
 }
 
 #[tokio::test]
-async fn names_have_wildcards_from_their_level_on() {
+async fn wildcards_in_names_require_the_level() {
     let node = node_with_accounts(1).await;
     let mut client = Client::logged_in(&node.services).await;
     client

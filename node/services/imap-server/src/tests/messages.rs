@@ -3,7 +3,7 @@
 use super::harness::{account, check, node_and_client};
 
 #[tokio::test]
-async fn append_keeps_flags_and_date_and_tells_the_uid() {
+async fn append_keeps_flags_and_date_and_returns_the_uid() {
     let (node, mut client) = node_and_client().await;
     client
         .run(
@@ -70,7 +70,7 @@ async fn append_over_quota_is_refused_before_the_message_is_sent() {
 }
 
 #[tokio::test]
-async fn store_tells_flags_unless_it_is_silent() {
+async fn store_reports_flags_unless_silent() {
     let (node, mut client) = node_and_client().await;
     for text in ["1", "2", "3"] {
         client
@@ -113,7 +113,7 @@ async fn store_tells_flags_unless_it_is_silent() {
 }
 
 #[tokio::test]
-async fn keywords_are_bounded_and_said_to_be() {
+async fn keyword_limit_is_enforced_and_advertised() {
     let (_node, mut client) = node_and_client().await;
     client.append("INBOX", b"Subject: 1\r\n\r\n").await;
     for tens in 0..20 {
@@ -133,7 +133,7 @@ async fn keywords_are_bounded_and_said_to_be() {
 }
 
 #[tokio::test]
-async fn copy_names_the_copies() {
+async fn copy_returns_copyuid() {
     let (node, mut client) = node_and_client().await;
     for text in ["1", "2", "3"] {
         client
@@ -168,7 +168,7 @@ async fn copy_names_the_copies() {
 }
 
 #[tokio::test]
-async fn move_tells_copies_then_expunges() {
+async fn move_reports_copyuid_before_expunges() {
     let (node, mut client) = node_and_client().await;
     for text in ["1", "2", "3", "4"] {
         client
@@ -204,7 +204,7 @@ async fn move_tells_copies_then_expunges() {
 }
 
 #[tokio::test]
-async fn expunge_takes_what_is_deleted_and_uid_expunge_what_is_named() {
+async fn expunge_removes_deleted_and_uid_expunge_only_the_given_uids() {
     let (node, mut client) = node_and_client().await;
     for text in ["1", "2", "3", "4"] {
         client
@@ -253,7 +253,7 @@ async fn expunge_takes_what_is_deleted_and_uid_expunge_what_is_named() {
 }
 
 #[tokio::test]
-async fn sets_mean_what_rfc_3501_says() {
+async fn sequence_sets_follow_rfc_3501() {
     let (_node, mut client) = node_and_client().await;
     client
         .run(

@@ -3,18 +3,18 @@
 use mail_model::Level;
 use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
 
-use super::condstore::Scene;
+use super::condstore::Fixture;
 
 /// Runs a transcript, and then the check of the store.
 async fn run(before: &[&str], script: &str) {
-    let mut scene = Scene::new().await;
+    let mut scene = Fixture::new().await;
     scene.run(before, script).await;
     scene.cluster.check(scene.account.group(), &[scene.account.id()]);
 }
 
 #[tokio::test]
-async fn rfc5464_1_it_is_offered_once_the_group_has_the_level() {
-    let mut scene = Scene::new().await;
+async fn rfc5464_1_metadata_is_offered_once_the_group_has_the_level() {
+    let mut scene = Fixture::new().await;
     assert!(scene.one.command("CAPABILITY").await[0].contains(" METADATA LIST-METADATA"));
     scene.cluster.set_level(scene.account.group(), Level::SCREENING);
     assert!(!scene.one.command("CAPABILITY").await[0].contains("METADATA"));
@@ -53,7 +53,7 @@ async fn rfc5464_4_2_and_4_3_what_is_set_at_one_node_is_read_at_another() {
 
 #[tokio::test]
 async fn rfc5464_3_2_and_5_wrong_names_and_forms_are_bad() {
-    let mut scene = Scene::new().await;
+    let mut scene = Fixture::new().await;
     for command in [
         "GETMETADATA INBOX",
         "GETMETADATA INBOX ()",
@@ -109,7 +109,7 @@ async fn rfc5464_4_2_1_and_4_2_2_maxsize_and_depth_choose_among_entries() {
 }
 
 #[tokio::test]
-async fn rfc5464_4_1_entries_follow_their_mailbox_and_inbox_gives_copies() {
+async fn rfc5464_4_1_rename_moves_entries_and_copies_those_of_inbox() {
     let before = [
         "CREATE a/b",
         r#"SETMETADATA a (/shared/x "a")"#,
@@ -147,7 +147,7 @@ async fn rfc5464_4_1_entries_follow_their_mailbox_and_inbox_gives_copies() {
 
 #[tokio::test]
 async fn rfc5464_4_3_limits_refuse_the_whole_command() {
-    let mut scene = Scene::new().await;
+    let mut scene = Fixture::new().await;
     let set = |numbers: std::ops::Range<usize>, value: &str| {
         let entries: Vec<_> = numbers.map(|number| format!("/shared/{number} {value}")).collect();
         format!("SETMETADATA INBOX ({})", entries.join(" "))

@@ -7,11 +7,11 @@ use mailstore::testing::{Fault, name};
 use replication::limits::FEED_EVENTS_MAX;
 
 use super::super::limits::NOTIFIED_MESSAGES_MAX;
-use super::condstore::Scene;
+use super::condstore::Fixture;
 
 const INBOX: MailboxId = MailboxId(1);
 
-impl Scene {
+impl Fixture {
     async fn listening(before: &[&str], groups: &str) -> Self {
         let mut scene = Self::new().await;
         scene.run(before, "").await;
@@ -20,12 +20,12 @@ impl Scene {
     }
 
     /// The second client runs a command. The first one gets these lines unsolicited, and a NOOP finds no more.
-    async fn hears(&mut self, command: &str, lines: &[&str]) {
+    async fn assert_notified(&mut self, command: &str, lines: &[&str]) {
         self.two.command(command).await;
-        self.only(lines).await;
+        self.assert_only_lines(lines).await;
     }
 
-    async fn only(&mut self, lines: &[&str]) {
+    async fn assert_only_lines(&mut self, lines: &[&str]) {
         let script: String = lines.iter().map(|line| format!("S: {line}\n")).collect();
         self.one.run(&format!("{script}C: quiet NOOP\nS: quiet OK …")).await;
     }
@@ -37,7 +37,7 @@ fn append(mailbox: &str) -> String {
 
 #[tokio::test]
 async fn rfc5465_3_1_wrong_commands_leave_the_last_one_in_force() {
-    let mut scene = Scene::listening(&[], "(personal (MailboxName))").await;
+    let mut scene = Fixture::listening(&[], "(personal (MailboxName))").await;
     for arguments in [
         "",
         "SET",
@@ -64,7 +64,9 @@ async fn rfc5465_3_1_wrong_commands_leave_the_last_one_in_force() {
     let script = "C: b NOTIFY SET (personal (ServerMetadataChange))
         S: b NO [BADEVENT (MessageNew … SubscriptionChange)] … holdfast upgrade finish";
     scene.run(&[], script).await;
-    scene.hears("CREATE a", &[r#"* LIST (\HasNoChildren) "/" a"#]).await;
+    scene
+        .assert_notified("CREATE a", &[r#"* LIST (\HasNoChildren) "/" a"#])
+        .await;
 }
 
 #[tokio::test]
@@ -76,15 +78,15 @@ async fn rfc5465_3_1_set_is_a_noop_and_status_names_the_other_mailboxes() {
         S: * STATUS Sent (MESSAGES 0 UIDNEXT 1 UIDVALIDITY … UNSEEN 0 HIGHESTMODSEQ 1)
         S: * 1 FETCH (UID 1 FLAGS (\Seen))
         S: b OK …"#;
-    Scene::new().await.run(&["SELECT INBOX"], script).await;
+    Fixture::new().await.run(&["SELECT INBOX"], script).await;
 }
 
 #[tokio::test]
-async fn rfc5465_3_1_and_4_none_holds_for_noop_and_idle_until_the_next_set() {
-    let mut scene = Scene::listening(&["SELECT INBOX"], "(personal (MailboxName))").await;
+async fn rfc5465_3_1_and_4_none_applies_to_noop_and_idle_until_next_set() {
+    let mut scene = Fixture::listening(&["SELECT INBOX"], "(personal (MailboxName))").await;
     scene.one.command("NOTIFY NONE").await;
-    scene.hears("CREATE a", &[]).await;
-    scene.hears("MOVE 1 a", &[]).await;
+    scene.assert_notified("CREATE a", &[]).await;
+    scene.assert_notified("MOVE 1 a", &[]).await;
     let script = "C: a IDLE\nS: + …\nC: DONE\nS: a OK …\nC: b NOTIFY SET (selected NONE)\nS: * 1 EXPUNGE\nS: b OK …";
     scene.run(&[], script).await;
 }
@@ -92,35 +94,37 @@ async fn rfc5465_3_1_and_4_none_holds_for_noop_and_idle_until_the_next_set() {
 #[tokio::test]
 async fn rfc5465_5_2_new_messages_come_with_their_items_and_stay_unseen() {
     let groups = "(selected (MessageNew (FLAGS BODY[HEADER.FIELDS (Subject)]<0.7>) MessageExpunge))";
-    let mut scene = Scene::listening(&["ENABLE IMAP4rev2"], groups).await;
+    let mut scene = Fixture::listening(&["ENABLE IMAP4rev2"], groups).await;
     scene.one.command("SELECT INBOX").await;
     let fetch = "* 5 FETCH (UID 5 FLAGS () BODY[HEADER.FIELDS (Subject)]<0> {7}";
-    scene.hears(&append("INBOX"), &["* 5 EXISTS", fetch, "Subject)"]).await;
+    scene
+        .assert_notified(&append("INBOX"), &["* 5 EXISTS", fetch, "Subject)"])
+        .await;
     assert_eq!(scene.two.command("SEARCH SEEN").await[0], "* SEARCH");
-    scene.hears(r"STORE 2 FLAGS \Deleted", &[]).await;
-    scene.hears("EXPUNGE", &["* 2 EXPUNGE"]).await;
+    scene.assert_notified(r"STORE 2 FLAGS \Deleted", &[]).await;
+    scene.assert_notified("EXPUNGE", &["* 2 EXPUNGE"]).await;
     // Not those of the client itself.
     for own in [append("INBOX").as_str(), "UID COPY 1 INBOX"] {
         assert_eq!(scene.one.command(own).await.len(), 2, "{own}");
     }
-    scene.only(&[]).await;
+    scene.assert_only_lines(&[]).await;
 }
 
 #[tokio::test]
-async fn rfc5465_5_2_a_part_that_cannot_be_decoded_leaves_the_uid() {
+async fn rfc5465_5_2_undecodable_part_reports_only_the_uid() {
     let groups = "(selected (MessageNew (BINARY.PEEK[1]) MessageExpunge))";
-    let mut scene = Scene::listening(&["ENABLE IMAP4rev2", "SELECT INBOX"], groups).await;
+    let mut scene = Fixture::listening(&["ENABLE IMAP4rev2", "SELECT INBOX"], groups).await;
     scene
         .two
         .append("INBOX", b"Content-Transfer-Encoding: x\r\n\r\ny")
         .await;
-    scene.only(&["* 5 EXISTS", "* 5 FETCH (UID 5)"]).await;
+    scene.assert_only_lines(&["* 5 EXISTS", "* 5 FETCH (UID 5)"]).await;
 }
 
 #[tokio::test]
 async fn rfc5465_6_1_2_delayed_expunges_wait_for_a_command_and_hold_the_modseq_back() {
     let groups = "(selected-delayed (MessageNew MessageExpunge FlagChange))";
-    let mut scene = Scene::listening(&["ENABLE QRESYNC", "SELECT INBOX"], groups).await;
+    let mut scene = Fixture::listening(&["ENABLE QRESYNC", "SELECT INBOX"], groups).await;
     let script = r"2C: a MOVE 1 Trash
         2S# 3
         2C: b UID STORE 2 FLAGS.SILENT \Seen
@@ -136,41 +140,43 @@ async fn rfc5465_6_1_2_delayed_expunges_wait_for_a_command_and_hold_the_modseq_b
 #[tokio::test]
 async fn rfc5465_5_1_to_5_3_other_mailboxes_get_a_status() {
     let groups = "(inboxes (MessageNew MessageExpunge FlagChange)) (personal (MessageNew MessageExpunge))";
-    let mut scene = Scene::listening(&[], groups).await;
+    let mut scene = Fixture::listening(&[], groups).await;
     scene
-        .hears(&append("Sent"), &["* STATUS Sent (MESSAGES 1 UIDNEXT 2)"])
+        .assert_notified(&append("Sent"), &["* STATUS Sent (MESSAGES 1 UIDNEXT 2)"])
         .await;
-    scene.hears(r"STORE 1 +FLAGS \Flagged", &[]).await;
+    scene.assert_notified(r"STORE 1 +FLAGS \Flagged", &[]).await;
     scene
-        .hears(r"STORE 1 +FLAGS \Seen", &["* STATUS INBOX (UNSEEN 3)"])
+        .assert_notified(r"STORE 1 +FLAGS \Seen", &["* STATUS INBOX (UNSEEN 3)"])
         .await;
     scene.one.command("ENABLE CONDSTORE").await;
     scene
-        .hears(
+        .assert_notified(
             r"STORE 1 +FLAGS \Deleted",
             &["* STATUS INBOX (UIDVALIDITY … HIGHESTMODSEQ 9)"],
         )
         .await;
     scene
-        .hears(
+        .assert_notified(
             "EXPUNGE",
             &["* STATUS INBOX (MESSAGES 3 UIDNEXT 5 UIDVALIDITY … HIGHESTMODSEQ 10)"],
         )
         .await;
     scene.two.command("SELECT Sent").await;
-    scene.hears(r"STORE 1 +FLAGS \Seen", &[]).await;
-    scene.hears("DELETE Junk", &[]).await;
+    scene.assert_notified(r"STORE 1 +FLAGS \Seen", &[]).await;
+    scene.assert_notified("DELETE Junk", &[]).await;
     scene
-        .hears("CREATE Junk", &["* STATUS Junk (UIDVALIDITY … HIGHESTMODSEQ 13)"])
+        .assert_notified("CREATE Junk", &["* STATUS Junk (UIDVALIDITY … HIGHESTMODSEQ 13)"])
         .await;
 }
 
 #[tokio::test]
 async fn rfc5465_6_the_selected_mailbox_gets_its_status_when_it_is_left() {
-    let mut scene = Scene::listening(&["EXAMINE INBOX"], "(personal (MessageNew MessageExpunge))").await;
-    scene.hears(&append("INBOX"), &[]).await;
+    let mut scene = Fixture::listening(&["EXAMINE INBOX"], "(personal (MessageNew MessageExpunge))").await;
+    scene.assert_notified(&append("INBOX"), &[]).await;
     scene.one.command("UNSELECT").await;
-    scene.only(&["* STATUS INBOX (MESSAGES 5 UIDNEXT 6)"]).await;
+    scene
+        .assert_only_lines(&["* STATUS INBOX (MESSAGES 5 UIDNEXT 6)"])
+        .await;
 }
 
 #[tokio::test]
@@ -179,58 +185,58 @@ async fn rfc5465_6_each_specifier_covers_its_mailboxes() {
     let events = "(MessageNew MessageExpunge)";
     let groups =
         format!("(subtree a {events}) (mailboxes d {events}) (subscribed {events}) (mailboxes (Sent a/b) NONE)");
-    let mut scene = Scene::listening(&before, &groups).await;
+    let mut scene = Fixture::listening(&before, &groups).await;
     for mailbox in ["ab", "d/e", "Trash", "Sent", "a/b"] {
-        scene.hears(&append(mailbox), &[]).await;
+        scene.assert_notified(&append(mailbox), &[]).await;
     }
-    scene.hears("SUBSCRIBE ab", &[]).await;
+    scene.assert_notified("SUBSCRIBE ab", &[]).await;
     for mailbox in ["a", "a/b/c", "d", "Drafts", "ab"] {
         scene
-            .hears(&append(mailbox), &[&format!("* STATUS {mailbox} (…)")])
+            .assert_notified(&append(mailbox), &[&format!("* STATUS {mailbox} (…)")])
             .await;
     }
 }
 
 #[tokio::test]
-async fn rfc5465_5_4_names_are_told_with_their_parents_and_old_names() {
-    let mut scene = Scene::listening(&["CREATE a"], "(personal (MailboxName))").await;
+async fn rfc5465_5_4_name_events_include_parents_and_old_names() {
+    let mut scene = Fixture::listening(&["CREATE a"], "(personal (MailboxName))").await;
     let created = [r#"* LIST (\HasChildren) "/" a"#, r#"* LIST (\HasNoChildren) "/" a/b"#];
-    scene.hears("CREATE a/b", &created).await;
+    scene.assert_notified("CREATE a/b", &created).await;
     scene
-        .hears(
+        .assert_notified(
             "RENAME a &AOQ-",
             &[r#"* LIST (\HasChildren) "/" &AOQ- ("OLDNAME" (a))"#],
         )
         .await;
     scene
-        .hears("DELETE &AOQ-", &[r#"* LIST (\Noselect \HasChildren) "/" &AOQ-"#])
+        .assert_notified("DELETE &AOQ-", &[r#"* LIST (\Noselect \HasChildren) "/" &AOQ-"#])
         .await;
     let deleted = [
         r#"* LIST (\NonExistent) "/" &AOQ-/b"#,
         r#"* LIST (\NonExistent) "/" &AOQ-"#,
     ];
-    scene.hears("DELETE &AOQ-/b", &deleted).await;
+    scene.assert_notified("DELETE &AOQ-/b", &deleted).await;
     scene
-        .hears("RENAME INBOX old", &[r#"* LIST (\HasNoChildren \Subscribed) "/" old"#])
+        .assert_notified("RENAME INBOX old", &[r#"* LIST (\HasNoChildren \Subscribed) "/" old"#])
         .await;
     // A client that watches only a child is notified that it has moved.
     scene
         .run(&["CREATE x/y", "NOTIFY SET (mailboxes x/y (MailboxName))"], "")
         .await;
     scene
-        .hears("RENAME x z", &[r#"* LIST (\HasNoChildren) "/" z/y ("OLDNAME" (x/y))"#])
+        .assert_notified("RENAME x z", &[r#"* LIST (\HasNoChildren) "/" z/y ("OLDNAME" (x/y))"#])
         .await;
 }
 
 #[tokio::test]
-async fn rfc5465_5_5_and_4_subscriptions_are_told_during_idle_too() {
+async fn rfc5465_5_5_and_4_subscriptions_are_also_reported_during_idle() {
     let script = r#"C: a IDLE
         S: + …
         2C: b UNSUBSCRIBE Sent
         S: * LIST (\HasNoChildren \Sent) "/" Sent
         2C: c SUBSCRIBE missing
         S: * LIST (\NonExistent \Subscribed) "/" missing"#;
-    Scene::listening(&[], "(subscribed (SubscriptionChange))")
+    Fixture::listening(&[], "(subscribed (SubscriptionChange))")
         .await
         .run(&[], script)
         .await;
@@ -239,35 +245,35 @@ async fn rfc5465_5_5_and_4_subscriptions_are_told_during_idle_too() {
 #[tokio::test]
 async fn rfc5465_5_6_and_5_7_changed_entries_are_named_without_values() {
     let groups = "(mailboxes (INBOX Sent) (MailboxMetadataChange ServerMetadataChange))";
-    let mut scene = Scene::listening(&[r#"SETMETADATA INBOX (/shared/a "1" /shared/b "1")"#], groups).await;
+    let mut scene = Fixture::listening(&[r#"SETMETADATA INBOX (/shared/a "1" /shared/b "1")"#], groups).await;
     scene
-        .hears(
+        .assert_notified(
             r#"SETMETADATA INBOX (/shared/a NIL /shared/c "2")"#,
             &["* METADATA INBOX /shared/a /shared/c"],
         )
         .await;
     scene
-        .hears(r#"SETMETADATA INBOX (/shared/c "3")"#, &["* METADATA INBOX /shared/c"])
+        .assert_notified(r#"SETMETADATA INBOX (/shared/c "3")"#, &["* METADATA INBOX /shared/c"])
         .await;
-    scene.hears(r#"SETMETADATA Trash (/shared/c "3")"#, &[]).await;
+    scene.assert_notified(r#"SETMETADATA Trash (/shared/c "3")"#, &[]).await;
     scene
-        .hears(r#"SETMETADATA "" (/private/a "1")"#, &[r#"* METADATA "" /private/a"#])
+        .assert_notified(r#"SETMETADATA "" (/private/a "1")"#, &[r#"* METADATA "" /private/a"#])
         .await;
     let use_of_sent = ["* METADATA Sent /private/specialuse"];
     scene
-        .hears(
+        .assert_notified(
             r#"SETMETADATA Drafts (/private/specialuse "\\Sent \\Drafts")"#,
             &use_of_sent,
         )
         .await;
-    scene.account.choose_use(SpecialUse::Sent, None).await.unwrap();
-    scene.only(&use_of_sent).await;
+    scene.account.assign_special_use(SpecialUse::Sent, None).await.unwrap();
+    scene.assert_only_lines(&use_of_sent).await;
 }
 
 #[tokio::test]
-async fn rfc5465_5_a_client_does_not_hear_what_it_has_done_unless_others_did_more() {
+async fn rfc5465_5_own_changes_are_suppressed_unless_others_interleave() {
     let groups = "(personal (MailboxName SubscriptionChange MailboxMetadataChange))";
-    let mut scene = Scene::listening(&[], groups).await;
+    let mut scene = Fixture::listening(&[], groups).await;
     for own in [
         "CREATE a",
         "RENAME a b",
@@ -276,7 +282,7 @@ async fn rfc5465_5_a_client_does_not_hear_what_it_has_done_unless_others_did_mor
         "DELETE b",
     ] {
         assert_eq!(scene.one.command(own).await.len(), 1, "{own}");
-        scene.only(&[]).await;
+        scene.assert_only_lines(&[]).await;
     }
     // The other client's command runs between this client's command and its check for changes.
     let group = scene.account.group();
@@ -288,14 +294,14 @@ async fn rfc5465_5_a_client_does_not_hear_what_it_has_done_unless_others_did_mor
     scene.two.command("CREATE foreign").await;
     scene.cluster.groups.release_one();
     scene
-        .only(&["a OK …", r#"* LIST (…) "/" foreign"#, r#"* LIST (…) "/" own"#])
+        .assert_only_lines(&["a OK …", r#"* LIST (…) "/" foreign"#, r#"* LIST (…) "/" own"#])
         .await;
 }
 
 #[tokio::test]
 async fn rfc5465_5_8_too_many_new_messages_end_all_notifications() {
     let groups = "(selected (MessageNew (UID) MessageExpunge)) (personal (MailboxName))";
-    let mut scene = Scene::listening(&["ENABLE IMAP4rev2", "SELECT INBOX"], groups).await;
+    let mut scene = Fixture::listening(&["ENABLE IMAP4rev2", "SELECT INBOX"], groups).await;
     for _ in 0..=NOTIFIED_MESSAGES_MAX / MESSAGES_PER_APPEND {
         scene.cluster.fill(&scene.account, INBOX, MESSAGES_PER_APPEND, 1);
     }
@@ -305,16 +311,16 @@ async fn rfc5465_5_8_too_many_new_messages_end_all_notifications() {
             "C: a NOOP\nS: * 10504 EXISTS\nS: * OK [NOTIFICATIONOVERFLOW] …\nS: a OK …",
         )
         .await;
-    scene.hears("CREATE a", &[]).await;
+    scene.assert_notified("CREATE a", &[]).await;
 }
 
 #[tokio::test]
-async fn changes_whose_events_are_lost_are_told_all_the_same() {
-    let mut scene = Scene::listening(&[], "(mailboxes (INBOX last) (MailboxName MessageNew MessageExpunge))").await;
+async fn changes_are_reported_even_if_their_events_are_lost() {
+    let mut scene = Fixture::listening(&[], "(mailboxes (INBOX last) (MailboxName MessageNew MessageExpunge))").await;
     // `fill` announces nothing, so the next event leaves a gap.
     scene.cluster.fill(&scene.account, INBOX, 1, 1);
     scene
-        .hears(&append("Sent"), &["* STATUS INBOX (MESSAGES 5 UIDNEXT 6)"])
+        .assert_notified(&append("Sent"), &["* STATUS INBOX (MESSAGES 5 UIDNEXT 6)"])
         .await;
     // The session takes no events while a message comes, so its feed overflows.
     scene.run(&[], "C: a APPEND Sent {1}\nS: + …").await;
@@ -324,12 +330,12 @@ async fn changes_whose_events_are_lost_are_told_all_the_same() {
     }
     account.create(name("last")).await.unwrap();
     scene.run(&[], "C: x\nS: a OK …").await;
-    scene.only(&[r#"* LIST (…) "/" last"#]).await;
+    scene.assert_only_lines(&[r#"* LIST (…) "/" last"#]).await;
 }
 
 #[tokio::test]
-async fn a_look_that_fails_is_repeated_and_a_change_of_messages_reads_one_row() {
-    let mut scene = Scene::listening(&[], "(personal (MessageNew MessageExpunge MailboxName))").await;
+async fn failed_check_is_retried_and_a_message_change_reads_one_row() {
+    let mut scene = Fixture::listening(&[], "(personal (MessageNew MessageExpunge MailboxName))").await;
     let (groups, group) = (scene.cluster.groups.clone(), scene.account.group());
     let before = groups.counts(group).queries;
     scene
@@ -355,20 +361,25 @@ async fn a_look_that_fails_is_repeated_and_a_change_of_messages_reads_one_row() 
 }
 
 #[tokio::test]
-async fn the_watches_of_a_node_read_a_change_once_and_a_late_one_misses_nothing() {
-    let scene = Scene::new().await;
+async fn watches_share_one_read_and_a_late_watch_misses_nothing() {
+    let scene = Fixture::new().await;
     let (account, groups) = (&scene.account, &scene.cluster.groups);
     let mut watches = Vec::new();
     for _ in 0..20 {
         watches.push(account.watch(false).await.unwrap());
-        watches.last_mut().unwrap().look(Freshness::Latest).await.unwrap();
+        watches
+            .last_mut()
+            .unwrap()
+            .poll_changes(Freshness::Latest)
+            .await
+            .unwrap();
     }
     let mut late = watches.pop().unwrap();
     account.set_subscription(name("a"), true).await.unwrap();
     let before = groups.total().queries;
     for watch in &mut watches {
         assert_eq!(
-            watch.look(Freshness::Seen).await.unwrap(),
+            watch.poll_changes(Freshness::Seen).await.unwrap(),
             [Change::Subscription(name("a"))]
         );
     }
@@ -379,15 +390,15 @@ async fn the_watches_of_a_node_read_a_change_once_and_a_late_one_misses_nothing(
         .move_messages(INBOX, &[mail_model::Uid::MIN], MailboxId(3))
         .await
         .unwrap();
-    assert_eq!(watches[0].look(Freshness::Seen).await.unwrap().len(), 2);
+    assert_eq!(watches[0].poll_changes(Freshness::Seen).await.unwrap().len(), 2);
     account.set_subscription(name("a"), false).await.unwrap();
     account.set_subscription(name("b"), true).await.unwrap();
-    assert_eq!(watches[0].look(Freshness::Seen).await.unwrap().len(), 2);
-    let changes = late.look(Freshness::Seen).await.unwrap();
+    assert_eq!(watches[0].poll_changes(Freshness::Seen).await.unwrap().len(), 2);
+    let changes = late.poll_changes(Freshness::Seen).await.unwrap();
     assert!(
         matches!(&changes[..], [Change::Subscription(b), Change::Messages { .. }, Change::Messages { .. }] if *b == name("b")),
         "{changes:?}"
     );
-    assert_eq!(watches[1].look(Freshness::Seen).await.unwrap().len(), 4);
-    assert_eq!(late.look(Freshness::Latest).await.unwrap(), []);
+    assert_eq!(watches[1].poll_changes(Freshness::Seen).await.unwrap().len(), 4);
+    assert_eq!(late.poll_changes(Freshness::Latest).await.unwrap(), []);
 }

@@ -14,7 +14,7 @@ fn id(lines: &[String], name: &str) -> String {
 }
 
 #[tokio::test]
-async fn rfc8474_4_a_mailbox_keeps_its_id_and_a_name_does_not() {
+async fn rfc8474_4_mailboxid_follows_the_mailbox_not_the_name() {
     let (_node, mut client) = node_and_client().await;
     let first = id(&client.command("CREATE a").await, "MAILBOXID");
     client.command("RENAME a b").await;
@@ -25,7 +25,7 @@ async fn rfc8474_4_a_mailbox_keeps_its_id_and_a_name_does_not() {
 }
 
 #[tokio::test]
-async fn rfc8474_5_and_6_copies_share_an_emailid_and_answers_a_threadid() {
+async fn rfc8474_5_and_6_copies_share_emailid_and_replies_share_threadid() {
     let (_node, mut client) = node_and_client().await;
     for header in [
         "Message-ID: <1@x>",
@@ -63,13 +63,13 @@ async fn rfc8474_5_and_6_copies_share_an_emailid_and_answers_a_threadid() {
 }
 
 #[tokio::test]
-async fn rfc8514_4_a_copy_is_saved_anew() {
+async fn rfc8514_4_copy_gets_a_new_savedate() {
     let (_nodes, cluster, account, mut client) = at_the_highest_level().await;
     client
         .append(r#"INBOX "01-Jan-2001 00:00:00 +0000""#, b"Subject: x\r\n\r\n")
         .await;
     client.command("SELECT INBOX").await;
-    cluster.pass(account.group(), Duration::from_hours(48));
+    cluster.advance_time(account.group(), Duration::from_hours(48));
     client.command("COPY 1 INBOX").await;
     let answer = client.command("FETCH 2 SAVEDATE").await;
     let day = &answer[0].strip_prefix("* 2 FETCH (SAVEDATE \"").unwrap()[..11];

@@ -3,7 +3,7 @@
 use super::harness::node_and_client;
 
 #[tokio::test]
-async fn rfc8970_3_the_preview_is_the_first_text_as_people_read_it() {
+async fn rfc8970_3_preview_is_the_start_of_the_displayed_text() {
     let (_node, mut client) = node_and_client().await;
     client
         .run(
@@ -26,7 +26,7 @@ async fn rfc8970_3_the_preview_is_the_first_text_as_people_read_it() {
 }
 
 #[tokio::test]
-async fn rfc8970_3_3_it_has_at_most_200_characters() {
+async fn rfc8970_3_3_preview_has_at_most_200_characters() {
     let (_node, mut client) = node_and_client().await;
     let message = format!("Content-Type: text/plain; charset=utf-8\r\n\r\n{}", "ä".repeat(200_000));
     client.append("INBOX", message.as_bytes()).await;

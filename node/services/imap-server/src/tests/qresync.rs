@@ -6,9 +6,9 @@ use mail_model::MailboxId;
 use mailstore::front::Freshness;
 use mailstore::limits::TOMBSTONE_MS;
 
-use super::condstore::Scene;
+use super::condstore::Fixture;
 
-impl Scene {
+impl Fixture {
     /// The other client flags UID 1 (MODSEQ 6) and expunges 2 and 4 (MODSEQ 8).
     async fn after_changes() -> Self {
         let mut scene = Self::new().await;
@@ -28,9 +28,9 @@ impl Scene {
         lines
     }
 
-    async fn pass(&self, time: Duration) {
+    async fn advance_time(&self, time: Duration) {
         let group = self.account.group();
-        self.cluster.pass(group, time);
+        self.cluster.advance_time(group, time);
         // A tombstone releases its body first.
         for _ in 0..2 {
             self.cluster.sweep(group).await;
@@ -41,7 +41,7 @@ impl Scene {
 const FIRST: &str = r"* 1 FETCH (UID 1 FLAGS (\Seen) MODSEQ (6))";
 
 #[tokio::test]
-async fn rfc7162_3_2_3_it_has_to_be_enabled() {
+async fn rfc7162_3_2_3_qresync_must_be_enabled() {
     let script = "C: a SELECT INBOX (QRESYNC (1 1))
         S: a BAD this needs ENABLE QRESYNC first
         C: b UID FETCH 1 FLAGS (CHANGEDSINCE 1 VANISHED)
@@ -50,13 +50,13 @@ async fn rfc7162_3_2_3_it_has_to_be_enabled() {
         S: * ENABLED QRESYNC
         S: * OK [HIGHESTMODSEQ 5] …
         S: c OK …";
-    Scene::new().await.run(&["SELECT INBOX"], script).await;
+    Fixture::new().await.run(&["SELECT INBOX"], script).await;
 }
 
 #[tokio::test]
-async fn rfc7162_3_2_5_select_tells_what_has_changed_in_a_month() {
-    let mut scene = Scene::after_changes().await;
-    scene.pass(Duration::from_hours(31 * 24)).await;
+async fn rfc7162_3_2_5_select_reports_changes_after_a_month() {
+    let mut scene = Fixture::after_changes().await;
+    scene.advance_time(Duration::from_hours(31 * 24)).await;
     assert_eq!(scene.resync("5").await, ["* VANISHED (EARLIER) 2,4", FIRST]);
     assert_eq!(scene.resync("6").await, ["* VANISHED (EARLIER) 2,4"]);
     assert_eq!(scene.resync("5 3:* (1,3 1,3)").await, ["* VANISHED (EARLIER) 4"]);
@@ -71,9 +71,9 @@ async fn rfc7162_3_2_5_select_tells_what_has_changed_in_a_month() {
 }
 
 #[tokio::test]
-async fn rfc7162_3_2_5_a_client_that_is_older_than_the_tombstones_is_told_everything() {
-    let mut scene = Scene::after_changes().await;
-    scene.pass(Duration::from_millis(TOMBSTONE_MS + 1)).await;
+async fn rfc7162_3_2_5_client_older_than_tombstones_gets_full_resync() {
+    let mut scene = Fixture::after_changes().await;
+    scene.advance_time(Duration::from_millis(TOMBSTONE_MS + 1)).await;
     let third = "* 2 FETCH (UID 3 FLAGS () MODSEQ (4))";
     assert_eq!(scene.resync("7").await, ["* VANISHED (EARLIER) 2,4", FIRST, third]);
     assert_eq!(scene.resync("7 3:9").await, ["* VANISHED (EARLIER) 4", third]);
@@ -81,8 +81,8 @@ async fn rfc7162_3_2_5_a_client_that_is_older_than_the_tombstones_is_told_everyt
 }
 
 #[tokio::test]
-async fn rfc7162_3_2_5_changes_of_several_pages_are_all_told() {
-    let mut scene = Scene::after_changes().await;
+async fn rfc7162_3_2_5_changes_spanning_several_pages_are_all_reported() {
+    let mut scene = Fixture::after_changes().await;
     scene.cluster.fill(&scene.account, MailboxId(1), 5_000, 1);
     let every_other: Vec<_> = (0..400).map(|at| (10 + 2 * at).to_string()).collect();
     scene.two.command("NOOP").await;
@@ -100,7 +100,7 @@ async fn rfc7162_3_2_5_changes_of_several_pages_are_all_told() {
 }
 
 #[tokio::test]
-async fn rfc7162_3_2_6_fetch_tells_what_has_vanished_also_at_the_end() {
+async fn rfc7162_3_2_6_fetch_reports_vanished_uids_including_the_last() {
     let script = format!(
         "C: a UID FETCH 1:* FLAGS (CHANGEDSINCE 5 VANISHED)
         S: * VANISHED (EARLIER) 2,4
@@ -114,7 +114,7 @@ async fn rfc7162_3_2_6_fetch_tells_what_has_vanished_also_at_the_end() {
         C: d UID FETCH 1 FLAGS (VANISHED)
         S: d BAD VANISHED needs CHANGEDSINCE"
     );
-    Scene::after_changes().await.run(&["SELECT INBOX"], &script).await;
+    Fixture::after_changes().await.run(&["SELECT INBOX"], &script).await;
 }
 
 #[tokio::test]
@@ -129,11 +129,11 @@ async fn rfc7162_3_2_7_to_3_2_9_vanished_takes_the_place_of_expunge() {
         C: c CLOSE
         S: c OK closed";
     let before = ["ENABLE QRESYNC", "SELECT INBOX", r"STORE 1:3 FLAGS (\Deleted)"];
-    Scene::new().await.run(&before, script).await;
+    Fixture::new().await.run(&before, script).await;
 }
 
 #[tokio::test]
-async fn rfc7162_3_2_10_a_client_keeps_no_modseq_above_an_expunge_that_is_held_back() {
+async fn rfc7162_3_2_10_highestmodseq_stays_below_a_held_back_expunge() {
     let script = r"2C: a UID MOVE 1 Trash
         2S# 3
         C: b STORE 2 FLAGS (\Seen)
@@ -149,7 +149,7 @@ async fn rfc7162_3_2_10_a_client_keeps_no_modseq_above_an_expunge_that_is_held_b
         C: e UID FETCH 1 FLAGS (CHANGEDSINCE 5 VANISHED)
         S: * VANISHED 1
         S: e OK that is all";
-    Scene::new()
+    Fixture::new()
         .await
         .run(&["ENABLE QRESYNC", "SELECT INBOX"], script)
         .await;

@@ -44,7 +44,7 @@ async fn rfc9208_4_1_4_and_rfc8438_3_status_counts_octets() {
 }
 
 #[tokio::test]
-async fn rfc7889_2_to_4_the_announced_limit_is_the_one_that_holds() {
+async fn rfc7889_2_to_4_advertised_appendlimit_is_enforced() {
     let (_node, mut client) = node_and_client().await;
     client
         .run(

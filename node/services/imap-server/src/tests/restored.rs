@@ -4,7 +4,7 @@ use mail_model::GroupId;
 use mailstore::front::{RestoreFilter, RestoreMode, RestoreSpace};
 use mailstore::testing::name;
 
-use super::condstore::Scene;
+use super::condstore::Fixture;
 
 struct Unlimited;
 
@@ -14,14 +14,21 @@ impl RestoreSpace for Unlimited {
     }
 }
 
-impl Scene {
+impl Fixture {
     async fn restore_inbox(&self, is_shown: bool) {
         let (top, kept_ms) = ("Restored".to_owned(), 1_000_000);
         let filter = RestoreFilter {
             folders: vec![name("INBOX")],
             ..RestoreFilter::default()
         };
-        let (account, mode) = (&self.account, RestoreMode::Beside { top, kept_ms, is_shown });
+        let (account, mode) = (
+            &self.account,
+            RestoreMode::Beside {
+                top,
+                lifetime_ms: kept_ms,
+                is_visible: is_shown,
+            },
+        );
         let selection = account.select_to_restore(account, &filter, &mode).await.unwrap();
         account
             .restore(account, &selection, &mut Unlimited, drop)
@@ -37,8 +44,8 @@ impl Scene {
 }
 
 #[tokio::test]
-async fn restored_folders_are_found_by_name_alone_until_they_are_shown_and_take_nothing_new() {
-    let mut scene = Scene::new().await;
+async fn restored_folders_are_hidden_until_shown_and_reject_new_mail() {
+    let mut scene = Fixture::new().await;
     let events = "(MessageNew MessageExpunge MailboxName)";
     scene.one.command(&format!("NOTIFY SET (personal {events})")).await;
     scene.restore_inbox(false).await;

@@ -2,7 +2,7 @@
 
 use mail_model::{Level, MailboxId};
 
-use super::condstore::Scene;
+use super::condstore::Fixture;
 
 const ENABLE: &str = "ENABLE IMAP4rev2";
 
@@ -41,16 +41,16 @@ async fn rfc9051_6_3_2_select_has_list_and_closed_and_neither_recent_nor_unseen(
         C: g UNSELECT
         S: g BAD …"#;
     // Older levels have no query for one name.
-    for level in [Level::SCREENING, Level::KNOWN] {
-        let mut scene = Scene::new().await;
+    for level in [Level::SCREENING, Level::MAX_SUPPORTED] {
+        let mut scene = Fixture::new().await;
         scene.cluster.set_level(scene.account.group(), level);
         scene.run(&["CREATE Sent/old", "SUBSCRIBE Sent"], script).await;
     }
 }
 
 #[tokio::test]
-async fn rfc9051_2_3_2_recent_is_neither_shown_nor_taken_from_others() {
-    let mut scene = Scene::new().await;
+async fn rfc9051_2_3_2_recent_is_neither_shown_nor_claimed() {
+    let mut scene = Fixture::new().await;
     scene.cluster.fill(&scene.account, MailboxId(1), 1, 10);
     scene
         .run(
@@ -108,7 +108,7 @@ async fn rfc9051_5_1_and_6_3_9_7_names_are_utf8_and_other_spellings_get_oldname(
         C: h SELECT inbox
         S# 3
         S: * LIST (\\HasChildren…) \"/\" INBOX (\"OLDNAME\" (inbox))";
-    Scene::new().await.run(&[ENABLE], script).await;
+    Fixture::new().await.run(&[ENABLE], script).await;
 }
 
 #[tokio::test]
@@ -132,7 +132,7 @@ async fn rfc9051_6_4_4_search_answers_with_esearch_and_assumes_utf8() {
         S: f OK …
         2C: g SEARCH 2:4
         2S: * SEARCH 2 3 4"#;
-    Scene::new().await.run(&[ENABLE, "SELECT INBOX"], script).await;
+    Fixture::new().await.run(&[ENABLE, "SELECT INBOX"], script).await;
 }
 
 #[tokio::test]
@@ -150,7 +150,7 @@ async fn rfc9051_7_5_2_an_unsolicited_fetch_has_the_uid() {
         S: )
         S: * 2 FETCH (UID 2 FLAGS (\Seen))
         S: c OK …";
-    Scene::new().await.run(&[ENABLE, "SELECT INBOX"], script).await;
+    Fixture::new().await.run(&[ENABLE, "SELECT INBOX"], script).await;
 }
 
 #[tokio::test]
@@ -164,12 +164,12 @@ async fn rfc9051_6_4_8_and_6_3_11_move_has_copyuid_first_and_status_has_deleted_
         C: c STATUS Trash (DELETED SIZE)
         S: * STATUS Trash (DELETED 1 SIZE 10)";
     let before = [ENABLE, "SELECT INBOX", r"STORE 2 FLAGS \Deleted"];
-    Scene::new().await.run(&before, script).await;
+    Fixture::new().await.run(&before, script).await;
 }
 
 #[tokio::test]
-async fn rfc9051_6_4_5_1_message_global_has_parts_in_this_revision_alone() {
-    let mut scene = Scene::new().await;
+async fn rfc9051_6_4_5_1_message_global_has_parts_only_in_rev2() {
+    let mut scene = Fixture::new().await;
     let inner = "Subject: in\r\nContent-Type: multipart/mixed; boundary=i\r\n\r\n--i\r\n\r\nöne\r\n--i--";
     let global = "--o\r\nContent-Type: message/global\r\n";
     let message = format!(
@@ -178,7 +178,7 @@ async fn rfc9051_6_4_5_1_message_global_has_parts_in_this_revision_alone() {
     );
     scene.two.append("INBOX", message.as_bytes()).await;
     scene.run(&[ENABLE, "SELECT INBOX"], "").await;
-    let Scene { one, two, .. } = &mut scene;
+    let Fixture { one, two, .. } = &mut scene;
     let fields = format!(r#"("message" "global" NIL NIL NIL "7BIT" {}"#, inner.len());
     let body = one.command("FETCH 5 BODY").await.remove(0);
     assert!(
@@ -210,5 +210,5 @@ async fn rfc9051_7_5_2_pieces_of_parameters_are_joined_and_decoded() {
         C: d FETCH 5 BODYSTRUCTURE
         S: * 5 FETCH (BODYSTRUCTURE ("a" "b" ("x" "12" "y" "3" "z*1" "4") … ("c" ("n*" {6}
         S: ä.txt)) NIL NIL))"#;
-    Scene::new().await.run(&[ENABLE, "SELECT INBOX"], script).await;
+    Fixture::new().await.run(&[ENABLE, "SELECT INBOX"], script).await;
 }

@@ -168,7 +168,7 @@ async fn envelopes_and_fields_are_searched_decoded() {
 }
 
 #[tokio::test]
-async fn texts_are_searched_in_what_people_read() {
+async fn text_search_matches_the_displayed_text() {
     let (_node, mut client) = mailbox().await;
     assert_finds(
         &mut client,
@@ -191,7 +191,7 @@ async fn texts_are_searched_in_what_people_read() {
 }
 
 #[tokio::test]
-async fn a_search_has_bounds() {
+async fn search_limits_are_enforced() {
     let (_node, mut client) = mailbox().await;
     let long = "x".repeat(5_000);
     let refused = client.answer(&format!("SEARCH SUBJECT {long}")).await;

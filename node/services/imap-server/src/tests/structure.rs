@@ -17,7 +17,7 @@ async fn mailbox() -> (TestNode, Client) {
 }
 
 #[tokio::test]
-async fn envelope_and_structure_have_their_form() {
+async fn envelope_and_structure_have_the_expected_format() {
     let (_node, mut client) = mailbox().await;
     client
         .run(
@@ -83,7 +83,7 @@ async fn sections_are_octets_of_the_message() {
 }
 
 #[tokio::test]
-async fn sections_are_called_what_the_client_called_them() {
+async fn section_names_echo_the_request() {
     let (_node, mut client) = mailbox().await;
     client
         .run(

@@ -14,7 +14,7 @@ async fn threads(algorithm: &str, headers: &[&str]) -> String {
     client.command(&format!("THREAD {algorithm} UTF-8 ALL")).await.remove(0)
 }
 
-const TALK: [&str; 6] = [
+const CONVERSATION: [&str; 6] = [
     "Message-ID: <1@x>|Subject: a",
     "Message-ID: <2@x>|Subject: b",
     "Message-ID: <3@x>|Subject: Re: a|In-Reply-To: <1@x> <2@x>",
@@ -25,21 +25,24 @@ const TALK: [&str; 6] = [
 
 #[tokio::test]
 async fn rfc5256_3_references_follows_ids_and_then_subjects() {
-    assert_eq!(threads("REFERENCES", &TALK).await, "* THREAD (1 3 (6)(5))(2 4)");
+    assert_eq!(threads("REFERENCES", &CONVERSATION).await, "* THREAD (1 3 (6)(5))(2 4)");
 }
 
 #[tokio::test]
 async fn rfc5256_3_orderedsubject_has_two_levels() {
-    assert_eq!(threads("ORDEREDSUBJECT", &TALK).await, "* THREAD (6 (1)(3))(2 4)(5)");
+    assert_eq!(
+        threads("ORDEREDSUBJECT", &CONVERSATION).await,
+        "* THREAD (6 (1)(3))(2 4)(5)"
+    );
 }
 
 #[tokio::test]
 async fn refs_follows_ids_alone_and_puts_the_newest_thread_last() {
-    assert_eq!(threads("REFS", &TALK).await, "* THREAD (2)(4)(1 3 (6)(5))");
+    assert_eq!(threads("REFS", &CONVERSATION).await, "* THREAD (2)(4)(1 3 (6)(5))");
 }
 
 #[tokio::test]
-async fn rfc5256_3_a_missing_message_holds_its_answers_together() {
+async fn rfc5256_3_replies_to_a_missing_message_form_one_thread() {
     let headers = [
         "References: <a@x> <b@x>",
         "References: <c@x>",

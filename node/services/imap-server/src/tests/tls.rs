@@ -13,8 +13,8 @@ fn connect(services: &TestServices, tls: &TestTls) -> Client {
     Client::connect_with(services, |stream| Connection::plain(stream, foreign, Some(server)))
 }
 
-async fn shake(client: Client, tls: &TestTls) -> Client {
-    Client::over(tls.shake(client.into_stream()).await)
+async fn handshake(client: Client, tls: &TestTls) -> Client {
+    Client::over(tls.handshake(client.into_stream()).await)
 }
 
 #[tokio::test]
@@ -31,7 +31,7 @@ async fn i20_auth_is_offered_only_where_it_can_succeed() {
              S: b OK begin TLS",
         )
         .await;
-    let mut client = shake(client, &tls).await;
+    let mut client = handshake(client, &tls).await;
     client
         .run(
             "C: c CAPABILITY
@@ -50,7 +50,7 @@ async fn i20_auth_is_offered_only_where_it_can_succeed() {
 }
 
 #[tokio::test]
-async fn commands_that_stand_behind_starttls_in_clear_are_dropped() {
+async fn cleartext_commands_pipelined_after_starttls_are_dropped() {
     let node = node_with_accounts(1).await;
     let tls = TestTls::new();
     let mut client = connect(&node.services, &tls);
@@ -61,7 +61,7 @@ async fn commands_that_stand_behind_starttls_in_clear_are_dropped() {
              S: a OK begin TLS",
         )
         .await;
-    let mut client = shake(client, &tls).await;
+    let mut client = handshake(client, &tls).await;
     client.run("C: d NOOP\nS: d OK done").await;
 }
 

@@ -28,7 +28,7 @@ async fn with_damage_in(piece: usize) -> (FaultyNode, Client) {
 }
 
 #[tokio::test]
-async fn p3_every_form_of_fetch_names_the_message_and_sends_the_others() {
+async fn p3_every_fetch_reports_the_damaged_message_and_sends_the_rest() {
     for piece in [0, 1, 5] {
         let (_faulty, mut client) = with_damage_in(piece).await;
         for items in [
@@ -52,7 +52,7 @@ async fn p3_every_form_of_fetch_names_the_message_and_sends_the_others() {
 }
 
 #[tokio::test]
-async fn p3_an_answer_that_has_begun_ends_in_order_without_the_damaged_part() {
+async fn p3_started_response_ends_well_formed_without_the_damaged_part() {
     let (faulty, mut client) = with_damage_in(5).await;
     let lines = client.answer("FETCH 1 (BODY.PEEK[1] BODY.PEEK[2] UID)").await;
     assert_eq!(lines[0], format!("* 1 FETCH (BODY[1] {{{FIRST_PART_BYTES}}}"));
@@ -68,7 +68,7 @@ async fn p3_an_answer_that_has_begun_ends_in_order_without_the_damaged_part() {
 }
 
 #[tokio::test]
-async fn a_search_names_the_message_and_its_owner_can_move_and_delete_it() {
+async fn damaged_message_is_reported_by_search_and_can_be_moved_or_deleted() {
     let (_faulty, mut client) = with_damage_in(5).await;
     assert_eq!(client.command("SEARCH BODY needle").await[..2], [WARNING, "* SEARCH 2"]);
     let sorted = client.command("SORT (SUBJECT) UTF-8 TEXT needle").await;

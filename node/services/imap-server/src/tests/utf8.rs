@@ -1,9 +1,9 @@
 //! UTF-8 from SMTP to IMAP and POP3: clients with UTF8=ACCEPT get the original, and others get the downgraded form.
 
-use net::peer::Peer;
 use std::sync::Arc;
 
 use mail_model::{GroupId, Level};
+use net::peer::Peer;
 use node_testing::transcript::pair;
 use node_testing::{MAIL_GROUPS, PASSWORD, TestNode, TestServices};
 use pop3_server::Pop3Context;
@@ -14,10 +14,13 @@ use super::harness::{Client, check, node_and_client};
 
 const SHORT: &str = "Subject: Grüße\r\n\r\ntext\r\n";
 
-pub(super) async fn raise(node: &TestNode) {
+pub(super) async fn raise_level(node: &TestNode) {
     for group in (1..=MAIL_GROUPS).map(GroupId) {
-        for _ in 0..Level::KNOWN.0 {
-            node.replicator.take_up_level(group, Level::KNOWN).await.expect("rises");
+        for _ in 0..Level::MAX_SUPPORTED.0 {
+            node.replicator
+                .raise_level(group, Level::MAX_SUPPORTED)
+                .await
+                .expect("rises");
         }
     }
 }
@@ -81,10 +84,10 @@ async fn names_are_utf8_once_that_is_enabled() {
 }
 
 #[tokio::test]
-async fn only_what_was_announced_as_utf8_at_its_level_is_downgraded() {
+async fn only_mail_declared_utf8_at_the_required_level_is_downgraded() {
     let (node, mut client) = node_and_client().await;
     deliver(&node, "<early@a.example> SMTPUTF8", SHORT).await;
-    raise(&node).await;
+    raise_level(&node).await;
     deliver(&node, "<plain@a.example>", SHORT).await;
     client.append("INBOX", SHORT.as_bytes()).await;
     deliver(&node, "<ascii@a.example> SMTPUTF8", "\r\nGrüße\r\n").await;
@@ -112,7 +115,7 @@ async fn only_what_was_announced_as_utf8_at_its_level_is_downgraded() {
 #[tokio::test]
 async fn sizes_parts_and_ranges_fit_the_form_that_a_client_gets() {
     let (node, mut old) = node_and_client().await;
-    raise(&node).await;
+    raise_level(&node).await;
     // The second header reaches from one piece of the body into the next.
     let mut message =
         "From: Jörg <jörg@a.example>\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\n".to_owned();

@@ -17,7 +17,7 @@ use super::plan::OrderError;
 use super::transport::Transport;
 
 /// The prefix of problem types (RFC 8555 section 6.7).
-const PROBLEM: &str = "urn:ietf:params:acme:error:";
+const PROBLEM_PREFIX: &str = "urn:ietf:params:acme:error:";
 
 /// The state of an order at the CA.
 pub(super) enum Progress {
@@ -61,7 +61,7 @@ pub(super) async fn sign_in(
 }
 
 /// Places an order. Returns its URL, and a challenge for each name that the CA has not validated recently.
-pub(super) async fn place(
+pub(super) async fn place_order(
     account: &Account,
     names: &[Domain],
     replaces: Option<CertificateIdentifier<'_>>,
@@ -72,7 +72,7 @@ pub(super) async fn place(
     let mut order = match replaces {
         None => account.new_order(&plain()).await?,
         Some(old) => match account.new_order(&plain().replaces(old)).await {
-            Err(error) if objects_to_replacing(&error) => account.new_order(&plain()).await?,
+            Err(error) if rejects_replaces_field(&error) => account.new_order(&plain()).await?,
             order => order?,
         },
     };
@@ -84,7 +84,7 @@ pub(super) async fn place(
         }
         let name = Domain::new(&authorization.identifier().to_string())?;
         let by_dns = is_in_zone(&name);
-        let offered = authorization.challenge(kind(by_dns));
+        let offered = authorization.challenge(challenge_type(by_dns));
         let offered = offered.with_context(|| format!("the CA offers no supported challenge type for {name}"))?;
         let proof = offered.key_authorization();
         challenges.push(match by_dns {
@@ -103,7 +103,7 @@ pub(super) async fn place(
 
 /// Whether an order may work without naming the certificate that it replaces. The CA may lack RFC 9773 or a part of it, the
 /// certificate may be of a former account, or another order may have replaced it.
-fn objects_to_replacing(error: &Error) -> bool {
+fn rejects_replaces_field(error: &Error) -> bool {
     match error {
         Error::Unsupported(_) => true,
         Error::Api(problem) => !matches!(kind_of(problem), Some("rateLimited" | "serverInternal")),
@@ -122,7 +122,7 @@ pub(super) async fn set_challenges_ready(account: &Account, url: &str, challenge
         }
         let own = Domain::new(&authorization.identifier().to_string())?;
         let is_own = |challenge: &Challenge| matches!(challenge, Challenge::Dns { name, .. } if *name == own);
-        if let Some(mut challenge) = authorization.challenge(kind(challenges.iter().any(is_own)))
+        if let Some(mut challenge) = authorization.challenge(challenge_type(challenges.iter().any(is_own)))
             && challenge.status == ChallengeStatus::Pending
         {
             challenge.set_ready().await?;
@@ -147,7 +147,7 @@ pub(super) async fn poll_order(account: &Account, url: &str, names: &[Domain], k
     })
 }
 
-fn kind(by_dns: bool) -> ChallengeType {
+fn challenge_type(by_dns: bool) -> ChallengeType {
     if by_dns {
         ChallengeType::Dns01
     } else {
@@ -157,28 +157,28 @@ fn kind(by_dns: bool) -> ChallengeType {
 
 /// Why an order is invalid.
 async fn refusal(order: &mut Order, names: &[Domain]) -> anyhow::Result<OrderError> {
-    let mut setback = match &order.state().error {
-        Some(problem) => of_problem(problem, names),
-        None => OrderError::ending("the CA marked the order as invalid"),
+    let mut order_error = match &order.state().error {
+        Some(problem) => order_error_from_problem(problem, names),
+        None => OrderError::fatal("the CA marked the order as invalid"),
     };
-    setback.is_final = true;
+    order_error.is_final = true;
     let mut authorizations = order.authorizations();
     while let Some(authorization) = authorizations.next().await.transpose()? {
         let problem = authorization.challenges.iter().find_map(|one| one.error.as_ref());
         if let Some(problem) = problem.filter(|_| authorization.status == AuthorizationStatus::Invalid) {
             let name = Domain::new(&authorization.identifier().to_string())?;
-            let reason = said(problem.detail.as_deref(), problem.r#type.as_deref());
-            setback.refused.insert(name, reason);
+            let reason = describe_problem(problem.detail.as_deref(), problem.r#type.as_deref());
+            order_error.refused.insert(name, reason);
         }
     }
-    setback.refused.retain(|name, _| names.contains(name));
-    Ok(setback)
+    order_error.refused.retain(|name, _| names.contains(name));
+    Ok(order_error)
 }
 
 /// Classifies an error from the calls above for an order of these names.
-pub(super) fn setback(error: &anyhow::Error, names: &[Domain]) -> OrderError {
+pub(super) fn classify_error(error: &anyhow::Error, names: &[Domain]) -> OrderError {
     match error.downcast_ref() {
-        Some(Error::Api(problem)) => of_problem(problem, names),
+        Some(Error::Api(problem)) => order_error_from_problem(problem, names),
         other => OrderError {
             reason: format!("{error:#}"),
             // The transport reports its failures as `Other`.
@@ -189,12 +189,12 @@ pub(super) fn setback(error: &anyhow::Error, names: &[Domain]) -> OrderError {
 }
 
 fn kind_of(problem: &Problem) -> Option<&str> {
-    problem.r#type.as_deref()?.strip_prefix(PROBLEM)
+    problem.r#type.as_deref()?.strip_prefix(PROBLEM_PREFIX)
 }
 
-fn of_problem(problem: &Problem, names: &[Domain]) -> OrderError {
+fn order_error_from_problem(problem: &Problem, names: &[Domain]) -> OrderError {
     let kind = kind_of(problem);
-    let reason = said(problem.detail.as_deref(), problem.r#type.as_deref());
+    let reason = describe_problem(problem.detail.as_deref(), problem.r#type.as_deref());
     let mut refused = BTreeMap::new();
     for name in names {
         let identifier = Some(Identifier::Dns(name.to_string()));
@@ -202,7 +202,10 @@ fn of_problem(problem: &Problem, names: &[Domain]) -> OrderError {
         let mut words = reason.split(|letter: char| !letter.is_alphanumeric() && !".-_".contains(letter));
         let is_named = words.any(|word| word.trim_end_matches('.') == name.as_str());
         if let Some(part) = problem.subproblems.iter().find(|part| part.identifier == identifier) {
-            refused.insert(name.clone(), said(part.detail.as_deref(), part.r#type.as_deref()));
+            refused.insert(
+                name.clone(),
+                describe_problem(part.detail.as_deref(), part.r#type.as_deref()),
+            );
         } else if is_named && matches!(kind, Some("rejectedIdentifier" | "caa")) {
             refused.insert(name.clone(), reason.clone());
         }
@@ -220,8 +223,8 @@ fn of_problem(problem: &Problem, names: &[Domain]) -> OrderError {
     }
 }
 
-fn said(detail: Option<&str>, kind: Option<&str>) -> String {
-    let kind = kind.map_or("an error", |kind| kind.trim_start_matches(PROBLEM));
+fn describe_problem(detail: Option<&str>, kind: Option<&str>) -> String {
+    let kind = kind.map_or("an error", |kind| kind.trim_start_matches(PROBLEM_PREFIX));
     format!("the CA reported {kind}: {}", detail.unwrap_or("no details given"))
 }
 
@@ -232,41 +235,43 @@ mod tests {
 
     use super::*;
 
-    fn judged(kind: &str, detail: &str, subproblems: serde_json::Value) -> OrderError {
-        let problem = json!({ "type": format!("{PROBLEM}{kind}"), "detail": detail, "subproblems": subproblems });
+    fn classified(kind: &str, detail: &str, subproblems: serde_json::Value) -> OrderError {
+        let problem =
+            json!({ "type": format!("{PROBLEM_PREFIX}{kind}"), "detail": detail, "subproblems": subproblems });
         let error = Error::Api(serde_json::from_value(problem).unwrap());
-        setback(&error.into(), &["a.org", "mail.a.org"].map(domain))
+        classify_error(&error.into(), &["a.org", "mail.a.org"].map(domain))
     }
 
-    fn refused(setback: &OrderError) -> Vec<&str> {
-        setback.refused.keys().map(Domain::as_str).collect()
+    fn refused(error: &OrderError) -> Vec<&str> {
+        error.refused.keys().map(Domain::as_str).collect()
     }
 
     #[test]
-    fn a_refusal_is_laid_to_the_names_that_it_names() {
+    fn refusal_is_attributed_to_the_names_it_mentions() {
         let parts = json!([{ "identifier": { "type": "dns", "value": "a.org" }, "detail": "no" }]);
-        assert_eq!(refused(&judged("compound", "some", parts)), ["a.org"]);
-        let in_text = judged("rejectedIdentifier", "not for \"mail.a.org\".", json!([]));
+        assert_eq!(refused(&classified("compound", "some", parts)), ["a.org"]);
+        let in_text = classified("rejectedIdentifier", "not for \"mail.a.org\".", json!([]));
         assert_eq!(refused(&in_text), ["mail.a.org"]);
     }
 
     #[test]
-    fn an_order_is_repeated_without_the_old_certificate_unless_the_ca_is_busy_or_away() {
-        let api = |kind| Error::Api(serde_json::from_value(json!({ "type": format!("{PROBLEM}{kind}") })).unwrap());
+    fn order_is_retried_without_replaces_unless_the_ca_is_busy_or_down() {
+        let api =
+            |kind| Error::Api(serde_json::from_value(json!({ "type": format!("{PROBLEM_PREFIX}{kind}") })).unwrap());
         let other = |text: &str| Error::Other(text.into());
         let repeated = [api("alreadyReplaced"), other("replaces field mismatch: expected")];
-        assert!(repeated.iter().all(objects_to_replacing));
+        assert!(repeated.iter().all(rejects_replaces_field));
         let not_repeated = [api("rateLimited"), api("serverInternal"), other("connection refused")];
-        assert!(!not_repeated.iter().any(objects_to_replacing));
+        assert!(!not_repeated.iter().any(rejects_replaces_field));
     }
 
     #[test]
-    fn a_rate_limit_holds_for_the_whole_order_and_a_failing_server_is_asked_again() {
-        let limited = judged("rateLimited", "too many for a.org", json!([]));
+    fn rate_limit_fails_the_whole_order_and_server_errors_are_retried() {
+        let limited = classified("rateLimited", "too many for a.org", json!([]));
         assert!(limited.refused.is_empty() && limited.is_final && !limited.is_account_gone);
-        assert!(!judged("serverInternal", "later", json!([])).is_final);
-        assert!(judged("serverInternal", "later", json!([])).is_outage && !limited.is_outage);
-        assert!(setback(&Error::Other("refused".into()).into(), &[]).is_outage);
-        assert!(judged("accountDoesNotExist", "who?", json!([])).is_account_gone);
+        assert!(!classified("serverInternal", "later", json!([])).is_final);
+        assert!(classified("serverInternal", "later", json!([])).is_outage && !limited.is_outage);
+        assert!(classify_error(&Error::Other("refused".into()).into(), &[]).is_outage);
+        assert!(classified("accountDoesNotExist", "who?", json!([])).is_account_gone);
     }
 }

@@ -20,9 +20,9 @@ pub fn routes(acme: &Acme) -> Router {
     router.with_state(acme.clone())
 }
 
-async fn answer(State(acme): State<Acme>, Path(asked): Path<String>) -> Result<String, StatusCode> {
+async fn answer(State(acme): State<Acme>, Path(requested_token): Path<String>) -> Result<String, StatusCode> {
     let found = acme.challenges().into_iter().find_map(|challenge| match challenge {
-        Challenge::Http { token, answer } if token == asked => Some(answer),
+        Challenge::Http { token, answer } if token == requested_token => Some(answer),
         _ => None,
     });
     found.ok_or(StatusCode::NOT_FOUND)
@@ -36,7 +36,7 @@ impl Acme {
 
     /// From now on this node answers the challenges in `known`, and no others.
     pub(super) fn publish(&self, known: Arc<AcmeState>) {
-        self.known.send_replace(Some(known));
+        self.state.send_replace(Some(known));
         let record = |challenge| match challenge {
             Challenge::Dns { name, answer } => Some((Domain::new(&format!("_acme-challenge.{name}")).ok()?, answer)),
             Challenge::Http { .. } => None,
@@ -46,7 +46,7 @@ impl Acme {
     }
 
     fn challenges(&self) -> Vec<Challenge> {
-        let known = self.known();
+        let known = self.current_state();
         let order = known.as_ref().and_then(|known| known.orders.order.as_ref());
         order.map(|order| order.challenges.clone()).unwrap_or_default()
     }

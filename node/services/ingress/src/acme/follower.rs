@@ -5,10 +5,10 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use cluster_directory::{Directory, HoldChallenges, Read, SecretName};
+use cluster_directory::{ConfirmChallenges, Directory, Read, SecretName};
 use mail_model::{GroupId, Level};
 use membership::context::NodeContext;
-use membership::keys::Wrappers;
+use membership::keys::WrappingKeys;
 use net::certificate::ServiceCertificate;
 use node_base::clock::now_ms;
 use node_base::worker::Worker;
@@ -16,7 +16,7 @@ use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-use super::kept::CertificateCache;
+use super::cache::CertificateCache;
 use super::limits::ORDERS_EVERY;
 use super::{Acme, AcmeState};
 
@@ -28,12 +28,12 @@ pub struct CertificateFollower {
     directory: Directory,
     state_dir: PathBuf,
     /// The certificates that this node serves.
-    kept: Mutex<Arc<CertificateCache>>,
+    cache: Mutex<Arc<CertificateCache>>,
 }
 
 /// Whether the file matches the certificates that this node serves.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Saved {
+enum CacheFileState {
     Yes,
     No,
     /// The last attempt failed, and that is logged.
@@ -44,14 +44,14 @@ impl Worker for CertificateFollower {
     const NAME: &'static str = "certificates";
 
     async fn work(&self) {
-        self.local.machines.reached(Level::ONE_NAME).await;
-        let (replicator, mut saved) = (&self.local.replicator, Saved::Yes);
+        self.local.machines.wait_for_level(Level::ONE_NAME).await;
+        let (replicator, mut saved) = (&self.local.replicator, CacheFileState::Yes);
         loop {
             let applied = replicator.applied(GroupId::SYSTEM);
-            if let Err(error) = self.round(&mut saved).await {
+            if let Err(error) = self.sync_once(&mut saved).await {
                 tracing::debug!(%error, "failed to update certificates from the directory, will retry");
             }
-            let _ = timeout(ORDERS_EVERY, replicator.applied_beyond(GroupId::SYSTEM, applied)).await;
+            let _ = timeout(ORDERS_EVERY, replicator.wait_applied_beyond(GroupId::SYSTEM, applied)).await;
         }
     }
 }
@@ -73,41 +73,41 @@ impl CertificateFollower {
             certificate,
             directory,
             state_dir,
-            kept: Mutex::new(Arc::new(kept)),
+            cache: Mutex::new(Arc::new(kept)),
         }
     }
 
-    async fn round(&self, saved: &mut Saved) -> anyhow::Result<()> {
-        let before = self.acme.known();
-        let known = Arc::new(self.read(before.as_deref()).await?);
+    async fn sync_once(&self, saved: &mut CacheFileState) -> anyhow::Result<()> {
+        let before = self.acme.current_state();
+        let known = Arc::new(self.read_state(before.as_deref()).await?);
         let has_same_names = |old: &AcmeState| Arc::ptr_eq(&old.names, &known.names) && old.wrappers == known.wrappers;
         let before = before.filter(|old| has_same_names(old));
         if before.is_none() && self.install(known.clone()).await? {
-            *saved = Saved::No;
+            *saved = CacheFileState::No;
         }
         if before.is_none_or(|old| old.orders != known.orders) {
             self.acme.publish(known.clone());
         }
-        if *saved != Saved::Yes {
+        if *saved != CacheFileState::Yes {
             *saved = self.save(*saved).await;
         }
         let (node, after) = (self.local.id, known.orders.steps);
         let order = known.orders.order.as_ref();
         if order.is_some_and(|order| !order.challenges.is_empty() && !order.holders.contains(&node)) {
-            self.directory.change(HoldChallenges { after, node }).await?;
+            self.directory.change(ConfirmChallenges { after, node }).await?;
         }
         Ok(())
     }
 
     /// Reads the secret last, so that it has the wrapper of every key.
-    async fn read(&self, before: Option<&AcmeState>) -> anyhow::Result<AcmeState> {
+    async fn read_state(&self, before: Option<&AcmeState>) -> anyhow::Result<AcmeState> {
         let orders = self.directory.orders(Read::Local).await?;
         let names = match before.filter(|old| old.names.changes == orders.name_changes) {
             Some(old) => old.names.clone(),
-            None => Arc::new(self.directory.certified_names(Read::Local).await?),
+            None => Arc::new(self.directory.certificate_records(Read::Local).await?),
         };
         let keyring = self.directory.keyring(SecretName::CertificateKeys, Read::Local).await?;
-        let open = |secret| Wrappers::open(&secret, self.local.plan.cluster, &self.local.key);
+        let open = |secret| WrappingKeys::open(&secret, self.local.plan.cluster, &self.local.key);
         Ok(AcmeState {
             orders,
             names,
@@ -117,7 +117,7 @@ impl CertificateFollower {
 
     /// Installs new certificates. Returns whether anything changed.
     async fn install(&self, known: Arc<AcmeState>) -> anyhow::Result<bool> {
-        let (old, certificate) = (self.kept.lock().await.clone(), self.certificate.clone());
+        let (old, certificate) = (self.cache.lock().await.clone(), self.certificate.clone());
         let install = move || {
             let new = old.merged(&known.names.records, known.wrappers.as_ref()?, now_ms());
             (new != *old).then(|| {
@@ -128,17 +128,19 @@ impl CertificateFollower {
         let Some(new) = spawn_blocking(install).await? else {
             return Ok(false);
         };
-        *self.kept.lock().await = new;
+        *self.cache.lock().await = new;
         Ok(true)
     }
 
-    async fn save(&self, before: Saved) -> Saved {
-        let (kept, dir) = (self.kept.lock().await.clone(), self.state_dir.clone());
+    async fn save(&self, before: CacheFileState) -> CacheFileState {
+        let (kept, dir) = (self.cache.lock().await.clone(), self.state_dir.clone());
         let written = async { spawn_blocking(move || kept.write(&dir)).await? };
-        let Err(error) = written.await else { return Saved::Yes };
-        if before != Saved::Failed {
+        let Err(error) = written.await else {
+            return CacheFileState::Yes;
+        };
+        if before != CacheFileState::Failed {
             tracing::warn!("failed to store the new certificates, which are already in use: {error:#}");
         }
-        Saved::Failed
+        CacheFileState::Failed
     }
 }

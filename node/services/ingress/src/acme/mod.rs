@@ -12,9 +12,9 @@
 //! Must not know: which certificate a client gets, which `certificate` decides.
 
 mod ca;
+mod cache;
 mod challenges;
 mod follower;
-mod kept;
 pub mod limits;
 mod names;
 mod orderer;
@@ -25,22 +25,22 @@ mod transport;
 
 use std::sync::Arc;
 
-use cluster_directory::{CertifiedNames, Orders};
+use cluster_directory::{CertificateRecords, Orders};
 use mail_model::Domain;
-use membership::keys::Wrappers;
+use membership::keys::WrappingKeys;
 use tokio::sync::watch;
 
 pub use self::challenges::routes;
 pub use self::follower::CertificateFollower;
 pub use self::names::is_wanted;
 pub use self::orderer::Orderer;
-pub use self::report::{rows, troubles};
+pub use self::report::{problem_rows, rows};
 
 /// This node's latest view of the ACME state in the directory. Cheap to clone.
 #[derive(Clone, Default)]
 pub struct Acme {
     /// `None` until the first read.
-    known: watch::Sender<Option<Arc<AcmeState>>>,
+    state: watch::Sender<Option<Arc<AcmeState>>>,
     /// The TXT records of its challenges, as name and text.
     texts: watch::Sender<Vec<(Domain, String)>>,
 }
@@ -48,13 +48,13 @@ pub struct Acme {
 /// A snapshot of the ACME state in the directory.
 struct AcmeState {
     orders: Orders,
-    names: Arc<CertifiedNames>,
+    names: Arc<CertificateRecords>,
     /// `None` until the secret is sealed to this node.
-    wrappers: Option<Wrappers>,
+    wrappers: Option<WrappingKeys>,
 }
 
 impl Acme {
-    fn known(&self) -> Option<Arc<AcmeState>> {
-        self.known.borrow().clone()
+    fn current_state(&self) -> Option<Arc<AcmeState>> {
+        self.state.borrow().clone()
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use cluster_config::ClusterConfig;
-use cluster_config::dns::SETTINGS_HOSTS;
+use cluster_config::dns::AUTOCONFIG_HOSTS;
 use cluster_directory::limits::ORDER_NAMES_MAX;
 use cluster_directory::{Directory, Read, Unavailable};
 use futures::future::join_all;
@@ -36,7 +36,7 @@ pub(super) async fn bundles(
         }
     }
     let optional = domains.iter().take(CERTIFIED_DOMAINS_MAX).map(|domain| {
-        let names = SETTINGS_HOSTS.map(|label| Domain::new(&format!("{label}.{domain}")));
+        let names = AUTOCONFIG_HOSTS.map(|label| Domain::new(&format!("{label}.{domain}")));
         Bundle {
             names: names
                 .into_iter()
@@ -62,14 +62,14 @@ pub async fn is_wanted(name: &Domain, config: &ClusterConfig, directory: &Direct
 /// Whether the name resolves to the service or a node. No other name is ordered, because refusals count against the CA's rate
 /// limits.
 pub(super) async fn resolves_to_cluster(name: &Domain, config: &ClusterConfig) -> bool {
-    let its = addresses(name.as_str()).await;
-    if its.is_empty() {
+    let resolved = addresses(name.as_str()).await;
+    if resolved.is_empty() {
         return false;
     }
     let service = config.service.all_names();
     let hosts = config.nodes.iter().map(|node| node.host.as_str());
     let ours = join_all(service.iter().map(Domain::as_str).chain(hosts).map(addresses)).await;
-    ours.iter().any(|ours| !ours.is_disjoint(&its))
+    ours.iter().any(|ours| !ours.is_disjoint(&resolved))
 }
 
 /// Returns an empty set if the system resolver fails or times out.

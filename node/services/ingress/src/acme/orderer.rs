@@ -17,7 +17,7 @@ use cluster_directory::{
 use instant_acme::{Account, ExternalAccountKey};
 use mail_model::{Domain, GroupId};
 use membership::context::NodeContext;
-use membership::keys::Wrappers;
+use membership::keys::WrappingKeys;
 use net::certificate::Identity;
 use net::http::download;
 use node_base::clock::now_ms;
@@ -51,9 +51,9 @@ pub struct Orderer {
 #[derive(Default)]
 struct OrdererCache {
     /// Whether each optional name resolves to the cluster, and when that was resolved.
-    leads: BTreeMap<Domain, bool>,
+    resolves_here: BTreeMap<Domain, bool>,
     resolved_at: Option<Instant>,
-    talk: CaSession,
+    session: CaSession,
     advice: RenewalAdvice,
 }
 
@@ -64,7 +64,7 @@ struct CaSession {
     transport: Option<Transport>,
     account: Option<Account>,
     /// Whether the challenges were reported to the CA as ready.
-    is_invited: bool,
+    challenges_marked_ready: bool,
     errors: u32,
 }
 
@@ -72,18 +72,18 @@ impl Worker for Orderer {
     const NAME: &'static str = "acme";
 
     async fn work(&self) {
-        let (mut news, mut memory) = (self.acme.known.subscribe(), OrdererCache::default());
+        let (mut updates, mut cache) = (self.acme.state.subscribe(), OrdererCache::default());
         loop {
-            let known = news.borrow_and_update().clone();
+            let known = updates.borrow_and_update().clone();
             let known = known.filter(|_| self.local.replicator.leads(GroupId::SYSTEM));
             let pause = match known.as_deref().and_then(|known| Round::new(self, known)) {
-                Some(round) => round.run(&mut memory).await.unwrap_or_else(|error| {
+                Some(round) => round.run(&mut cache).await.unwrap_or_else(|error| {
                     tracing::debug!(%error, "failed to advance the certificate order, will retry");
                     ORDERS_EVERY
                 }),
                 None => ORDERS_EVERY,
             };
-            let _ = timeout(pause, news.changed()).await;
+            let _ = timeout(pause, updates.changed()).await;
         }
     }
 }
@@ -93,8 +93,8 @@ struct Round<'a> {
     local: &'a NodeContext,
     directory: &'a Directory,
     config: &'a AcmeConfig,
-    known: &'a AcmeState,
-    wrappers: &'a Wrappers,
+    state: &'a AcmeState,
+    wrappers: &'a WrappingKeys,
 }
 
 impl<'a> Round<'a> {
@@ -104,30 +104,30 @@ impl<'a> Round<'a> {
             local: &orderer.local,
             directory: &orderer.directory,
             config: &orderer.config,
-            known,
+            state: known,
             wrappers: known.wrappers.as_ref()?,
         })
     }
 
     /// Returns how long to wait for updates before the next round.
-    async fn run(&self, memory: &mut OrdererCache) -> anyhow::Result<Duration> {
-        let after = self.known.orders.steps;
-        if memory.talk.after != after {
-            memory.talk = CaSession {
+    async fn run(&self, cache: &mut OrdererCache) -> anyhow::Result<Duration> {
+        let after = self.state.orders.steps;
+        if cache.session.after != after {
+            cache.session = CaSession {
                 after,
                 ..CaSession::default()
             };
         }
-        match &self.known.orders.order {
-            Some(order) => Box::pin(self.go_on(order, memory)).await,
-            None if now_ms() < self.known.orders.paused_until_ms => Ok(ORDERS_EVERY),
-            None => self.begin(memory).await,
+        match &self.state.orders.order {
+            Some(order) => Box::pin(self.continue_order(order, cache)).await,
+            None if now_ms() < self.state.orders.paused_until_ms => Ok(ORDERS_EVERY),
+            None => self.plan_next_order(cache).await,
         }
     }
 
     fn planner<'p>(&'p self, advice: &'p RenewalAdvice) -> Planner<'p> {
         Planner {
-            records: &self.known.names.records,
+            records: &self.state.names.records,
             authority: &self.config.directory,
             wrappers: self.wrappers,
             advice,
@@ -135,58 +135,60 @@ impl<'a> Round<'a> {
         }
     }
 
-    async fn begin(&self, memory: &mut OrdererCache) -> anyhow::Result<Duration> {
+    async fn plan_next_order(&self, cache: &mut OrdererCache) -> anyhow::Result<Duration> {
         let bundles = names::bundles(&self.local.config, self.directory, Read::Local).await?;
-        match self.planner(&memory.advice).next(&bundles, &memory.leads) {
+        match self.planner(&cache.advice).next(&bundles, &cache.resolves_here) {
             Next::Order(names) => {
                 let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
                 let key = self.wrappers.wrap(key.serialized_der())?;
-                self.take(OrderStep::Begin { names, key }).await?;
+                self.commit_step(OrderStep::Begin { names, key }).await?;
             }
-            Next::Forget(name) => self.take(OrderStep::Forget(name)).await?,
+            Next::Forget(name) => self.commit_step(OrderStep::Forget(name)).await?,
             Next::Resolve(name) => {
                 let leads = names::resolves_to_cluster(&name, &self.local.config).await;
-                memory.leads.insert(name, leads);
-                memory.resolved_at.get_or_insert_with(Instant::now);
+                cache.resolves_here.insert(name, leads);
+                cache.resolved_at.get_or_insert_with(Instant::now);
                 return Ok(Duration::ZERO);
             }
-            Next::Rest => {
+            Next::Idle => {
                 let is_old = |at: &mut Instant| at.elapsed() >= NAMES_RESOLVED_EVERY;
-                if memory.resolved_at.take_if(is_old).is_some() {
-                    memory.leads.clear();
+                if cache.resolved_at.take_if(is_old).is_some() {
+                    cache.resolves_here.clear();
                 }
-                Box::pin(self.ask_when_to_renew(&mut memory.advice)).await;
+                Box::pin(self.refresh_renewal_info(&mut cache.advice)).await;
             }
         }
         Ok(ORDERS_EVERY)
     }
 
-    async fn ask_when_to_renew(&self, advice: &mut RenewalAdvice) {
+    async fn refresh_renewal_info(&self, advice: &mut RenewalAdvice) {
         let get = |url: String| {
             let root = self.config.root.clone();
             async move { timeout(CA_ANSWERS_WITHIN, download(&url, root, CA_ANSWER_BYTES_MAX)).await? }
         };
-        let records = &self.known.names.records;
+        let records = &self.state.names.records;
         advice.update(records, &self.config.directory, now_ms(), get).await;
     }
 
-    async fn go_on(
+    async fn continue_order(
         &self,
         order: &Order,
-        OrdererCache { talk, advice, .. }: &mut OrdererCache,
+        OrdererCache {
+            session: talk, advice, ..
+        }: &mut OrdererCache,
     ) -> anyhow::Result<Duration> {
-        if !self.wrappers.is_present(&order.key) || (order.url.is_some() && self.account().is_none()) {
+        if !self.wrappers.is_wrapped_by_current(&order.key) || (order.url.is_some() && self.account().is_none()) {
             // A node was removed, or the cluster file names another CA. No name is to blame, so the next order follows at once.
             let dropped = OrderStep::Failed {
                 failures: BTreeMap::new(),
                 paused_until_ms: 0,
                 is_account_gone: false,
             };
-            self.take(dropped).await?;
+            self.commit_step(dropped).await?;
             return Ok(ORDERS_EVERY);
         }
         let age = Duration::from_millis(now_ms().saturating_sub(order.since_ms));
-        let (inventory, dead) = (self.local.machines.now(), self.local.replicator.health().dead);
+        let (inventory, dead) = (self.local.machines.current(), self.local.replicator.health().dead);
         let answering = inventory
             .nodes
             .iter()
@@ -195,98 +197,100 @@ impl<'a> Round<'a> {
         if waits_for_nodes(order, age, answering) || self.directory.orders(Read::Fresh).await?.steps != talk.after {
             return Ok(ORDERS_EVERY);
         }
-        let mut setback = match self.ask_ca(order, talk, advice).await {
+        let mut order_error = match self.next_step_from_ca(order, talk, advice).await {
             Ok(Some(step)) => return self.record(order, step, advice).await,
-            Ok(None) if age >= ISSUED_WITHIN => OrderError::ending("timed out waiting for the CA to complete the order"),
+            Ok(None) if age >= ISSUED_WITHIN => OrderError::fatal("timed out waiting for the CA to complete the order"),
             Ok(None) => {
                 talk.errors = 0;
                 return Ok((age / 4).clamp(ORDER_POLL_MIN, ORDER_POLL_MAX));
             }
-            Err(setback) => setback,
+            Err(order_error) => order_error,
         };
         talk.errors += 1;
         // The CA may have issued the certificate, and counts it against its limits.
-        if order.url.is_some() && !setback.is_final && talk.errors < ORDER_ERRORS_MAX {
+        if order.url.is_some() && !order_error.is_final && talk.errors < ORDER_ERRORS_MAX {
             sleep(ORDER_ERROR_PAUSE).await;
             return Ok(Duration::ZERO);
         }
         // An order that the CA has accepted counts against its rate limits, so the next one must not come early.
-        setback.is_outage &= order.url.is_none();
-        let failed = self.planner(advice).failed(&order.names, &setback);
+        order_error.is_outage &= order.url.is_none();
+        let failed = self.planner(advice).failure_step(&order.names, &order_error);
         self.record(order, failed, advice).await
     }
 
     /// Returns the stored account, if it is usable.
     fn account(&self) -> Option<&AcmeAccount> {
-        self.known.orders.account.as_ref().filter(|account| {
+        self.state.orders.account.as_ref().filter(|account| {
             (&account.authority, &account.contact) == (&self.config.directory, &self.config.contact)
-                && self.wrappers.is_present(&account.key)
+                && self.wrappers.is_wrapped_by_current(&account.key)
         })
     }
 
     /// Returns the next step according to the CA's response, or `None` while the CA is processing.
-    async fn ask_ca(
+    async fn next_step_from_ca(
         &self,
         order: &Order,
-        talk: &mut CaSession,
+        session: &mut CaSession,
         advice: &RenewalAdvice,
     ) -> Result<Option<OrderStep>, OrderError> {
-        match self.converse(order, talk, advice).await {
+        match self.run_ca_requests(order, session, advice).await {
             Ok(outcome) => outcome,
             Err(error) => {
-                let mut setback = ca::setback(&error, &order.names);
-                setback.retry_after = talk.transport.as_ref().and_then(Transport::retry_after);
-                setback.is_final |= setback.retry_after.is_some_and(|wait| wait > ORDER_ERROR_PAUSE);
-                Err(setback)
+                let mut order_error = ca::classify_error(&error, &order.names);
+                order_error.retry_after = session.transport.as_ref().and_then(Transport::retry_after);
+                order_error.is_final |= order_error.retry_after.is_some_and(|wait| wait > ORDER_ERROR_PAUSE);
+                Err(order_error)
             }
         }
     }
 
-    async fn converse(
+    async fn run_ca_requests(
         &self,
         order: &Order,
-        talk: &mut CaSession,
+        session: &mut CaSession,
         advice: &RenewalAdvice,
     ) -> anyhow::Result<Result<Option<OrderStep>, OrderError>> {
-        let transport = match &talk.transport {
+        let transport = match &session.transport {
             Some(transport) => transport,
             None => {
                 let root = self.config.root.clone();
                 let transport = spawn_blocking(move || Transport::new(root.as_deref()));
-                talk.transport.insert(transport.await??)
+                session.transport.insert(transport.await??)
             }
         };
-        let account = match (&talk.account, self.account()) {
+        let account = match (&session.account, self.account()) {
             (Some(account), _) => account,
-            (None, Some(stored)) => talk.account.insert(self.sign_in(transport, stored).await?),
+            (None, Some(stored)) => session.account.insert(self.sign_in(transport, stored).await?),
             (None, None) => return Ok(Ok(Some(self.register(transport).await?))),
         };
         let Some(url) = &order.url else {
             let is_in_zone = |name: &Domain| self.local.config.service.is_in_zone(name);
             let planner = self.planner(advice);
-            let replaces = planner.replaced(&order.names).and_then(|old| identifier(&old.chain));
-            let (url, challenges) = ca::place(account, &order.names, replaces, is_in_zone).await?;
+            let replaces = planner
+                .replaced_certificate(&order.names)
+                .and_then(|old| identifier(&old.chain));
+            let (url, challenges) = ca::place_order(account, &order.names, replaces, is_in_zone).await?;
             return Ok(Ok(Some(OrderStep::Placed { url, challenges })));
         };
-        if !talk.is_invited {
+        if !session.challenges_marked_ready {
             ca::set_challenges_ready(account, url, &order.challenges).await?;
-            talk.is_invited = true;
+            session.challenges_marked_ready = true;
         }
         let key = self
             .wrappers
-            .open_key(&order.key)
+            .unwrap_key(&order.key)
             .context("the key of the order is damaged")?;
         Ok(match ca::poll_order(account, url, &order.names, &key).await? {
             Progress::Pending => Ok(None),
             Progress::Issued(chain) => self.accept(order, chain, key).map(Some),
-            Progress::Refused(setback) => Err(setback),
+            Progress::Refused(order_error) => Err(order_error),
         })
     }
 
     async fn sign_in(&self, transport: &Transport, account: &AcmeAccount) -> anyhow::Result<Account> {
         let key = self
             .wrappers
-            .open_key(&account.key)
+            .unwrap_key(&account.key)
             .context("failed to unwrap the ACME account key")?;
         ca::sign_in(transport, &account.authority, &account.url, key).await
     }
@@ -298,7 +302,7 @@ impl<'a> Round<'a> {
         let binding = spawn_blocking(read).await?.transpose()?;
         // The CA caches the authorizations of the former account. A removed node could use it to get certificates.
         if let Some(former) = self
-            .known
+            .state
             .orders
             .account
             .as_ref()
@@ -320,12 +324,12 @@ impl<'a> Round<'a> {
 
     /// Validates the issued certificate before it replaces a working one.
     fn accept(&self, order: &Order, chain: String, key: Vec<u8>) -> Result<OrderStep, OrderError> {
-        let unusable = |what: String| OrderError::ending(format!("the CA has sent a certificate that {what}"));
+        let unusable = |what: String| OrderError::fatal(format!("the CA has sent a certificate that {what}"));
         let identity = Identity::of_pem(&chain, key).map_err(|error| unusable(format!("is unusable: {error:#}")))?;
         if let Some(name) = order.names.iter().find(|name| !identity.covers(name.as_str())) {
             return Err(unusable(format!("does not cover {name}")));
         }
-        let (now_ms, end_ms) = (now_ms(), identity.end_ms);
+        let (now_ms, end_ms) = (now_ms(), identity.expires_ms);
         if end_ms <= now_ms {
             return Err(unusable("has expired".to_owned()));
         }
@@ -340,11 +344,11 @@ impl<'a> Round<'a> {
 
     /// Records a step of an order. If the directory rejects it permanently, the order fails.
     async fn record(&self, order: &Order, step: OrderStep, advice: &RenewalAdvice) -> anyhow::Result<Duration> {
-        let step = match self.take(step.clone()).await {
+        let step = match self.commit_step(step.clone()).await {
             Err(ChangeError::Rejected(rejection)) if rejection != Rejection::OrderChanged => {
-                let setback = OrderError::ending(format!("the directory rejected the CA's response: {rejection}"));
-                let failed = self.planner(advice).failed(&order.names, &setback);
-                self.take(failed.clone()).await.map(|()| failed)
+                let order_error = OrderError::fatal(format!("the directory rejected the CA's response: {rejection}"));
+                let failed = self.planner(advice).failure_step(&order.names, &order_error);
+                self.commit_step(failed.clone()).await.map(|()| failed)
             }
             taken => taken.map(|()| step),
         };
@@ -352,8 +356,8 @@ impl<'a> Round<'a> {
         Ok(ORDERS_EVERY)
     }
 
-    async fn take(&self, step: OrderStep) -> Result<(), ChangeError> {
-        let after = self.known.orders.steps;
+    async fn commit_step(&self, step: OrderStep) -> Result<(), ChangeError> {
+        let after = self.state.orders.steps;
         self.directory.change(AdvanceOrder { after, step }).await.map(drop)
     }
 
@@ -366,7 +370,7 @@ impl<'a> Round<'a> {
                     "the cluster has a new certificate for {}",
                     listed(order.names.iter().collect())
                 );
-                journal.note(EventKind::CertificateIssued, subject, text);
+                journal.record(EventKind::CertificateIssued, subject, text);
             }
             OrderStep::Failed { failures, .. } if !failures.is_empty() => {
                 let text = format!(
@@ -376,7 +380,7 @@ impl<'a> Round<'a> {
                 let reasons = failures
                     .iter()
                     .map(|(name, failure)| format!("{name}: {}", failure.reason));
-                journal.note_with(EventKind::CertificateFailed, subject, text, reasons.collect());
+                journal.record_with_evidence(EventKind::CertificateFailed, subject, text, reasons.collect());
             }
             _ => {}
         }

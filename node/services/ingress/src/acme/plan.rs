@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use cluster_directory::{Certificate, NameRecord, Order, OrderFailure, OrderStep};
 use mail_model::{Domain, NodeId};
-use membership::keys::Wrappers;
+use membership::keys::WrappingKeys;
 
 use super::limits::{
     CHALLENGES_HELD_WITHIN, ORDER_REASON_BYTES_MAX, ORDER_RETRY_FACTOR, ORDER_RETRY_MAX, ORDER_RETRY_MIN,
@@ -31,7 +31,7 @@ pub(super) struct Bundle {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Next {
     /// Nothing.
-    Rest,
+    Idle,
     /// Check whether this name resolves to the cluster.
     Resolve(Domain),
     /// Order a certificate for these names.
@@ -58,7 +58,7 @@ pub(super) struct OrderError {
 }
 
 impl OrderError {
-    pub(super) fn ending(reason: impl Into<String>) -> Self {
+    pub(super) fn fatal(reason: impl Into<String>) -> Self {
         Self {
             reason: reason.into(),
             is_final: true,
@@ -72,30 +72,30 @@ pub(super) struct Planner<'a> {
     pub(super) records: &'a BTreeMap<Domain, NameRecord>,
     /// The URL of the CA's directory.
     pub(super) authority: &'a str,
-    pub(super) wrappers: &'a Wrappers,
+    pub(super) wrappers: &'a WrappingKeys,
     pub(super) advice: &'a RenewalAdvice,
     pub(super) now_ms: u64,
 }
 
 impl Planner<'_> {
     /// Earlier bundles come first. `resolves_here` records which optional names are known to resolve to the cluster, or not to.
-    pub(super) fn next(&self, bundles: &[Bundle], leads: &BTreeMap<Domain, bool>) -> Next {
+    pub(super) fn next(&self, bundles: &[Bundle], resolves_here: &BTreeMap<Domain, bool>) -> Next {
         let wanted: BTreeSet<&Domain> = bundles.iter().flat_map(|bundle| &bundle.names).collect();
         let mut unwanted = self.records.keys().filter(|name| !wanted.contains(name));
-        let next = bundles.iter().find_map(|bundle| self.next_of(bundle, leads));
-        next.or_else(|| unwanted.find(|name| self.is_spent(name)).cloned().map(Next::Forget))
-            .unwrap_or(Next::Rest)
+        let next = bundles.iter().find_map(|bundle| self.next_of(bundle, resolves_here));
+        next.or_else(|| unwanted.find(|name| self.can_forget(name)).cloned().map(Next::Forget))
+            .unwrap_or(Next::Idle)
     }
 
-    fn next_of(&self, bundle: &Bundle, leads: &BTreeMap<Domain, bool>) -> Option<Next> {
-        let free = || bundle.names.iter().filter(|name| !self.waits(name));
+    fn next_of(&self, bundle: &Bundle, resolves_here: &BTreeMap<Domain, bool>) -> Option<Next> {
+        let free = || bundle.names.iter().filter(|name| !self.is_in_backoff(name));
         free().find(|name| self.is_due(name))?;
         let mut names = Vec::new();
         for name in free() {
-            match leads.get(name) {
-                _ if !bundle.is_optional || self.is_asked(name) => names.push(name),
+            match resolves_here.get(name) {
+                _ if !bundle.is_optional || self.is_requested(name) => names.push(name),
                 Some(true) => names.push(name),
-                Some(false) if self.is_spent(name) => return Some(Next::Forget(name.clone())),
+                Some(false) if self.can_forget(name) => return Some(Next::Forget(name.clone())),
                 Some(false) => {}
                 None => return Some(Next::Resolve(name.clone())),
             }
@@ -108,14 +108,14 @@ impl Planner<'_> {
     }
 
     /// The step that ends an order of these names.
-    pub(super) fn failed(&self, names: &[Domain], setback: &OrderError) -> OrderStep {
-        let is_general = setback.refused.is_empty();
-        let asked_for = setback.retry_after.unwrap_or_default().min(RETRY_AFTER_MAX);
+    pub(super) fn failure_step(&self, names: &[Domain], error: &OrderError) -> OrderStep {
+        let is_general = error.refused.is_empty();
+        let asked_for = error.retry_after.unwrap_or_default().min(RETRY_AFTER_MAX);
         let failure = |name: &Domain| {
-            let general = (is_general && self.is_due(name)).then_some(&setback.reason);
-            let reason = one_line(setback.refused.get(name).or(general)?);
+            let general = (is_general && self.is_due(name)).then_some(&error.reason);
+            let reason = one_line(error.refused.get(name).or(general)?);
             let count = self.failures(name).saturating_add(1);
-            let wait = match self.certificate(name).filter(|_| setback.is_outage) {
+            let wait = match self.certificate(name).filter(|_| error.is_outage) {
                 Some(old) => {
                     let share = Duration::from_millis(old.end_ms.saturating_sub(self.now_ms) / OUTAGE_RETRIES_MIN);
                     share.clamp(ORDER_RETRY_MIN, back_off(count))
@@ -138,13 +138,13 @@ impl Planner<'_> {
             } else {
                 0
             },
-            is_account_gone: setback.is_account_gone,
+            is_account_gone: error.is_account_gone,
         }
     }
 
     /// The certificate that an order of these names replaces (RFC 9773 section 5). After a failure it names none, in case that was
     /// the reason.
-    pub(super) fn replaced(&self, names: &[Domain]) -> Option<&Certificate> {
+    pub(super) fn replaced_certificate(&self, names: &[Domain]) -> Option<&Certificate> {
         let old = names.iter().find_map(|name| self.certificate(name))?;
         (old.authority == self.authority && names.iter().all(|name| self.failures(name) == 0)).then_some(old)
     }
@@ -153,24 +153,24 @@ impl Planner<'_> {
         let is_good = |certificate: &Certificate| {
             self.now_ms < self.advice.renew_ms(certificate)
                 && certificate.authority == self.authority
-                && self.wrappers.is_present(&certificate.key)
+                && self.wrappers.is_wrapped_by_current(&certificate.key)
         };
-        self.is_asked(name) || self.failures(name) > 0 || !self.certificate(name).is_some_and(is_good)
+        self.is_requested(name) || self.failures(name) > 0 || !self.certificate(name).is_some_and(is_good)
     }
 
-    fn waits(&self, name: &Domain) -> bool {
-        !self.is_asked(name) && self.failure(name).is_some_and(|failure| self.now_ms < failure.retry_ms)
+    fn is_in_backoff(&self, name: &Domain) -> bool {
+        !self.is_requested(name) && self.failure(name).is_some_and(|failure| self.now_ms < failure.retry_ms)
     }
 
     /// Whether the row of an unwanted name can be deleted. A valid certificate stays, because the next leader may have a
     /// different cluster file.
-    fn is_spent(&self, name: &Domain) -> bool {
+    fn can_forget(&self, name: &Domain) -> bool {
         let has_ended = self.certificate(name).is_none_or(|old| old.end_ms <= self.now_ms);
-        self.records.contains_key(name) && (has_ended || self.is_asked(name) || self.failures(name) > 0)
+        self.records.contains_key(name) && (has_ended || self.is_requested(name) || self.failures(name) > 0)
     }
 
-    fn is_asked(&self, name: &Domain) -> bool {
-        self.records.get(name).is_some_and(|record| record.is_asked)
+    fn is_requested(&self, name: &Domain) -> bool {
+        self.records.get(name).is_some_and(|record| record.is_renewal_requested)
     }
 
     fn failures(&self, name: &Domain) -> u32 {
@@ -224,10 +224,10 @@ mod tests {
     const DAY_MS: u64 = 1_440 * MINUTE_MS;
 
     /// A cluster with the names `a`, `b` and `c` for its service, and the optional `x` and `y`.
-    struct Site {
+    struct Fixture {
         records: BTreeMap<Domain, NameRecord>,
         authority: &'static str,
-        wrappers: Wrappers,
+        wrappers: WrappingKeys,
         advice: RenewalAdvice,
         leads: BTreeMap<Domain, bool>,
         now_ms: u64,
@@ -248,12 +248,12 @@ mod tests {
         }
     }
 
-    impl Site {
+    impl Fixture {
         fn new() -> Self {
             Self {
                 records: BTreeMap::new(),
                 authority: CA,
-                wrappers: Wrappers::fresh(),
+                wrappers: WrappingKeys::fresh(),
                 advice: RenewalAdvice::default(),
                 leads: names("xy").into_iter().map(|name| (name, false)).collect(),
                 now_ms: 0,
@@ -295,24 +295,24 @@ mod tests {
                 .extend(names.iter().map(|name| (name.clone(), record.clone())));
         }
 
-        fn fail(&mut self, names: &[Domain], setback: &OrderError) {
-            let OrderStep::Failed { failures, .. } = self.planner().failed(names, setback) else {
+        fn fail(&mut self, names: &[Domain], error: &OrderError) {
+            let OrderStep::Failed { failures, .. } = self.planner().failure_step(names, error) else {
                 panic!("it has failed");
             };
             for (name, failure) in failures {
                 let record = self.records.entry(name).or_default();
-                (record.failure, record.is_asked) = (Some(failure), false);
+                (record.failure, record.is_renewal_requested) = (Some(failure), false);
             }
         }
 
         /// Lets time pass with a CA that refuses every order with `b`. Returns the minutes of refusals and of certificates.
-        fn run(&mut self, minutes: u64, setback: &OrderError) -> (Vec<u64>, Vec<u64>) {
+        fn run(&mut self, minutes: u64, error: &OrderError) -> (Vec<u64>, Vec<u64>) {
             let (mut refusals, mut certificates) = (Vec::new(), Vec::new());
             for minute in 0..minutes {
                 self.now_ms = minute * MINUTE_MS;
                 while let Next::Order(names) = self.next() {
                     if names.contains(&domain("b")) {
-                        self.fail(&names, setback);
+                        self.fail(&names, error);
                         refusals.push(minute);
                     } else {
                         self.issue(&names);
@@ -331,43 +331,43 @@ mod tests {
     }
 
     #[test]
-    fn a_certificate_is_renewed_in_time_for_another_ca_and_after_a_removal() {
-        let mut site = Site::new();
+    fn certificate_is_renewed_when_due_on_ca_change_and_after_node_removal() {
+        let mut site = Fixture::new();
         assert_eq!(site.next(), order("abc"));
         site.issue(&names("abc"));
         site.now_ms = 59 * DAY_MS;
-        assert_eq!(site.next(), Next::Rest);
+        assert_eq!(site.next(), Next::Idle);
         site.now_ms = 60 * DAY_MS;
         assert_eq!(site.next(), order("abc"));
         site.issue(&names("abc"));
         site.authority = "https://other.test/directory";
         assert_eq!(site.next(), order("abc"));
         site.issue(&names("abc"));
-        assert_eq!(site.next(), Next::Rest);
+        assert_eq!(site.next(), Next::Idle);
         site.wrappers = site.wrappers.after_a_removal();
         assert_eq!(site.next(), order("abc"));
     }
 
     #[test]
-    fn the_cas_advice_makes_a_renewal_earlier_and_never_later() {
-        let mut site = Site::new();
+    fn renewal_info_can_only_advance_a_renewal() {
+        let mut site = Fixture::new();
         site.issue(&names("abc"));
-        let certificate = site.planner().replaced(&names("abc")).unwrap().clone();
+        let certificate = site.planner().replaced_certificate(&names("abc")).unwrap().clone();
         for (advised_day, due_day) in [(5, 5), (80, 60)] {
             site.advice
-                .note(&certificate, Some(advised_day * DAY_MS..advised_day * DAY_MS + 1), 0);
+                .record_window(&certificate, Some(advised_day * DAY_MS..advised_day * DAY_MS + 1), 0);
             site.now_ms = (due_day - 1) * DAY_MS;
-            assert_eq!(site.next(), Next::Rest);
+            assert_eq!(site.next(), Next::Idle);
             site.now_ms = due_day * DAY_MS;
             assert_eq!(site.next(), order("abc"));
         }
-        site.fail(&names("abc"), &OrderError::ending("no"));
-        assert!(site.planner().replaced(&names("abc")).is_none());
+        site.fail(&names("abc"), &OrderError::fatal("no"));
+        assert!(site.planner().replaced_certificate(&names("abc")).is_none());
     }
 
     #[test]
-    fn a_ca_that_is_down_is_tried_more_often_as_the_certificate_runs_out() {
-        let mut site = Site::new();
+    fn outage_retries_speed_up_as_expiry_approaches() {
+        let mut site = Fixture::new();
         site.issue(&names("abc"));
         let outage = OrderError {
             is_outage: true,
@@ -384,45 +384,45 @@ mod tests {
             [40_000, 480, 5, 0].map(|left| wait_minutes(left, &outage)),
             [1_440, 48, 1, 1]
         );
-        assert_eq!(wait_minutes(480, &OrderError::ending("no")), 1_440);
+        assert_eq!(wait_minutes(480, &OrderError::fatal("no")), 1_440);
     }
 
     #[test]
-    fn a_refused_name_waits_ever_longer_and_the_others_get_one_certificate_at_once() {
-        let mut site = Site::new();
+    fn refused_name_backs_off_and_other_names_are_ordered_at_once() {
+        let mut site = Fixture::new();
         let (refusals, certificates) = site.run(3 * 1_440, &refusing("b"));
         assert_eq!(refusals, [0, 1, 5, 21, 85, 341, 1_365, 2_805, 4_245]);
         assert_eq!((certificates, site.certified()), (vec![0], names("ac")));
     }
 
     #[test]
-    fn a_name_that_spoils_orders_without_being_named_is_found_out() {
-        let mut site = Site::new();
-        let (_, certificates) = site.run(3 * 1_440, &OrderError::ending("no"));
+    fn name_causing_unattributed_refusals_is_isolated() {
+        let mut site = Fixture::new();
+        let (_, certificates) = site.run(3 * 1_440, &OrderError::fatal("no"));
         assert_eq!((certificates, site.certified()), (vec![21, 21], names("ac")));
     }
 
     #[test]
-    fn a_name_waits_as_long_as_the_ca_asks_unless_an_administrator_asks() {
-        let mut site = Site::new();
+    fn retry_after_is_honoured_unless_an_administrator_requests_an_order() {
+        let mut site = Fixture::new();
         let limited = OrderError {
             retry_after: Some(Duration::MAX),
-            ..OrderError::ending("too\nmany \u{1b}é".repeat(100))
+            ..OrderError::fatal("too\nmany \u{1b}é".repeat(100))
         };
         site.fail(&names("abc"), &limited);
         let reason = &site.records[&domain("a")].failure.as_ref().unwrap().reason;
         assert!(reason.len() <= ORDER_REASON_BYTES_MAX && !reason.contains(char::is_control));
         site.now_ms = 7 * DAY_MS - 1;
-        assert_eq!(site.next(), Next::Rest);
-        site.records.get_mut(&domain("b")).unwrap().is_asked = true;
+        assert_eq!(site.next(), Next::Idle);
+        site.records.get_mut(&domain("b")).unwrap().is_renewal_requested = true;
         assert_eq!(site.next(), order("b"));
         site.now_ms += 1;
         assert_eq!(site.next(), order("abc"));
     }
 
     #[test]
-    fn an_optional_name_is_ordered_while_it_leads_here() {
-        let mut site = Site::new();
+    fn optional_name_is_ordered_only_while_it_resolves_to_the_cluster() {
+        let mut site = Fixture::new();
         site.leads.clear();
         site.issue(&names("abc"));
         assert_eq!(site.next(), Next::Resolve(domain("x")));
@@ -430,13 +430,13 @@ mod tests {
         assert_eq!(site.next(), order("y"));
         site.fail(&names("y"), &refusing("y"));
         site.leads.insert(domain("y"), false);
-        assert_eq!(site.next(), Next::Rest);
+        assert_eq!(site.next(), Next::Idle);
         site.now_ms = MINUTE_MS;
         assert_eq!(site.next(), Next::Forget(domain("y")));
     }
 
     #[test]
-    fn the_ca_is_asked_once_all_nodes_hold_the_challenges_or_one_takes_too_long() {
+    fn validation_waits_until_all_nodes_hold_challenges_or_time_out() {
         let (name, answer) = (domain("a"), String::new());
         let order = Order {
             names: names("a"),
@@ -452,12 +452,12 @@ mod tests {
     }
 
     #[test]
-    fn a_former_name_keeps_its_certificate_until_that_ends() {
-        let mut site = Site::new();
+    fn removed_name_keeps_its_certificate_until_expiry() {
+        let mut site = Fixture::new();
         site.issue(&names("z"));
         site.now_ms = 89 * DAY_MS;
         site.issue(&names("abc"));
-        assert_eq!(site.next(), Next::Rest);
+        assert_eq!(site.next(), Next::Idle);
         site.now_ms = 90 * DAY_MS;
         assert_eq!(site.next(), Next::Forget(domain("z")));
     }

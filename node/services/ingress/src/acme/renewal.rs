@@ -36,7 +36,7 @@ type Key = (u64, u64);
 struct Advice {
     /// The suggested window, and the time in it that was chosen.
     window: Option<(Range<u64>, u64)>,
-    ask_again_ms: u64,
+    next_poll_ms: u64,
 }
 
 fn key(certificate: &Certificate) -> Key {
@@ -64,14 +64,14 @@ impl RenewalAdvice {
             return;
         };
         self.0.retain(|(_, end_ms), _| now_ms < *end_ms);
-        let (window, wait) = ask(certificate, get).await.unwrap_or_else(|error| {
+        let (window, wait) = fetch_renewal_info(certificate, get).await.unwrap_or_else(|error| {
             let error = format!("{error:#}");
             tracing::warn!(error, "failed to get renewal information from the CA, will retry");
             (None, None)
         });
         let wait = wait.unwrap_or(RENEWAL_INFO_INTERVAL);
         let wait = wait.clamp(RENEWAL_INFO_INTERVAL_MIN, RENEWAL_INFO_INTERVAL_MAX);
-        self.note(certificate, window, now_ms + wait.as_secs() * 1_000);
+        self.record_window(certificate, window, now_ms + wait.as_secs() * 1_000);
     }
 
     fn next_due<'r>(
@@ -86,16 +86,16 @@ impl RenewalAdvice {
             let due_ms = self
                 .0
                 .get(&key(certificate))
-                .map_or(first_ms, |known| known.ask_again_ms);
+                .map_or(first_ms, |known| known.next_poll_ms);
             let is_due = (due_ms..certificate.end_ms).contains(&now_ms);
             (is_due && certificate.authority == authority).then_some(certificate)
         })
     }
 
     /// Chooses a random time in a new window (section 4.2). Without a window, the previous one applies.
-    pub(super) fn note(&mut self, certificate: &Certificate, window: Option<Range<u64>>, ask_again_ms: u64) {
+    pub(super) fn record_window(&mut self, certificate: &Certificate, window: Option<Range<u64>>, ask_again_ms: u64) {
         let advice = self.0.entry(key(certificate)).or_default();
-        advice.ask_again_ms = ask_again_ms;
+        advice.next_poll_ms = ask_again_ms;
         if let Some(window) = window
             && advice.window.as_ref().is_none_or(|(known, _)| *known != window)
         {
@@ -105,7 +105,7 @@ impl RenewalAdvice {
 }
 
 /// The suggested window, and when to ask again. Neither if the CA has no renewal information.
-async fn ask<F: Future<Output = anyhow::Result<(HeaderMap, Bytes)>>>(
+async fn fetch_renewal_info<F: Future<Output = anyhow::Result<(HeaderMap, Bytes)>>>(
     certificate: &Certificate,
     get: impl Fn(String) -> F,
 ) -> anyhow::Result<(Option<Range<u64>>, Option<Duration>)> {
@@ -120,7 +120,9 @@ async fn ask<F: Future<Output = anyhow::Result<(HeaderMap, Bytes)>>>(
         let time: jiff::Timestamp = info["suggestedWindow"][name].as_str()?.parse().ok()?;
         u64::try_from(time.as_millisecond()).ok()
     };
-    let (start, end) = time("start").zip(time("end")).context("the response has no suggested window")?;
+    let (start, end) = time("start")
+        .zip(time("end"))
+        .context("the response has no suggested window")?;
     ensure!(start < end, "the suggested window is empty");
     let wait = headers.get(RETRY_AFTER).and_then(|value| value.to_str().ok());
     Ok((
@@ -174,7 +176,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn rfc_9773_4_the_window_counts_and_a_ca_that_fails_changes_nothing() {
+    async fn rfc_9773_4_suggested_window_applies_and_ca_errors_change_nothing() {
         let certificate = certificate();
         let record = NameRecord {
             certificate: Some(certificate.clone()),

@@ -39,9 +39,12 @@ pub fn rows(local: &NodeContext, orders: &Orders, records: &BTreeMap<Domain, Nam
 }
 
 /// The first few rows that need attention, as far as this node knows.
-pub fn troubles(local: &NodeContext, acme: &Acme) -> Vec<CertificateRow> {
-    let is_too_low = local.allowed.heard().is_some_and(|mark| mark.level < Level::ONE_NAME);
-    let mut rows = match acme.known() {
+pub fn problem_rows(local: &NodeContext, acme: &Acme) -> Vec<CertificateRow> {
+    let is_too_low = local
+        .allowed_level
+        .last_seen()
+        .is_some_and(|mark| mark.level < Level::ONE_NAME);
+    let mut rows = match acme.current_state() {
         Some(known) => rows(local, &known.orders, &known.names.records),
         None if is_too_low && local.config.acme.is_some() => {
             let failing = |row| CertificateRow {
@@ -63,7 +66,7 @@ fn row(name: &Domain, record: &NameRecord, orders: &Orders, now_ms: u64) -> Cert
     let (certificate, failure) = (record.certificate.as_ref(), record.failure.as_ref());
     let is_ordered = orders.order.as_ref().is_some_and(|order| order.names.contains(name));
     let state = match certificate {
-        _ if is_ordered || record.is_asked => CertificateState::Ordering,
+        _ if is_ordered || record.is_renewal_requested => CertificateState::Ordering,
         _ if failure.is_some() => CertificateState::Failing,
         Some(certificate) if now_ms < certificate.end_ms => CertificateState::Valid,
         _ => CertificateState::Waiting,
@@ -91,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_is_overdue_once_the_node_has_seen_it_due_for_an_hour() {
+    fn name_is_overdue_after_being_due_for_an_hour_of_uptime() {
         let hour_ms = OVERDUE_AFTER.as_secs() * 1_000;
         let certificate = Certificate {
             authority: String::new(),

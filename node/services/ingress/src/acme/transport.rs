@@ -41,9 +41,10 @@ impl Transport {
 
     async fn exchange(&self, request: Request<BodyWrapper<Bytes>>) -> anyhow::Result<Response<Full<Bytes>>> {
         let (head, body) = self.client.request(request).await?.into_parts();
-        let asked = head.headers.get(RETRY_AFTER).filter(|_| !head.status.is_success());
-        let asked = asked.and_then(|value| parse_retry_after(value.to_str().ok()?, SystemTime::now()));
-        *self.retry_after.lock().unwrap_or_else(PoisonError::into_inner) = asked;
+        let requested_delay = head.headers.get(RETRY_AFTER).filter(|_| !head.status.is_success());
+        let requested_delay =
+            requested_delay.and_then(|value| parse_retry_after(value.to_str().ok()?, SystemTime::now()));
+        *self.retry_after.lock().unwrap_or_else(PoisonError::into_inner) = requested_delay;
         let body = Limited::new(body, CA_ANSWER_BYTES_MAX).collect().await;
         let body = body.map_err(|error| anyhow!(error))?.to_bytes();
         // The error page of a proxy or another web server would otherwise be reported as bad JSON.
@@ -87,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_wait_is_read_as_seconds_or_as_a_date() {
+    fn retry_after_is_parsed_as_seconds_or_date() {
         let wait = |value| parse_retry_after(value, UNIX_EPOCH + Duration::from_secs(60)).map(|wait| wait.as_secs());
         assert_eq!(wait("120"), Some(120));
         assert_eq!(wait("Thu, 01 Jan 1970 01:00:00 GMT"), Some(3_540));

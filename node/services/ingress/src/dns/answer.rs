@@ -27,10 +27,10 @@ pub(super) fn reply(
     reply.metadata = Metadata::response_from_request(&header);
     // Treat an unparsable query as one without a question.
     let request = Message::from_vec(bytes).unwrap_or_else(|_| reply.clone());
-    if let Some(asked) = &request.edns {
+    if let Some(request_edns) = &request.edns {
         let edns = reply.edns.insert(Edns::new()).set_max_payload(DNS_DATAGRAM_BYTES_MAX);
         // RFC 3225 section 3.
-        edns.set_dnssec_ok(asked.flags().dnssec_ok);
+        edns.set_dnssec_ok(request_edns.flags().dnssec_ok);
     }
     if let [query] = &request.queries[..] {
         reply.add_query(query.clone());
@@ -77,7 +77,7 @@ fn look_up(zone: &Zone, texts: &[(Domain, String)], query: &Query, reply: &mut M
         let Some(owner) = name(owner.as_str()) else { continue };
         exists |= query.name.zone_of(&owner);
         if owner == query.name {
-            found.extend(zone::text(text));
+            found.extend(zone::txt_record(text));
         }
     }
     let wanted = match query.query_type {

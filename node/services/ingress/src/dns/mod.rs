@@ -30,7 +30,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 pub use self::public::{Publisher, public_nodes};
-pub use self::udp::Datagrams;
+pub use self::udp::DnsUdpSocket;
 use self::udp::ReplyRateLimit;
 use self::zone::{Zone, ZoneInputs};
 
@@ -44,7 +44,7 @@ pub struct NameServer {
     local: Arc<NodeContext>,
     directory: Directory,
     texts: Texts,
-    allowance: ReplyRateLimit,
+    rate_limit: ReplyRateLimit,
     /// The zone and its expiry.
     zone: watch::Sender<Option<(Arc<Zone>, Instant)>>,
 }
@@ -57,7 +57,7 @@ impl NameServer {
             local: local.clone(),
             directory: directory.clone(),
             texts,
-            allowance: ReplyRateLimit::default(),
+            rate_limit: ReplyRateLimit::default(),
             zone: watch::Sender::default(),
         })
     }
@@ -72,9 +72,9 @@ impl NameServer {
     }
 
     /// The mail domains that lie in the zone, and the DKIM records.
-    async fn read(&self, level: Level) -> Result<(Vec<Domain>, Vec<(String, String)>), Unavailable> {
+    async fn read_domains_and_dkim(&self, level: Level) -> Result<(Vec<Domain>, Vec<(String, String)>), Unavailable> {
         let mut domains = self.directory.domain_names(Read::Fresh).await?;
-        domains.retain(|domain| cluster_config::dns::is_inside(domain.as_str(), &self.origin));
+        domains.retain(|domain| cluster_config::dns::is_within_zone(domain.as_str(), &self.origin));
         let dkim = match level >= Level::MAIL_OUT {
             true => dkim::records(&self.directory.dkim_keys(Read::Fresh).await?),
             false => Vec::new(),
@@ -89,14 +89,14 @@ impl Worker for NameServer {
     async fn work(&self) {
         let mut contact = Contact::new(&self.local.replicator);
         let (mut domains, mut dkim, mut read_at) = (Vec::new(), Vec::new(), None);
-        let exits = self.local.config.exits().unwrap_or_default();
+        let exits = self.local.config.outbound_routes().unwrap_or_default();
         loop {
             let Some(confirmed) = contact.next().await else {
                 continue;
             };
             let nodes = public_nodes(&confirmed.topology, &self.local.replicator.health());
             if read_at != Some(confirmed.token) {
-                let Ok(read) = self.read(confirmed.topology.cluster.level).await else {
+                let Ok(read) = self.read_domains_and_dkim(confirmed.topology.cluster.level).await else {
                     continue;
                 };
                 ((domains, dkim), read_at) = (read, Some(confirmed.token));
@@ -112,7 +112,7 @@ impl Worker for NameServer {
                 day: now_ms() / 86_400_000,
             });
             self.zone
-                .send_replace(zone.map(|zone| (Arc::new(zone), confirmed.until())));
+                .send_replace(zone.map(|zone| (Arc::new(zone), confirmed.expires_at())));
         }
     }
 }

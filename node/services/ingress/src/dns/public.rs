@@ -7,7 +7,7 @@ use anyhow::Context;
 use cluster_config::dns::PublicNode;
 use cluster_config::limits::PUBLIC_ADDRESSES_MAX;
 use cluster_config::{Listener, MailRole, NodeConfig};
-use cluster_directory::{Directory, NodeInfo, Public, Read, SetPublic, Topology};
+use cluster_directory::{Directory, NodeInfo, PublicEndpoints, Read, SetPublicEndpoints, Topology};
 use mail_model::Level;
 use membership::context::NodeContext;
 use membership::limits::{INVENTORY_EVERY, PEERS_EVERY};
@@ -20,7 +20,7 @@ use tokio::time::sleep;
 pub fn public_nodes(topology: &Topology, health: &Health) -> Vec<PublicNode> {
     let public_node = |NodeInfo { id, record }: &NodeInfo| {
         let shelves = || topology.shelves.iter().filter(|shelf| shelf.record.node == *id);
-        let Public { addresses, ports } = record.public.clone().unwrap_or_default();
+        let PublicEndpoints { addresses, ports } = record.public.clone().unwrap_or_default();
         let is_bad = |shelf| health.is_bad(ReplicaPlace { node: *id, shelf });
         PublicNode {
             name: record.name.clone(),
@@ -43,7 +43,7 @@ impl Worker for Publisher {
     const NAME: &'static str = "public-addresses";
 
     async fn work(&self) {
-        self.0.machines.reached(Level::ONE_NAME).await;
+        self.0.machines.wait_for_level(Level::ONE_NAME).await;
         loop {
             let published = self.publish().await;
             if let Err(error) = &published {
@@ -57,12 +57,15 @@ impl Worker for Publisher {
 impl Publisher {
     async fn publish(&self) -> anyhow::Result<()> {
         let Self(local, directory) = self;
-        let own = local.config.node(&local.name).context("this node is not in the cluster file")?;
+        let own = local
+            .config
+            .node(&local.name)
+            .context("this node is not in the cluster file")?;
         let mut addresses = own.public_addresses.clone();
         if addresses.is_empty() {
             // If the lookup fails, the directory keeps the old addresses.
             let found = lookup_host((own.host.as_str(), 0)).await?;
-            addresses = usable(own, found.map(|at| at.ip()).collect());
+            addresses = usable_addresses(own, found.map(|at| at.ip()).collect());
         }
         let is_public =
             |listener: Listener| !listener.is_local() && ![Listener::Quic, Listener::Admin].contains(&listener);
@@ -70,10 +73,13 @@ impl Publisher {
         let ports = listeners
             .map(|(listener, at)| (listener.standard_port(), at.port))
             .collect();
-        let public = Public { addresses, ports };
-        let topology = directory.topology(Read::Local).await?.context("the directory is not bootstrapped")?;
-        let is_entered = |info: &NodeInfo| info.id == local.id && info.record.public.as_ref() == Some(&public);
-        if topology.nodes.iter().any(is_entered) {
+        let public = PublicEndpoints { addresses, ports };
+        let topology = directory
+            .topology(Read::Local)
+            .await?
+            .context("the directory is not bootstrapped")?;
+        let is_published = |info: &NodeInfo| info.id == local.id && info.record.public.as_ref() == Some(&public);
+        if topology.nodes.iter().any(is_published) {
             return Ok(());
         }
         if public.addresses.is_empty() && local.config.service.zone.is_some() {
@@ -82,14 +88,14 @@ impl Publisher {
                 "this node is omitted from the zone: its host has no address that clients can use; set public_addresses"
             );
         }
-        directory.change(SetPublic { node: local.id, public }).await?;
+        directory.change(SetPublicEndpoints { node: local.id, public }).await?;
         Ok(())
     }
 }
 
 /// Filters a node's addresses to those that clients can use: the node must have a mail listener in that address family. Debian
 /// maps the machine's own name to 127.0.1.1, so a loopback address counts only if the cluster file gives it literally.
-pub(super) fn usable(node: &NodeConfig, mut found: Vec<IpAddr>) -> Vec<IpAddr> {
+pub(super) fn usable_addresses(node: &NodeConfig, mut found: Vec<IpAddr>) -> Vec<IpAddr> {
     let listeners = node
         .listeners
         .iter()
@@ -97,8 +103,8 @@ pub(super) fn usable(node: &NodeConfig, mut found: Vec<IpAddr>) -> Vec<IpAddr> {
     let bound: Vec<IpAddr> = listeners.flat_map(|(_, at)| at.bind.iter().copied()).collect();
     found.retain(|address| {
         let is_local = address.is_loopback() || matches!(address, IpAddr::V6(v6) if v6.is_unicast_link_local());
-        let is_heard = bound.iter().any(|bound| bound.is_ipv4() == address.is_ipv4());
-        is_heard && (!is_local || node.host == address.to_string())
+        let has_listener = bound.iter().any(|bound| bound.is_ipv4() == address.is_ipv4());
+        has_listener && (!is_local || node.host == address.to_string())
     });
     found.sort_unstable();
     found.dedup();

@@ -20,14 +20,14 @@ impl NameServer {
             let server = self.clone();
             tokio::spawn(async move {
                 let reply = |query: &[u8]| answer::encode(&server.reply(query)?.0, u16::MAX.into());
-                converse(ticket.guard(stream), reply).await;
+                serve_connection(ticket.guard(stream), reply).await;
             });
         }
     }
 }
 
 /// Answers the queries of one connection. Ends at the timeout, or at the first message that gets no reply.
-pub(super) async fn converse(
+pub(super) async fn serve_connection(
     mut stream: impl AsyncRead + AsyncWrite + Unpin,
     reply: impl Fn(&[u8]) -> Option<Vec<u8>>,
 ) {

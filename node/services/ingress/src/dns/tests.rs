@@ -32,7 +32,7 @@ zone = "Mail.Example.org."
 "#;
 
 /// Three healthy nodes with all listeners. Node *n* has the address 192.0.2.*n*.
-struct Site {
+struct Fixture {
     config: ClusterConfig,
     nodes: Vec<PublicNode>,
     domains: Vec<Domain>,
@@ -61,7 +61,7 @@ fn query(name: &str, kind: RecordType) -> Message {
     query
 }
 
-impl Site {
+impl Fixture {
     fn new() -> Self {
         Self {
             config: ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE).unwrap(),
@@ -116,8 +116,8 @@ impl Site {
 }
 
 #[test]
-fn the_zone_has_the_records_for_sending_that_the_site_cannot_publish() {
-    let mut site = Site::new();
+fn zone_serves_the_records_for_outbound_mail() {
+    let mut site = Fixture::new();
     let (domain, helo, key) = ("lists.mail.example.org", "out.mail.example.org", "k".repeat(400));
     let sender = |number| Sender {
         node: "n1".to_owned(),
@@ -139,8 +139,8 @@ fn the_zone_has_the_records_for_sending_that_the_site_cannot_publish() {
 }
 
 #[test]
-fn i17_a_name_leads_to_healthy_undrained_nodes_and_never_to_nobody() {
-    let mut site = Site::new();
+fn i17_name_resolves_to_healthy_undrained_nodes_and_is_never_empty() {
+    let mut site = Fixture::new();
     assert_eq!(site.dig(ZONE, A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
     site.nodes[0].is_healthy = false;
     assert_eq!(site.dig(ZONE, A), "192.0.2.2, 192.0.2.3");
@@ -158,7 +158,7 @@ fn i17_a_name_leads_to_healthy_undrained_nodes_and_never_to_nobody() {
 
 #[test]
 fn ns_and_mx_do_not_change_with_health() {
-    let mut site = Site::new();
+    let mut site = Fixture::new();
     (site.nodes[0].is_healthy, site.nodes[1].is_drained) = (false, true);
     assert_eq!(site.dig(ZONE, MX), "10 mx.mail.example.org.");
     assert_eq!(site.dig("mx.mail.example.org", A), "192.0.2.1, 192.0.2.2, 192.0.2.3");
@@ -171,8 +171,8 @@ fn ns_and_mx_do_not_change_with_health() {
 }
 
 #[test]
-fn i15_the_name_of_a_role_leads_to_the_nodes_that_have_the_role() {
-    let mut site = Site::new();
+fn i15_role_name_resolves_to_nodes_with_that_role() {
+    let mut site = Fixture::new();
     let switch_off = |node: &mut PublicNode| node.ports.retain(|port, _| ![110, 995].contains(port));
     switch_off(&mut site.nodes[0]);
     assert_eq!(site.dig("pop.mail.example.org", A), "192.0.2.2, 192.0.2.3");
@@ -191,8 +191,8 @@ fn i15_the_name_of_a_role_leads_to_the_nodes_that_have_the_role() {
 }
 
 #[test]
-fn a_dead_node_is_not_named_for_being_the_only_one_with_ipv6() {
-    let mut site = Site::new();
+fn dead_node_is_omitted_even_if_it_has_the_only_ipv6_address() {
+    let mut site = Fixture::new();
     site.nodes[0].addresses.push("2001:db8::1".parse().unwrap());
     assert_eq!(site.dig(ZONE, AAAA), "2001:db8::1");
     site.nodes[0].is_healthy = false;
@@ -200,8 +200,8 @@ fn a_dead_node_is_not_named_for_being_the_only_one_with_ipv6() {
 }
 
 #[test]
-fn without_contact_or_addresses_the_zone_fails_and_denies_nothing() {
-    let mut site = Site::new();
+fn zone_answers_servfail_without_quorum_or_addresses() {
+    let mut site = Fixture::new();
     site.has_contact = false;
     for name in [ZONE, "nothing.mail.example.org"] {
         assert_eq!(site.code(name, A), ResponseCode::ServFail);
@@ -213,8 +213,8 @@ fn without_contact_or_addresses_the_zone_fails_and_denies_nothing() {
 }
 
 #[test]
-fn a_missing_name_and_a_missing_type_are_told_apart_and_come_with_the_soa() {
-    let site = Site::new();
+fn nxdomain_and_nodata_are_distinguished_and_include_the_soa() {
+    let site = Fixture::new();
     let cases = [
         ("nothing.mail.example.org", ResponseCode::NXDomain),
         ("*.mail.example.org", ResponseCode::NXDomain),
@@ -235,7 +235,7 @@ fn a_missing_name_and_a_missing_type_are_told_apart_and_come_with_the_soa() {
 
 #[test]
 fn a_mail_domain_in_the_zone_has_its_records_there() {
-    let mut site = Site::new();
+    let mut site = Fixture::new();
     site.domains = ["lists.mail.example.org", ZONE]
         .map(|name| Domain::new(name).unwrap())
         .into();
@@ -251,8 +251,8 @@ fn a_mail_domain_in_the_zone_has_its_records_there() {
 }
 
 #[test]
-fn supplied_texts_are_served_in_the_zone_only() {
-    let mut site = Site::new();
+fn supplied_txt_records_are_served_only_inside_the_zone() {
+    let mut site = Fixture::new();
     let text = |name, text: &str| (Domain::new(name).unwrap(), text.to_owned());
     let (name, long) = ("_acme-challenge.new.mail.example.org", "x".repeat(300));
     site.texts = vec![text(name, "one"), text(name, &long), text("example.org", "other")];
@@ -262,8 +262,8 @@ fn supplied_texts_are_served_in_the_zone_only() {
 }
 
 #[test]
-fn a_reply_keeps_the_spelling_of_the_query_and_varies_the_first_address() {
-    let (site, mut query) = (Site::new(), query("MaIl.eXample.ORG", A));
+fn reply_preserves_query_case_and_rotates_addresses() {
+    let (site, mut query) = (Fixture::new(), query("MaIl.eXample.ORG", A));
     let first = [0, 1, 2].map(|id| {
         query.metadata.id = id;
         let record = site.send(&query).answers.remove(0);
@@ -276,8 +276,8 @@ fn a_reply_keeps_the_spelling_of_the_query_and_varies_the_first_address() {
 }
 
 #[test]
-fn what_is_no_plain_query_for_the_zone_gets_no_records() {
-    let site = Site::new();
+fn unsupported_and_out_of_zone_queries_get_no_records() {
+    let site = Fixture::new();
     let code = |change: fn(&mut Message)| {
         let mut query = query(ZONE, A);
         change(&mut query);
@@ -303,13 +303,13 @@ fn rfc_3225_3_a_reply_has_the_do_bit_of_its_query() {
     for is_set in [true, false] {
         let mut query = query(ZONE, A);
         query.edns.insert(Edns::new()).set_dnssec_ok(is_set);
-        assert_eq!(Site::new().send(&query).edns.unwrap().flags().dnssec_ok, is_set);
+        assert_eq!(Fixture::new().send(&query).edns.unwrap().flags().dnssec_ok, is_set);
     }
 }
 
 #[test]
-fn a_reply_that_is_too_large_for_its_sender_says_use_tcp() {
-    let (mut site, mut query) = (Site::new(), query(ZONE, A));
+fn oversized_udp_reply_is_truncated() {
+    let (mut site, mut query) = (Fixture::new(), query(ZONE, A));
     let mut sent = |nodes, query: &Message| {
         site.nodes = (1..=nodes).map(node).collect();
         let reply = site.send(query);
@@ -322,9 +322,9 @@ fn a_reply_that_is_too_large_for_its_sender_says_use_tcp() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_flood_gets_no_more_bytes_than_it_sends_and_takes_nothing_from_other_networks() {
+async fn rate_limit_prevents_amplification_and_spares_other_networks() {
     let (allowance, query) = (ReplyRateLimit::default(), query(ZONE, NS).to_vec().unwrap());
-    let (reply, bytes_max) = Site::new().reply(&query).unwrap();
+    let (reply, bytes_max) = Fixture::new().reply(&query).unwrap();
     let sent = |to: [u8; 4]| allowance.datagram(to.into(), query.len(), &reply, bytes_max).unwrap();
     let whole = reply.to_vec().unwrap().len();
     let gained: usize = (0..2_000).map(|_| sent([198, 51, 100, 1]).len() - query.len()).sum();
@@ -336,11 +336,11 @@ async fn a_flood_gets_no_more_bytes_than_it_sends_and_takes_nothing_from_other_n
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_connection_carries_several_queries_and_ends_in_time() {
+async fn tcp_connection_serves_several_queries_and_times_out() {
     let talk = async |sent: &[u8]| {
         let ((mut client, server), began) = (duplex(64), tokio::time::Instant::now());
         client.write_all(sent).await.unwrap();
-        tcp::converse(server, |query| Some(query.repeat(2))).await;
+        tcp::serve_connection(server, |query| Some(query.repeat(2))).await;
         let mut heard = Vec::new();
         client.read_to_end(&mut heard).await.unwrap();
         (heard, began.elapsed())
@@ -353,22 +353,22 @@ async fn a_connection_carries_several_queries_and_ends_in_time() {
 }
 
 #[test]
-fn of_the_addresses_of_a_host_only_those_count_that_clients_can_use() {
-    let mut node = Site::new().config.nodes.remove(0);
+fn only_addresses_usable_by_clients_are_published() {
+    let mut node = Fixture::new().config.nodes.remove(0);
     let found =
         ["127.0.1.1", "2001:db8::1", "192.0.2.1", "fe80::1", "192.0.2.1"].map(|text| text.parse::<IpAddr>().unwrap());
-    assert_eq!(public::usable(&node, found.into()), [found[2]]);
+    assert_eq!(public::usable_addresses(&node, found.into()), [found[2]]);
     node.listeners
         .values_mut()
         .for_each(|at| at.bind.push("::".parse().unwrap()));
-    assert_eq!(public::usable(&node, found.into()), [found[2], found[1]]);
+    assert_eq!(public::usable_addresses(&node, found.into()), [found[2], found[1]]);
     node.host = "127.0.1.1".to_owned();
-    assert_eq!(public::usable(&node, vec![found[0]]), [found[0]]);
+    assert_eq!(public::usable_addresses(&node, vec![found[0]]), [found[0]]);
 }
 
 proptest! {
     #[test]
-    fn a_damaged_query_gets_a_readable_reply_or_none(changes in prop::collection::vec(any::<(u8, u8)>(), 0..4), cut in 0..60_usize) {
+    fn malformed_query_gets_a_valid_reply_or_none(changes in prop::collection::vec(any::<(u8, u8)>(), 0..4), cut in 0..60_usize) {
         let mut query = query(ZONE, NS);
         query.set_edns(Edns::new());
         let mut bytes = query.to_vec().unwrap();
@@ -377,7 +377,7 @@ proptest! {
             bytes[at] = byte;
         }
         bytes.truncate(cut);
-        if let Some((reply, bytes_max)) = Site::new().reply(&bytes) {
+        if let Some((reply, bytes_max)) = Fixture::new().reply(&bytes) {
             let sent = answer::encode(&reply, bytes_max).unwrap();
             prop_assert_eq!(&sent[..2], &bytes[..2]);
             prop_assert!(Message::from_vec(&sent).is_ok());
@@ -387,7 +387,7 @@ proptest! {
 
 #[test]
 fn the_zone_announces_an_mta_sts_policy_only_if_the_cluster_file_has_one() {
-    let mut site = Site::new();
+    let mut site = Fixture::new();
     site.domains = ["a", "b"]
         .map(|label| Domain::new(&format!("{label}.{ZONE}")).unwrap())
         .into();

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use cluster_config::Networks;
 use hickory_proto::op::Message;
-use net::budget::{Client, Rate};
+use net::budget::{Client, RateLimiter};
 use net::limits::ACCEPT_PAUSE;
 use nix::libc::{in_pktinfo, in6_pktinfo};
 use nix::sys::socket::{
@@ -27,17 +27,17 @@ use super::limits::{DNS_BYTES_PER_SECOND, DNS_QUERY_BYTES_MAX};
 use super::{NameServer, answer};
 
 /// A UDP port.
-pub struct Datagrams(UdpSocket);
+pub struct DnsUdpSocket(UdpSocket);
 
 /// A query that came in.
-struct Received {
+struct ReceivedQuery {
     bytes: usize,
     from: Option<SockaddrStorage>,
     /// The local address that received it.
     to: Option<ControlMessageOwned>,
 }
 
-impl Datagrams {
+impl DnsUdpSocket {
     /// Binds the socket.
     pub fn bind(address: SocketAddr) -> io::Result<Self> {
         let family = if address.is_ipv4() {
@@ -62,11 +62,11 @@ impl Datagrams {
     }
 
     /// Cancel safe.
-    async fn receive(&self, buffer: &mut [u8]) -> io::Result<Received> {
+    async fn receive(&self, buffer: &mut [u8]) -> io::Result<ReceivedQuery> {
         let receive = || {
             let (mut parts, mut control) = ([IoSliceMut::new(buffer)], nix::cmsg_space!(in6_pktinfo));
             let message = recvmsg(self.0.as_raw_fd(), &mut parts, Some(&mut control), MsgFlags::empty())?;
-            Ok(Received {
+            Ok(ReceivedQuery {
                 bytes: message.bytes,
                 from: message.address,
                 to: message.cmsgs()?.next(),
@@ -76,7 +76,7 @@ impl Datagrams {
     }
 
     /// Never blocks. If the send buffer is full, the reply is dropped, as any datagram may be.
-    fn send(&self, reply: &[u8], query: &Received) {
+    fn send(&self, reply: &[u8], query: &ReceivedQuery) {
         let send = |source: &[ControlMessage<'_>]| {
             let parts = [IoSlice::new(reply)];
             sendmsg(
@@ -104,7 +104,7 @@ impl Datagrams {
     }
 }
 
-impl Received {
+impl ReceivedQuery {
     fn sender(&self) -> Option<IpAddr> {
         let from = self.from.as_ref()?;
         let v4 = from.as_sockaddr_in().map(|v4| v4.ip().into());
@@ -114,11 +114,11 @@ impl Received {
 
 /// The per-network rate limit for reply bytes. Clones share it.
 #[derive(Clone)]
-pub(super) struct ReplyRateLimit(Arc<Mutex<Rate>>);
+pub(super) struct ReplyRateLimit(Arc<Mutex<RateLimiter>>);
 
 impl Default for ReplyRateLimit {
     fn default() -> Self {
-        Self(Arc::new(Mutex::new(Rate::new(
+        Self(Arc::new(Mutex::new(RateLimiter::new(
             DNS_BYTES_PER_SECOND,
             Duration::from_secs(1),
         ))))
@@ -137,7 +137,7 @@ impl ReplyRateLimit {
         // Ignore `trusted_from`: those addresses are as easy to spoof as any other.
         let client = Client::at(to, &Networks::default());
         let mut rate = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if !rate.wait(client).is_zero() {
+        if !rate.wait_time(client).is_zero() {
             metrics::counter!("holdfast_dns_limited_total").increment(1);
             return answer::encode(reply, query_bytes);
         }
@@ -149,7 +149,7 @@ impl ReplyRateLimit {
 
 impl NameServer {
     /// Serves one UDP port until the node stops.
-    pub async fn run_udp(self, port: Datagrams) {
+    pub async fn run_udp(self, port: DnsUdpSocket) {
         let (mut stopping, mut buffer) = (self.local.stopping.clone(), vec![0; DNS_QUERY_BYTES_MAX]);
         loop {
             let received = tokio::select! {
@@ -160,7 +160,7 @@ impl NameServer {
             match received {
                 Ok(query) => {
                     if let Some((to, (reply, bytes_max))) = query.sender().zip(self.reply(&buffer[..query.bytes]))
-                        && let Some(datagram) = self.allowance.datagram(to, query.bytes, &reply, bytes_max)
+                        && let Some(datagram) = self.rate_limit.datagram(to, query.bytes, &reply, bytes_max)
                     {
                         port.send(&datagram, &query);
                     }

@@ -6,7 +6,7 @@
 
 use std::collections::HashMap;
 
-use cluster_config::dns::{self, MX_PREFERENCE, PublicNode, SERVICES, SETTINGS_HOSTS};
+use cluster_config::dns::{self, AUTOCONFIG_HOSTS, MX_PREFERENCE, PublicNode, SERVICES};
 use cluster_config::limits::ZONE_TTL_S;
 use cluster_config::mta_sts::{HOST_LABEL, RECORD_LABEL};
 use cluster_config::sending::{OutboundRoutes, dkim_name};
@@ -47,7 +47,7 @@ pub(super) fn name(text: &str) -> Option<Name> {
 }
 
 /// A TXT record, in as many strings as it needs.
-pub(super) fn text(text: &str) -> Option<RData> {
+pub(super) fn txt_record(text: &str) -> Option<RData> {
     TXT::try_new(text.as_bytes().chunks(u8::MAX.into()))
         .ok()
         .map(RData::TXT)
@@ -55,32 +55,32 @@ pub(super) fn text(text: &str) -> Option<RData> {
 
 impl Zone {
     /// Returns `None` until a node has published an address for mail clients and one for DNS.
-    pub(super) fn of(facts: &ZoneInputs<'_>) -> Option<Self> {
+    pub(super) fn of(inputs: &ZoneInputs<'_>) -> Option<Self> {
         let ZoneInputs {
             origin, service, nodes, ..
-        } = *facts;
+        } = *inputs;
         let mut zone = Self {
             origin: name(origin.as_str())?,
             records: HashMap::new(),
         };
-        zone.add_authority(facts)?;
-        let anybody = dns::named(nodes, &service.listeners_of(&service.names[0]));
-        if anybody.is_empty() {
+        zone.add_authority(inputs)?;
+        let default_nodes = dns::advertised_nodes(nodes, &service.listeners_of(&service.names[0]));
+        if default_nodes.is_empty() {
             return None;
         }
         let names = service.all_names();
         for name in names.iter().chain([origin]) {
-            let named = dns::named(nodes, &service.listeners_of(name));
-            zone.set_addresses(name.as_str(), if named.is_empty() { &anybody } else { &named });
+            let named = dns::advertised_nodes(nodes, &service.listeners_of(name));
+            zone.set_addresses(name.as_str(), if named.is_empty() { &default_nodes } else { &named });
         }
-        let exchangers = dns::offering(nodes, &[Listener::Smtp]);
+        let exchangers = dns::nodes_offering(nodes, &[Listener::Smtp]);
         if !exchangers.is_empty() {
             zone.set_addresses(&dns::mx_name(origin), &exchangers);
         }
-        for domain in facts.domains.iter().filter(|domain| *domain != origin).chain([origin]) {
-            zone.add_domain(facts, domain)?;
+        for domain in inputs.domains.iter().filter(|domain| *domain != origin).chain([origin]) {
+            zone.add_domain(inputs, domain)?;
         }
-        zone.add_senders(facts);
+        zone.add_senders(inputs);
         Some(zone)
     }
 
@@ -90,14 +90,14 @@ impl Zone {
     }
 
     /// Adds SOA and NS.
-    fn add_authority(&mut self, facts: &ZoneInputs<'_>) -> Option<()> {
-        let origin = facts.origin;
-        let servers = dns::offering(facts.nodes, &[Listener::Dns]);
+    fn add_authority(&mut self, inputs: &ZoneInputs<'_>) -> Option<()> {
+        let origin = inputs.origin;
+        let servers = dns::nodes_offering(inputs.nodes, &[Listener::Dns]);
         let primary = name(&dns::ns_name(servers.first()?, origin))?;
         let mailbox = self.origin.base_name().prepend_label("hostmaster").ok()?;
         let (refresh, retry, expire) = SOA_TIMERS;
         #[expect(clippy::cast_possible_truncation, reason = "a serial wraps around (RFC 1982)")]
-        let serial = facts.serial as u32;
+        let serial = inputs.serial as u32;
         let soa = SOA::new(primary, mailbox, serial, refresh, retry, expire, ZONE_TTL_S);
         self.add(origin.as_str(), RData::SOA(soa));
         for server in servers {
@@ -109,14 +109,14 @@ impl Zone {
     }
 
     /// Adds the records of a mail domain. The site's own domains point at those of the origin.
-    fn add_domain(&mut self, facts: &ZoneInputs<'_>, domain: &Domain) -> Option<()> {
-        let exchanger = name(&dns::mx_name(facts.origin))?;
+    fn add_domain(&mut self, inputs: &ZoneInputs<'_>, domain: &Domain) -> Option<()> {
+        let exchanger = name(&dns::mx_name(inputs.origin))?;
         if self.records(&exchanger).is_some() {
             self.add(domain.as_str(), RData::MX(MX::new(MX_PREFERENCE, exchanger)));
         }
         for (label, listener, priority) in SERVICES {
-            let (owner, target) = (format!("{label}.{domain}"), facts.service.srv_target(listener));
-            let ports = dns::ports(&dns::named(facts.nodes, &[listener]), listener);
+            let (owner, target) = (format!("{label}.{domain}"), inputs.service.srv_target(listener));
+            let ports = dns::ports(&dns::advertised_nodes(inputs.nodes, &[listener]), listener);
             if ports.is_empty() {
                 // The service is not offered (RFC 6186 section 3.4).
                 self.add(&owner, RData::SRV(SRV::new(0, 0, 0, Name::root())));
@@ -125,32 +125,35 @@ impl Zone {
                 self.add(&owner, RData::SRV(SRV::new(priority, 1, port, name(target.as_str())?)));
             }
         }
-        for (selector, record) in facts.dkim {
-            self.add(&dkim_name(selector, domain), text(record)?);
+        for (selector, record) in inputs.dkim {
+            self.add(&dkim_name(selector, domain), txt_record(record)?);
         }
-        let web = dns::named(facts.nodes, &[Listener::Https]);
-        for host in SETTINGS_HOSTS.iter().filter(|_| !web.is_empty()) {
+        let web = dns::advertised_nodes(inputs.nodes, &[Listener::Https]);
+        for host in AUTOCONFIG_HOSTS.iter().filter(|_| !web.is_empty()) {
             self.set_addresses(&format!("{host}.{domain}"), &web);
         }
-        if let Some(policy) = &facts.service.mta_sts
-            && (domain == facts.origin || policy.domains.contains(domain))
+        if let Some(policy) = &inputs.service.mta_sts
+            && (domain == inputs.origin || policy.domains.contains(domain))
         {
             self.set_addresses(&format!("{HOST_LABEL}.{domain}"), &web);
-            self.add(&format!("{RECORD_LABEL}.{domain}"), text(&policy.record_on(facts.day))?);
+            self.add(
+                &format!("{RECORD_LABEL}.{domain}"),
+                txt_record(&policy.record_on(inputs.day))?,
+            );
         }
         Some(())
     }
 
     /// Adds the addresses of HELO names, and SPF. A mail domain gets none if mail may leave from the unknown addresses of a
     /// smarthost. DMARC comes from the zone above.
-    fn add_senders(&mut self, facts: &ZoneInputs<'_>) {
-        let senders = &facts.exits.senders;
+    fn add_senders(&mut self, inputs: &ZoneInputs<'_>) {
+        let senders = &inputs.exits.senders;
         let addresses = senders.iter().map(|sender| (&sender.helo, RData::from(sender.public)));
-        let domains = facts.domains.iter().filter(|_| !facts.exits.has_smarthost);
-        let spf = facts.exits.spf().and_then(|spf| text(&spf));
+        let domains = inputs.domains.iter().filter(|_| !inputs.exits.has_smarthost);
+        let spf = inputs.exits.spf().and_then(|spf| txt_record(&spf));
         let named = senders.iter().map(|sender| &sender.helo).chain(domains);
         // Mail clients use the service's names, so their addresses depend on node health.
-        let (service, origin) = (facts.service.all_names(), facts.origin);
+        let (service, origin) = (inputs.service.all_names(), inputs.origin);
         let addresses = addresses.filter(|(helo, _)| !service.contains(helo) && *helo != origin);
         for (owner, data) in addresses.chain(named.filter_map(|owner| Some((owner, spf.clone()?)))) {
             if let Some(records) = self.entry(owner.as_str()).filter(|records| !records.contains(&data)) {

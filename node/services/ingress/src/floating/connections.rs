@@ -25,12 +25,12 @@ pub fn connections(addresses: &[IpAddr]) -> io::Result<Vec<FloatingConnection>> 
 /// A line has a number, the local end, the remote end, the state, and more.
 fn established(line: &str) -> Option<FloatingConnection> {
     let mut fields = line.split_ascii_whitespace().skip(1);
-    let (server, client) = (end(fields.next()?)?, end(fields.next()?)?);
+    let (server, client) = (parse_endpoint(fields.next()?)?, parse_endpoint(fields.next()?)?);
     (fields.next()? == ESTABLISHED).then_some(FloatingConnection { server, client })
 }
 
 /// The kernel prints an address as hexadecimal words of 32 bits, each in the byte order of the machine.
-fn end(text: &str) -> Option<SocketAddr> {
+fn parse_endpoint(text: &str) -> Option<SocketAddr> {
     let (words, port) = text.split_once(':')?;
     let mut bytes = Vec::with_capacity(16);
     for word in words.as_bytes().chunks(8) {
@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_kernel_names_both_ends_of_the_connections_to_one_address() {
+    fn connections_lists_both_endpoints_for_the_given_address() {
         let floating = IpAddr::from([127, 24, 0, 1]);
         let listeners = [floating, [127, 24, 0, 2].into()].map(|address| TcpListener::bind((address, 0)).unwrap());
         let streams = listeners

@@ -15,7 +15,7 @@ const TCP: u8 = 6;
 
 /// The flags of a segment that makes a client reveal its sequence numbers.
 #[derive(Clone, Copy)]
-pub(super) enum Prompt {
+pub(super) enum ProbeFlags {
     /// Every TCP stack answers this, but a NAT drops it because of its wrong sequence numbers.
     Ack = 0x10,
     /// Linux NAT forwards this. The client answers as RFC 5961 section 4 specifies.
@@ -51,7 +51,7 @@ fn advertisement(address: Ipv6Addr, mac: Mac) -> Vec<u8> {
 }
 
 /// A segment from the server side of a connection, with sequence and acknowledgment number 0.
-pub(super) fn segment(FloatingConnection { server, client }: FloatingConnection, prompt: Prompt) -> Vec<u8> {
+pub(super) fn segment(FloatingConnection { server, client }: FloatingConnection, prompt: ProbeFlags) -> Vec<u8> {
     let (from, to) = (server.port().to_be_bytes(), client.port().to_be_bytes());
     // Five words of header, the flags, a window of 1,024 bytes, room for the checksum, no urgent data.
     let mut segment = [&from[..], &to, &[0; 8], &[5 << 4, prompt as u8, 4, 0, 0, 0, 0, 0]].concat();

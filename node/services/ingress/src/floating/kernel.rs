@@ -20,7 +20,7 @@ use rtnetlink::packet_route::address::{AddressAttribute, AddressFlags, CacheInfo
 use rtnetlink::{AddressAddRequest, Handle};
 use tokio::time::Instant;
 
-use super::frames::{Prompt, announcement, segment};
+use super::frames::{ProbeFlags, announcement, segment};
 
 /// The netlink and packet sockets for floating addresses.
 pub struct Kernel {
@@ -31,7 +31,7 @@ pub struct Kernel {
 
 /// An address with its interface.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Placed {
+pub(super) struct InterfaceBinding {
     address: IpAddr,
     link: LinkAddr,
 }
@@ -58,7 +58,7 @@ impl Kernel {
     }
 
     /// The interface for each address: the one that has another address of the same network.
-    pub(super) fn places(addresses: &[IpAddr]) -> anyhow::Result<Vec<Placed>> {
+    pub(super) fn find_interfaces(addresses: &[IpAddr]) -> anyhow::Result<Vec<InterfaceBinding>> {
         let all: Vec<InterfaceAddress> = getifaddrs().context("list the interfaces")?.collect();
         let place = |address: &IpAddr| {
             let neighbour = all.iter().find(|own| is_in_network(*address, own));
@@ -75,7 +75,7 @@ impl Kernel {
             let link = entries.find_map(|entry| entry.address?.as_link_addr().copied());
             let link = link.filter(|link| link.hatype() == nix::libc::ARPHRD_ETHER);
             let link = link.with_context(|| format!("{name} is not an Ethernet interface"))?;
-            Ok(Placed {
+            Ok(InterfaceBinding {
                 address: *address,
                 link,
             })
@@ -84,10 +84,13 @@ impl Kernel {
     }
 
     /// Adds an address, or renews it. The kernel drops it at `until`.
-    pub(super) async fn add(&self, place: &Placed, until: Instant) -> anyhow::Result<()> {
+    pub(super) async fn add(&self, place: &InterfaceBinding, until: Instant) -> anyhow::Result<()> {
         let mut lifetime = CacheInfo::default();
         lifetime.ifa_valid = until.saturating_duration_since(Instant::now()).as_secs().try_into()?;
-        ensure!(lifetime.ifa_valid > 0, "the lease expired before the directory answered");
+        ensure!(
+            lifetime.ifa_valid > 0,
+            "the lease expired before the directory answered"
+        );
         let mut request = self.request(place.address, place.link.ifindex().try_into()?).replace();
         // Only the current holder adds the address, so there is no duplicate, and duplicate address detection would take a
         // second.
@@ -101,13 +104,13 @@ impl Kernel {
     }
 
     /// Removes an address, if it is still there.
-    pub(super) async fn remove(&self, place: &Placed) -> anyhow::Result<()> {
+    pub(super) async fn remove(&self, place: &InterfaceBinding) -> anyhow::Result<()> {
         let removed = self.delete(place.address, place.link.ifindex().try_into()?).await;
         removed.with_context(|| format!("remove {}", place.address))
     }
 
     /// Announces an address to the neighbours.
-    pub(super) fn announce(&self, Placed { address, link }: &Placed) -> anyhow::Result<()> {
+    pub(super) fn announce(&self, InterfaceBinding { address, link }: &InterfaceBinding) -> anyhow::Result<()> {
         let frame = announcement(*address, link.addr().context("the interface has no address")?);
         match sendto(self.frames.as_raw_fd(), &frame, link, MsgFlags::empty()) {
             // A full queue loses this frame, and more will follow.
@@ -132,7 +135,7 @@ impl Kernel {
 }
 
 /// Sends one segment on each connection. This machine must hold their floating addresses. Blocks.
-pub(super) fn prompt(connections: &[FloatingConnection], prompt: Prompt) -> io::Result<()> {
+pub(super) fn send_probes(connections: &[FloatingConnection], prompt: ProbeFlags) -> io::Result<()> {
     let without_port = |end: SocketAddr| SockaddrStorage::from(SocketAddr::new(end.ip(), 0));
     let servers = BTreeSet::from_iter(connections.iter().map(|connection| connection.server));
     for server in servers {

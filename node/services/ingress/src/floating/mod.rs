@@ -19,9 +19,9 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use cluster_config::MailRole;
-use cluster_directory::{Directory, PassTurn, Read, Subject, Turn};
+use cluster_directory::{Directory, FloatingTerm, Read, SetFloatingHolder, Subject};
 use mail_model::{GroupId, Level, NodeId};
-use membership::contact::{Confirmed, Contact};
+use membership::contact::{ConfirmedTopology, Contact};
 use membership::context::NodeContext;
 use membership::node_calls::NodeCalls;
 use node_base::events::EventKind;
@@ -31,10 +31,10 @@ use tokio::sync::{Mutex, watch};
 use tokio::time::{Instant, timeout};
 
 pub use self::connections::connections;
+use self::kernel::InterfaceBinding;
 pub use self::kernel::Kernel;
-use self::kernel::Placed;
-use self::orphans::Orphans;
-use self::turns::{Fitness, Observation, Step, Turns};
+use self::orphans::OrphanedConnections;
+use self::turns::{Fitness, Observation, Step, TurnTracker};
 use crate::dns::limits::{FIRST_ANNOUNCEMENTS, RENEWALS_PER_ANNOUNCEMENT, TURN_END_WITHIN, UNFIT_FOR};
 use crate::dns::public_nodes;
 
@@ -43,19 +43,19 @@ pub struct Floating {
     local: Arc<NodeContext>,
     directory: Directory,
     kernel: Kernel,
-    orphans: Orphans,
+    orphans: OrphanedConnections,
     /// The worker holds this lock until it is aborted.
     state: Mutex<State>,
 }
 
 struct State {
-    turns: Turns,
+    turns: TurnTracker,
     /// The addresses that this node has added and not removed. The kernel may have expired them.
-    placed: Vec<Placed>,
+    bindings: Vec<InterfaceBinding>,
     /// The lease's expiry, and the number of consecutive renewals.
     lease: Option<(Instant, u64)>,
     /// Why this node last could not hold them.
-    trouble: Option<String>,
+    last_error: Option<String>,
     refused_at: Option<Instant>,
 }
 
@@ -65,12 +65,12 @@ impl Floating {
             local: local.clone(),
             directory: directory.clone(),
             kernel,
-            orphans: Orphans::new(local, calls),
+            orphans: OrphanedConnections::new(local, calls),
             state: Mutex::new(State {
-                turns: Turns::new(local.id),
-                placed: Vec::new(),
+                turns: TurnTracker::new(local.id),
+                bindings: Vec::new(),
                 lease: None,
-                trouble: None,
+                last_error: None,
                 refused_at: None,
             }),
         })
@@ -81,8 +81,8 @@ impl Floating {
         let leave = async {
             let state = &mut *self.state.lock().await;
             let is_gone = self.drop_addresses(state).await;
-            let turn = self.directory.topology(Read::Fresh).await.ok()??.turn?;
-            self.pass(state.turns.leave(turn, Instant::now()).filter(|_| is_gone)?)
+            let turn = self.directory.topology(Read::Fresh).await.ok()??.floating_term?;
+            self.propose_turn(state.turns.leave(turn, Instant::now()).filter(|_| is_gone)?)
                 .await;
             Some(())
         };
@@ -95,11 +95,11 @@ impl Floating {
     }
 
     /// Acts on each response from a quorum, and publishes the current holder. Never returns.
-    async fn take_turns(&self, holder: watch::Sender<Option<NodeId>>) {
+    async fn run_holder_loop(&self, holder: watch::Sender<Option<NodeId>>) {
         let (state, mut contact) = (&mut *self.state.lock().await, Contact::new(&self.local.replicator));
         loop {
             if let Some(confirmed) = contact.next().await {
-                holder.send_replace(confirmed.topology.turn.and_then(|turn| turn.holder));
+                holder.send_replace(confirmed.topology.floating_term.and_then(|turn| turn.holder));
                 self.step(state, &confirmed).await;
             }
             let holds = state.lease.is_some_and(|(until, _)| Instant::now() < until);
@@ -107,45 +107,48 @@ impl Floating {
         }
     }
 
-    async fn step(&self, state: &mut State, confirmed: &Confirmed) {
-        let places = self.places(state);
-        let sight = self.sight(confirmed, places.is_some());
-        match (state.turns.step(&sight, Instant::now()), places) {
-            (Step::Hold, Some(places)) => self.hold(state, places, confirmed.until()).await,
+    async fn step(&self, state: &mut State, confirmed: &ConfirmedTopology) {
+        let places = self.find_interfaces(state);
+        let observation = self.observe(confirmed, places.is_some());
+        match (state.turns.step(&observation, Instant::now()), places) {
+            (Step::Hold, Some(places)) => self.hold(state, places, confirmed.expires_at()).await,
             (step, _) => {
                 if let (true, Step::Pass(next)) = (self.drop_addresses(state).await, step) {
-                    self.pass(next).await;
+                    self.propose_turn(next).await;
                 }
             }
         }
     }
 
     /// Finds the interfaces for the addresses. Returns `None` if this node cannot hold them now.
-    fn places(&self, state: &mut State) -> Option<Vec<Placed>> {
+    fn find_interfaces(&self, state: &mut State) -> Option<Vec<InterfaceBinding>> {
         let mut listeners = self.local.config.node(&self.local.name)?.listeners.keys();
         let takes_clients = listeners.any(|listener| MailRole::of(*listener).is_some());
         if !takes_clients || state.refused_at.is_some_and(|at| at.elapsed() < UNFIT_FOR) {
             return None;
         }
-        let places = Kernel::places(self.addresses());
+        let places = Kernel::find_interfaces(self.addresses());
         match &places {
-            Ok(_) => state.trouble = None,
+            Ok(_) => state.last_error = None,
             Err(error) => self.report_error(state, error),
         }
         places.ok()
     }
 
-    fn sight(&self, Confirmed { topology, .. }: &Confirmed, can_hold: bool) -> Observation {
-        let (health, turn) = (self.local.replicator.health(), topology.turn.unwrap_or_default());
+    fn observe(&self, ConfirmedTopology { topology, .. }: &ConfirmedTopology, can_hold: bool) -> Observation {
+        let (health, turn) = (
+            self.local.replicator.health(),
+            topology.floating_term.unwrap_or_default(),
+        );
         let mut nodes = public_nodes(topology, &health).into_iter();
-        let is_well = nodes.any(|node| node.name == self.local.name && node.is_healthy && !node.is_drained);
+        let is_fit = nodes.any(|node| node.name == self.local.name && node.is_healthy && !node.is_drained);
         let is_gone = |holder| health.dead.contains(&holder) || topology.nodes.iter().all(|node| node.id != holder);
         Observation {
             turn,
-            fitness: match (can_hold, is_well) {
+            fitness: match (can_hold, is_fit) {
                 (false, _) => Fitness::Unable,
-                (true, false) => Fitness::Reluctant,
-                (true, true) => Fitness::Willing,
+                (true, false) => Fitness::LastResort,
+                (true, true) => Fitness::Preferred,
             },
             // Only the leader decides. Otherwise two nodes that cannot reach each other would take the turn from each other
             // forever.
@@ -153,26 +156,32 @@ impl Floating {
         }
     }
 
-    async fn hold(&self, state: &mut State, places: Vec<Placed>, until: Instant) {
-        if state.placed != places && !self.drop_addresses(state).await {
+    async fn hold(&self, state: &mut State, places: Vec<InterfaceBinding>, until: Instant) {
+        if state.bindings != places && !self.drop_addresses(state).await {
             return;
         }
         let unbroken = state.lease.filter(|(end, _)| Instant::now() < *end);
         let renewals = unbroken.map_or(0, |(_, renewals)| renewals + 1);
-        let is_news = renewals < FIRST_ANNOUNCEMENTS || renewals.is_multiple_of(RENEWALS_PER_ANNOUNCEMENT);
-        state.placed.clone_from(&places);
+        let should_announce = renewals < FIRST_ANNOUNCEMENTS || renewals.is_multiple_of(RENEWALS_PER_ANNOUNCEMENT);
+        state.bindings.clone_from(&places);
         for place in &places {
             let added = self.kernel.add(place, until).await;
-            if let Err(error) = added.and_then(|()| if is_news { self.kernel.announce(place) } else { Ok(()) }) {
+            if let Err(error) = added.and_then(|()| {
+                if should_announce {
+                    self.kernel.announce(place)
+                } else {
+                    Ok(())
+                }
+            }) {
                 state.refused_at = Some(Instant::now());
                 return self.report_error(state, &error);
             }
         }
         state.lease = Some((until, renewals));
-        self.orphans.prompt(renewals);
+        self.orphans.probe_clients(renewals);
         if renewals == 0 {
             let addresses = Vec::from_iter(self.addresses().iter().map(ToString::to_string)).join(" and ");
-            self.note(
+            self.record_event(
                 EventKind::AddressTaken,
                 format!("node {} holds {addresses}", self.local.name),
             );
@@ -182,19 +191,19 @@ impl Floating {
     /// Returns whether this machine certainly has none of them any more.
     async fn drop_addresses(&self, state: &mut State) -> bool {
         state.lease = None;
-        while let Some(place) = state.placed.last() {
+        while let Some(place) = state.bindings.last() {
             if let Err(error) = self.kernel.remove(place).await {
                 self.report_error(state, &error);
                 return false;
             }
-            state.placed.pop();
+            state.bindings.pop();
         }
         true
     }
 
-    async fn pass(&self, next: Turn) {
+    async fn propose_turn(&self, next: FloatingTerm) {
         // The next read shows which node won.
-        if let Err(error) = self.directory.change(PassTurn { next }).await {
+        if let Err(error) = self.directory.change(SetFloatingHolder { next }).await {
             tracing::debug!(%error, "failed to change the holder of the floating addresses");
         }
     }
@@ -202,13 +211,13 @@ impl Floating {
     /// Emits one event for each new error.
     fn report_error(&self, state: &mut State, error: &anyhow::Error) {
         let text = format!("node {} cannot hold the floating addresses: {error:#}", self.local.name);
-        if state.trouble.replace(text.clone()).as_ref() != Some(&text) {
-            self.note(EventKind::AddressFailed, text);
+        if state.last_error.replace(text.clone()).as_ref() != Some(&text) {
+            self.record_event(EventKind::AddressFailed, text);
         }
     }
 
-    fn note(&self, kind: EventKind, text: String) {
-        self.local.journal.note(kind, Subject::Node(self.local.id), text);
+    fn record_event(&self, kind: EventKind, text: String) {
+        self.local.journal.record(kind, Subject::Node(self.local.id), text);
     }
 }
 
@@ -216,8 +225,8 @@ impl Worker for Floating {
     const NAME: &'static str = "floating-addresses";
 
     async fn work(&self) {
-        self.local.machines.reached(Level::ONE_NAME).await;
-        let (tell, holder) = watch::channel(None);
-        tokio::join!(self.take_turns(tell), self.orphans.follow(holder));
+        self.local.machines.wait_for_level(Level::ONE_NAME).await;
+        let (holder_tx, holder) = watch::channel(None);
+        tokio::join!(self.run_holder_loop(holder_tx), self.orphans.follow(holder));
     }
 }

@@ -9,7 +9,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use anyhow::Context;
-use cluster_config::admin::{FloatingConnection, ListFloating};
+use cluster_config::admin::{FloatingConnection, ListFloatingConnections};
 use mail_model::NodeId;
 use membership::contact::limits::CONTACT_WITHIN;
 use membership::context::NodeContext;
@@ -18,37 +18,37 @@ use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 use tokio::time::{sleep, timeout};
 
-use super::frames::Prompt;
+use super::frames::ProbeFlags;
 use super::kernel;
 use crate::dns::limits::{FIRST_ANNOUNCEMENTS, LISTED_EVERY};
 
 /// Tracks the holder's connections, to reset them after a failover.
-pub(super) struct Orphans {
+pub(super) struct OrphanedConnections {
     local: Arc<NodeContext>,
     calls: NodeCalls,
     /// The last list of a holder.
-    known: Mutex<Arc<[FloatingConnection]>>,
+    connections: Mutex<Arc<[FloatingConnection]>>,
 }
 
-impl Orphans {
+impl OrphanedConnections {
     pub(super) fn new(local: &Arc<NodeContext>, calls: NodeCalls) -> Self {
         Self {
             local: local.clone(),
             calls,
-            known: Mutex::default(),
+            connections: Mutex::default(),
         }
     }
 
     /// Periodically copies the holder's list while another node is the holder. Never returns.
     pub(super) async fn follow(&self, holder: watch::Receiver<Option<NodeId>>) {
         loop {
-            let others = self.local.machines.now().nodes.len().saturating_sub(1).max(1);
+            let others = self.local.machines.current().nodes.len().saturating_sub(1).max(1);
             sleep(LISTED_EVERY.saturating_mul(others.try_into().unwrap_or(u32::MAX))).await;
             let Some(holder) = holder.borrow().filter(|holder| *holder != self.local.id) else {
                 continue;
             };
             match self.list_of(holder).await {
-                Ok(list) => self.remember(list.into()),
+                Ok(list) => self.store_connections(list.into()),
                 // Keep the old list: it matters most when its node no longer answers.
                 Err(error) => tracing::debug!(%error, "failed to list the connections of the floating address holder"),
             }
@@ -56,18 +56,18 @@ impl Orphans {
     }
 
     /// Sends probes to the clients. `renewals` counts how often this node has renewed the addresses since it took them.
-    pub(super) fn prompt(&self, renewals: u64) {
-        let known = self.known().clone();
+    pub(super) fn probe_clients(&self, renewals: u64) {
+        let known = self.lock_connections().clone();
         if known.is_empty() {
             return;
         }
         if renewals >= FIRST_ANNOUNCEMENTS {
-            return self.remember(Arc::default());
+            return self.store_connections(Arc::default());
         }
-        let prompt = [Prompt::SynAck, Prompt::Ack][usize::from(renewals % 2 == 1)];
+        let prompt = [ProbeFlags::SynAck, ProbeFlags::Ack][usize::from(renewals % 2 == 1)];
         // The next renewal must not wait for this.
         drop(spawn_blocking(move || {
-            if let Err(error) = kernel::prompt(&known, prompt) {
+            if let Err(error) = kernel::send_probes(&known, prompt) {
                 tracing::warn!(%error, "failed to reset the connections of the previous floating address holder");
             }
         }));
@@ -75,17 +75,23 @@ impl Orphans {
 
     async fn list_of(&self, holder: NodeId) -> anyhow::Result<Vec<FloatingConnection>> {
         let cluster = self.local.cluster();
-        let node = cluster.node(&self.local.names.node(holder)).context("the holder is not a known node")?;
-        timeout(CONTACT_WITHIN, Box::pin(self.calls.ask(node, &ListFloating {}))).await?
+        let node = cluster
+            .node(&self.local.names.node(holder))
+            .context("the holder is not a known node")?;
+        timeout(
+            CONTACT_WITHIN,
+            Box::pin(self.calls.call(node, &ListFloatingConnections {})),
+        )
+        .await?
     }
 
     #[expect(clippy::cast_precision_loss, reason = "a number of connections")]
-    fn remember(&self, list: Arc<[FloatingConnection]>) {
+    fn store_connections(&self, list: Arc<[FloatingConnection]>) {
         metrics::gauge!("holdfast_floating_connections_known").set(list.len() as f64);
-        *self.known() = list;
+        *self.lock_connections() = list;
     }
 
-    fn known(&self) -> MutexGuard<'_, Arc<[FloatingConnection]>> {
-        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock_connections(&self) -> MutexGuard<'_, Arc<[FloatingConnection]>> {
+        self.connections.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a turn begins with `may_overlap` unless every earlier holder is known to have dropped the addresses.
 
-use cluster_directory::Turn;
+use cluster_directory::FloatingTerm;
 use mail_model::NodeId;
 use tokio::time::Instant;
 
@@ -11,9 +11,9 @@ use crate::dns::limits::{HOLDER_SILENT_AFTER, OVERLAP_ENDS_AFTER, RELUCTANT_FOR}
 /// Whether a node should hold the addresses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fitness {
-    Willing,
+    Preferred,
     /// The node is drained or has no shelf in use. It still serves clients, so it is better than no holder.
-    Reluctant,
+    LastResort,
     /// Clients could not reach the addresses on this node.
     Unable,
 }
@@ -21,7 +21,7 @@ pub(super) enum Fitness {
 /// What a node observes right after a quorum has answered.
 #[derive(Clone, Copy)]
 pub(super) struct Observation {
-    pub(super) turn: Turn,
+    pub(super) turn: FloatingTerm,
     pub(super) fitness: Fitness,
     pub(super) is_holder_silent: bool,
 }
@@ -32,74 +32,76 @@ pub(super) enum Step {
     Wait,
     Hold,
     /// It proposes the next turn.
-    Pass(Turn),
+    Pass(FloatingTerm),
 }
 
 /// One node's state for these decisions.
-pub(super) struct Turns {
+pub(super) struct TurnTracker {
     node: NodeId,
     /// The last turn, and when this node first saw it. The turn began before that.
-    seen: Option<(Turn, Instant)>,
+    last_seen: Option<(FloatingTerm, Instant)>,
     silent_since: Option<Instant>,
     /// When this process started, if its node was already the holder.
-    found_own_at: Option<Instant>,
+    started_as_holder_at: Option<Instant>,
 }
 
-impl Turns {
+impl TurnTracker {
     pub(super) fn new(node: NodeId) -> Self {
         Self {
             node,
-            seen: None,
+            last_seen: None,
             silent_since: None,
-            found_own_at: None,
+            started_as_holder_at: None,
         }
     }
 
-    pub(super) fn step(&mut self, sight: &Observation, now: Instant) -> Step {
-        let (turn, since) = (sight.turn, self.see(sight.turn, now));
-        self.silent_since = sight.is_holder_silent.then(|| self.silent_since.unwrap_or(now));
+    pub(super) fn step(&mut self, observation: &Observation, now: Instant) -> Step {
+        let (turn, since) = (observation.turn, self.observe(observation.turn, now));
+        self.silent_since = observation.is_holder_silent.then(|| self.silent_since.unwrap_or(now));
         let is_lost = self
             .silent_since
             .is_some_and(|since| now >= since + HOLDER_SILENT_AFTER);
         let is_own = turn.holder == Some(self.node);
-        match (turn.holder, sight.fitness) {
+        match (turn.holder, observation.fitness) {
             (_, Fitness::Unable) if is_own => self.leave(turn, now).map_or(Step::Wait, Step::Pass),
             _ if is_own && !may_overlap(turn, since, now) => Step::Hold,
-            (Some(_), _) if is_lost => Step::Pass(after(turn, None, true)),
+            (Some(_), _) if is_lost => Step::Pass(next_turn(turn, None, true)),
             (Some(_), _) | (None, Fitness::Unable) => Step::Wait,
-            (None, Fitness::Reluctant) if now < since + RELUCTANT_FOR => Step::Wait,
-            (None, _) => Step::Pass(after(turn, Some(self.node), may_overlap(turn, since, now))),
+            (None, Fitness::LastResort) if now < since + RELUCTANT_FOR => Step::Wait,
+            (None, _) => Step::Pass(next_turn(turn, Some(self.node), may_overlap(turn, since, now))),
         }
     }
 
     /// The turn that follows when this node has dropped the addresses; `None` if it is not their holder.
-    pub(super) fn leave(&mut self, turn: Turn, now: Instant) -> Option<Turn> {
-        let since = self.see(turn, now);
+    pub(super) fn leave(&mut self, turn: FloatingTerm, now: Instant) -> Option<FloatingTerm> {
+        let since = self.observe(turn, now);
         // A process that was killed a moment ago may have left them on this machine.
-        let is_unsure =
-            may_overlap(turn, since, now) || self.found_own_at.is_some_and(|at| now < at + OVERLAP_ENDS_AFTER);
-        (turn.holder == Some(self.node)).then(|| after(turn, None, is_unsure))
+        let is_unsure = may_overlap(turn, since, now)
+            || self
+                .started_as_holder_at
+                .is_some_and(|at| now < at + OVERLAP_ENDS_AFTER);
+        (turn.holder == Some(self.node)).then(|| next_turn(turn, None, is_unsure))
     }
 
     /// Records a turn, and returns when this node first saw it.
-    fn see(&mut self, turn: Turn, now: Instant) -> Instant {
-        match self.seen {
+    fn observe(&mut self, turn: FloatingTerm, now: Instant) -> Instant {
+        match self.last_seen {
             Some((seen, since)) if seen == turn => return since,
-            None if turn.holder == Some(self.node) => self.found_own_at = Some(now),
+            None if turn.holder == Some(self.node) => self.started_as_holder_at = Some(now),
             _ => {}
         }
-        (self.seen, self.silent_since) = (Some((turn, now)), None);
+        (self.last_seen, self.silent_since) = (Some((turn, now)), None);
         now
     }
 }
 
 /// Whether an earlier holder may still have the addresses.
-fn may_overlap(turn: Turn, since: Instant, now: Instant) -> bool {
+fn may_overlap(turn: FloatingTerm, since: Instant, now: Instant) -> bool {
     turn.may_overlap && now < since + OVERLAP_ENDS_AFTER
 }
 
-fn after(turn: Turn, holder: Option<NodeId>, may_overlap: bool) -> Turn {
-    Turn {
+fn next_turn(turn: FloatingTerm, holder: Option<NodeId>, may_overlap: bool) -> FloatingTerm {
+    FloatingTerm {
         number: turn.number + 1,
         holder,
         may_overlap,
@@ -119,14 +121,14 @@ mod tests {
     const SECOND: Duration = Duration::from_secs(1);
 
     /// Three machines and their directory.
-    struct Site {
+    struct Fixture {
         now: Instant,
-        turn: Turn,
+        turn: FloatingTerm,
         machines: [Machine; 3],
     }
 
     struct Machine {
-        turns: Turns,
+        turns: TurnTracker,
         /// The process has added the addresses, and would remove them.
         has_added: bool,
         /// When the kernel drops them.
@@ -137,19 +139,19 @@ mod tests {
         NodeId([u8::try_from(node).unwrap(); 16])
     }
 
-    impl Site {
+    impl Fixture {
         fn new() -> Self {
             let now = Instant::now();
             let machines = [0, 1, 2].map(|node| Machine {
-                turns: Turns::new(id(node)),
+                turns: TurnTracker::new(id(node)),
                 has_added: false,
                 until: now,
             });
-            let turn = Turn::default();
+            let turn = FloatingTerm::default();
             Self { now, turn, machines }
         }
 
-        fn look(&mut self, node: usize, fitness: Fitness, is_holder_silent: bool) {
+        fn poll(&mut self, node: usize, fitness: Fitness, is_holder_silent: bool) {
             let (turn, machine) = (self.turn, &mut self.machines[node]);
             let is_holder_silent = is_holder_silent && turn.holder.is_some_and(|holder| holder != id(node));
             let sight = Observation {
@@ -178,7 +180,7 @@ mod tests {
         fn seconds_until_held(&mut self, node: usize, fitness: Fitness, is_holder_silent: bool) -> u64 {
             let found = (0..FAILOVER_WITHIN.as_secs()).find(|_| {
                 self.now += SECOND;
-                self.look(node, fitness, is_holder_silent);
+                self.poll(node, fitness, is_holder_silent);
                 self.holders() == [node]
             });
             found.expect("it takes over in time")
@@ -186,22 +188,22 @@ mod tests {
     }
 
     #[test]
-    fn i17_a_silent_holder_is_waited_out_and_one_that_leaves_is_not() {
-        let mut site = Site::new();
-        assert_eq!(site.seconds_until_held(0, Fitness::Willing, false), 1);
-        assert_eq!(site.seconds_until_held(1, Fitness::Willing, true), 14);
-        site.look(1, Fitness::Unable, false);
-        assert_eq!(site.seconds_until_held(2, Fitness::Willing, false), 1);
+    fn i17_takeover_waits_after_a_silent_holder_but_not_a_clean_handover() {
+        let mut site = Fixture::new();
+        assert_eq!(site.seconds_until_held(0, Fitness::Preferred, false), 1);
+        assert_eq!(site.seconds_until_held(1, Fitness::Preferred, true), 14);
+        site.poll(1, Fitness::Unable, false);
+        assert_eq!(site.seconds_until_held(2, Fitness::Preferred, false), 1);
     }
 
     #[test]
-    fn a_drained_node_comes_last_and_keeps_what_it_has() {
-        let mut site = Site::new();
-        assert_eq!(site.seconds_until_held(0, Fitness::Reluctant, false), 4);
+    fn drained_node_claims_last_but_keeps_addresses_it_holds() {
+        let mut site = Fixture::new();
+        assert_eq!(site.seconds_until_held(0, Fitness::LastResort, false), 4);
         for _ in 0..60 {
             site.now += SECOND;
-            site.look(0, Fitness::Reluctant, false);
-            site.look(1, Fitness::Willing, false);
+            site.poll(0, Fitness::LastResort, false);
+            site.poll(1, Fitness::Preferred, false);
         }
         assert_eq!((site.holders(), site.turn.number), (vec![0], 1));
     }
@@ -212,14 +214,14 @@ mod tests {
         fn no_two_machines_have_the_addresses_at_once(
             looks in prop::collection::vec((0..3_usize, 0..8_u8, prop::bool::weighted(0.8), 0..1_500_u64), 0..400),
         ) {
-            let mut site = Site::new();
+            let mut site = Fixture::new();
             for (node, luck, is_holder_silent, pause_ms) in looks {
                 site.now += Duration::from_millis(pause_ms);
                 if luck == 0 {
-                    (site.machines[node].turns, site.machines[node].has_added) = (Turns::new(id(node)), false);
+                    (site.machines[node].turns, site.machines[node].has_added) = (TurnTracker::new(id(node)), false);
                     continue;
                 }
-                site.look(node, if luck == 1 { Fitness::Unable } else { Fitness::Willing }, is_holder_silent);
+                site.poll(node, if luck == 1 { Fitness::Unable } else { Fitness::Preferred }, is_holder_silent);
                 prop_assert!(site.holders().len() <= 1, "{:?} in {:?}", site.holders(), site.turn);
             }
         }

@@ -59,7 +59,8 @@ async fn rfc_7677_3_the_example_logs_in() {
     };
     let respond = |exchange, text: String| applicant.step(Some(exchange), SaslStep::Response(Response(text.into())));
     let last = format!("c=biws,{nonce},p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=");
-    let Outcome::Challenge(signature, exchange) = respond(Exchange(Box::new(Awaited::ScramFinal(ours))), last).await
+    let Outcome::Challenge(signature, exchange) =
+        respond(Exchange(Box::new(ExpectedResponse::ScramFinal(ours))), last).await
     else {
         panic!("the proof is right");
     };

@@ -8,29 +8,29 @@ use mail_message::{SearchScope, TextMatch};
 use mail_model::{ModSeq, NumberRanges, SystemFlags};
 use mailstore::front::MailboxView;
 
-use super::facts::Facts;
+use super::facts::MessageData;
 use crate::limits::SEARCH_STRINGS_MAX;
 use crate::{AddressField, Filter, LimitExceeded};
 
 /// The compiled filter of one search.
 pub(super) struct Criteria {
-    root: Test,
+    root: Predicate,
     needs_rows: bool,
     /// Strings that are looked for in the message.
     pub(super) strings: Vec<(SearchScope, String)>,
     /// Fields of its header, with the texts looked for in them.
     pub(super) fields: Vec<(String, TextMatch)>,
     /// How many of these are read only if the envelope is inconclusive.
-    lists: usize,
+    address_fields: usize,
 }
 
 /// One predicate on a message.
-pub(super) enum Test {
+pub(super) enum Predicate {
     All,
     Nothing,
-    And(Vec<Test>),
-    Or(Box<Test>, Box<Test>),
-    Not(Box<Test>),
+    And(Vec<Predicate>),
+    Or(Box<Predicate>, Box<Predicate>),
+    Not(Box<Predicate>),
     Has(SystemFlags),
     Recent,
     /// By its number in the mailbox.
@@ -60,13 +60,13 @@ pub(super) enum Test {
 impl Criteria {
     pub(super) fn new(filter: &Filter, view: &MailboxView) -> Result<Self, LimitExceeded> {
         let mut criteria = Self {
-            root: Test::All,
+            root: Predicate::All,
             needs_rows: false,
             strings: Vec::new(),
             fields: Vec::new(),
-            lists: 0,
+            address_fields: 0,
         };
-        criteria.root = criteria.test(filter, view)?;
+        criteria.root = criteria.compile(filter, view)?;
         Ok(criteria)
     }
 
@@ -76,69 +76,71 @@ impl Criteria {
     }
 
     /// Whether the message matches. `None` if the facts are not yet sufficient.
-    pub(super) fn holds(&self, facts: &Facts<'_>) -> Option<bool> {
-        facts.hold(&self.root)
+    pub(super) fn evaluate(&self, facts: &MessageData<'_>) -> Option<bool> {
+        facts.evaluate(&self.root)
     }
 
-    fn test(&mut self, filter: &Filter, view: &MailboxView) -> Result<Test, LimitExceeded> {
+    fn compile(&mut self, filter: &Filter, view: &MailboxView) -> Result<Predicate, LimitExceeded> {
         Ok(match filter {
-            Filter::All => Test::All,
+            Filter::All => Predicate::All,
             Filter::And(filters) => {
-                let tests = filters.iter().map(|filter| self.test(filter, view));
-                Test::And(tests.collect::<Result<_, _>>()?)
+                let tests = filters.iter().map(|filter| self.compile(filter, view));
+                Predicate::And(tests.collect::<Result<_, _>>()?)
             }
-            Filter::Or(one, other) => Test::Or(Box::new(self.test(one, view)?), Box::new(self.test(other, view)?)),
-            Filter::Not(filter) => Test::Not(Box::new(self.test(filter, view)?)),
-            Filter::Flag(flag) => Test::Has(*flag),
+            Filter::Or(one, other) => {
+                Predicate::Or(Box::new(self.compile(one, view)?), Box::new(self.compile(other, view)?))
+            }
+            Filter::Not(filter) => Predicate::Not(Box::new(self.compile(filter, view)?)),
+            Filter::Flag(flag) => Predicate::Has(*flag),
             Filter::Keyword(keyword) => {
                 let index = view.keywords().iter().position(|known| known == keyword);
-                index.map_or(Test::Nothing, Test::Keyword)
+                index.map_or(Predicate::Nothing, Predicate::Keyword)
             }
-            Filter::Recent => Test::Recent,
-            Filter::Uid(uids) => Test::Uid(uids.clone()),
-            Filter::Received(days) => self.of_row(Test::Received(days.epoch_days())),
-            Filter::ReceivedUntil(second) => self.of_row(Test::ReceivedBy(*second)),
-            Filter::Sent(days) => Test::Sent(days.epoch_days()),
-            Filter::Saved(days) => Test::Saved(days.epoch_days()),
+            Filter::Recent => Predicate::Recent,
+            Filter::Uid(uids) => Predicate::Uid(uids.clone()),
+            Filter::Received(days) => self.needing_row(Predicate::Received(days.epoch_days())),
+            Filter::ReceivedUntil(second) => self.needing_row(Predicate::ReceivedBy(*second)),
+            Filter::Sent(days) => Predicate::Sent(days.epoch_days()),
+            Filter::Saved(days) => Predicate::Saved(days.epoch_days()),
             // A row may be newer than the view, but the caller never sees such a modseq.
-            Filter::ModSeq(modseq) if *modseq > view.known() => Test::Nothing,
-            Filter::ModSeq(modseq) => self.of_row(Test::ModSeq(*modseq)),
-            Filter::EmailId(id) => Test::EmailId(id.clone()),
-            Filter::ThreadId(id) => Test::ThreadId(id.clone()),
-            Filter::Larger(size) => self.of_row(Test::Larger(*size)),
-            Filter::Smaller(size) => self.of_row(Test::Smaller(*size)),
-            Filter::Subject(text) => Test::Subject(self.text_match(text)?),
+            Filter::ModSeq(modseq) if *modseq > view.synced_modseq() => Predicate::Nothing,
+            Filter::ModSeq(modseq) => self.needing_row(Predicate::ModSeq(*modseq)),
+            Filter::EmailId(id) => Predicate::EmailId(id.clone()),
+            Filter::ThreadId(id) => Predicate::ThreadId(id.clone()),
+            Filter::Larger(size) => self.needing_row(Predicate::Larger(*size)),
+            Filter::Smaller(size) => self.needing_row(Predicate::Smaller(*size)),
+            Filter::Subject(text) => Predicate::Subject(self.text_match(text)?),
             Filter::Address(field, text) => self.address(*field, text)?,
             Filter::Header(name, text) => {
                 let text = self.text_match(text)?;
                 self.fields.push((name.clone(), text));
-                Test::Field(self.fields.len() - 1)
+                Predicate::Field(self.fields.len() - 1)
             }
             Filter::Text(scope, text) => self.text(*scope, text)?,
         })
     }
 
-    fn of_row(&mut self, test: Test) -> Test {
+    fn needing_row(&mut self, test: Predicate) -> Predicate {
         self.needs_rows = true;
         test
     }
 
-    fn address(&mut self, field: AddressField, text: &str) -> Result<Test, LimitExceeded> {
+    fn address(&mut self, field: AddressField, text: &str) -> Result<Predicate, LimitExceeded> {
         let text = self.text_match(text)?;
         self.fields.push((field.name().to_owned(), text.clone()));
-        self.lists += 1;
-        Ok(Test::Address(field, text, self.fields.len() - 1))
+        self.address_fields += 1;
+        Ok(Predicate::Address(field, text, self.fields.len() - 1))
     }
 
-    fn text(&mut self, scope: SearchScope, text: &str) -> Result<Test, LimitExceeded> {
+    fn text(&mut self, scope: SearchScope, text: &str) -> Result<Predicate, LimitExceeded> {
         check_len(text)?;
         // The empty string matches every message, even one without text.
         if text.is_empty() {
-            return Ok(Test::All);
+            return Ok(Predicate::All);
         }
         self.strings.push((scope, text.to_owned()));
         self.check_count()?;
-        Ok(Test::Text(self.strings.len() - 1))
+        Ok(Predicate::Text(self.strings.len() - 1))
     }
 
     fn text_match(&self, text: &str) -> Result<TextMatch, LimitExceeded> {
@@ -148,7 +150,7 @@ impl Criteria {
     }
 
     fn check_count(&self) -> Result<(), LimitExceeded> {
-        if self.strings.len() + self.fields.len() - self.lists > SEARCH_STRINGS_MAX {
+        if self.strings.len() + self.fields.len() - self.address_fields > SEARCH_STRINGS_MAX {
             return Err(LimitExceeded::SearchStrings);
         }
         Ok(())

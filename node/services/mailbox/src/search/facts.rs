@@ -6,30 +6,30 @@ use mailstore::front::ViewEntry;
 use mailstore::record::{ColdRow, HotRow};
 use node_base::time_zone::ClusterZone;
 
-use super::criteria::Test;
+use super::criteria::Predicate;
 use crate::AddressField;
 
 /// The data read so far for one message.
 #[derive(Clone, Copy)]
-pub(super) struct Facts<'a> {
+pub(super) struct MessageData<'a> {
     entry: ViewEntry<'a>,
     recent: bool,
     hot: Option<&'a HotRow>,
     /// The cold row, and the time zone in which the save date is compared.
     cold: Option<(&'a ColdRow, &'a ClusterZone)>,
     structure: Option<&'a Structure>,
-    strings: Option<&'a Strings>,
+    strings: Option<&'a StringMatches>,
 }
 
 /// Which strings were found in a message.
-pub(super) struct Strings {
+pub(super) struct StringMatches {
     /// One result for each of the criteria's strings.
     pub(super) texts: Vec<bool>,
     /// One result for each of the criteria's header fields.
     pub(super) fields: Vec<bool>,
 }
 
-impl<'a> Facts<'a> {
+impl<'a> MessageData<'a> {
     pub(super) fn of_view(entry: ViewEntry<'a>, recent: bool) -> Self {
         Self {
             entry,
@@ -56,55 +56,55 @@ impl<'a> Facts<'a> {
         Self { structure, ..self }
     }
 
-    pub(super) fn with_strings(self, strings: &'a Strings) -> Self {
+    pub(super) fn with_strings(self, strings: &'a StringMatches) -> Self {
         let strings = Some(strings);
         Self { strings, ..self }
     }
 
     /// Evaluates `test`. Returns `None` if the result is not known yet.
-    pub(super) fn hold(&self, test: &Test) -> Option<bool> {
+    pub(super) fn evaluate(&self, test: &Predicate) -> Option<bool> {
         match test {
-            Test::All => Some(true),
-            Test::Nothing => Some(false),
-            Test::And(tests) => self.all(tests),
-            Test::Or(one, other) => match (self.hold(one), self.hold(other)) {
+            Predicate::All => Some(true),
+            Predicate::Nothing => Some(false),
+            Predicate::And(tests) => self.all(tests),
+            Predicate::Or(one, other) => match (self.evaluate(one), self.evaluate(other)) {
                 (Some(true), _) | (_, Some(true)) => Some(true),
                 (Some(false), Some(false)) => Some(false),
                 _ => None,
             },
-            Test::Not(test) => self.hold(test).map(|holds| !holds),
-            Test::Has(flag) => Some(self.entry.flags.contains(*flag)),
-            Test::Recent => Some(self.recent),
-            Test::Keyword(number) => Some(self.entry.keywords.contains(*number)),
-            Test::Uid(numbers) => Some(numbers.contains(self.entry.uid.get())),
-            Test::Received(days) => self
+            Predicate::Not(test) => self.evaluate(test).map(|holds| !holds),
+            Predicate::Has(flag) => Some(self.entry.flags.contains(*flag)),
+            Predicate::Recent => Some(self.recent),
+            Predicate::Keyword(number) => Some(self.entry.keywords.contains(*number)),
+            Predicate::Uid(numbers) => Some(numbers.contains(self.entry.uid.get())),
+            Predicate::Received(days) => self
                 .hot
                 .map(|hot| days.contains(&CalendarDate::of(hot.date).epoch_days())),
-            Test::ReceivedBy(second) => self.hot.map(|hot| hot.date.utc_seconds <= *second),
-            Test::ModSeq(modseq) => self.hot.map(|hot| hot.modseq >= *modseq),
-            Test::Saved(days) => self
+            Predicate::ReceivedBy(second) => self.hot.map(|hot| hot.date.utc_seconds <= *second),
+            Predicate::ModSeq(modseq) => self.hot.map(|hot| hot.modseq >= *modseq),
+            Predicate::Saved(days) => self
                 .cold
                 .map(|(cold, zone)| days.contains(&CalendarDate::of(zone.date_of(cold.saved_ms)).epoch_days())),
-            Test::EmailId(id) => self.cold.map(|(cold, _)| cold.email.to_string() == *id),
-            Test::ThreadId(id) => self.cold.map(|(cold, _)| cold.thread.to_string() == *id),
-            Test::Larger(size) => self.hot.map(|hot| u64::from(hot.size) > *size),
-            Test::Smaller(size) => self.hot.map(|hot| u64::from(hot.size) < *size),
-            Test::Sent(days) => self.structure.map(|structure| {
+            Predicate::EmailId(id) => self.cold.map(|(cold, _)| cold.email.to_string() == *id),
+            Predicate::ThreadId(id) => self.cold.map(|(cold, _)| cold.thread.to_string() == *id),
+            Predicate::Larger(size) => self.hot.map(|hot| u64::from(hot.size) > *size),
+            Predicate::Smaller(size) => self.hot.map(|hot| u64::from(hot.size) < *size),
+            Predicate::Sent(days) => self.structure.map(|structure| {
                 let sent = structure.sent_date();
                 sent.is_some_and(|sent| days.contains(&sent.day()))
             }),
-            Test::Subject(text) => self.structure.map(|structure| in_subject(structure, text)),
-            Test::Address(field, text, number) => in_addresses(self.structure?, *field, text)
+            Predicate::Subject(text) => self.structure.map(|structure| in_subject(structure, text)),
+            Predicate::Address(field, text, number) => in_addresses(self.structure?, *field, text)
                 .or_else(|| self.strings.map(|strings| found(&strings.fields, *number))),
-            Test::Field(number) => self.strings.map(|strings| found(&strings.fields, *number)),
-            Test::Text(number) => self.strings.map(|strings| found(&strings.texts, *number)),
+            Predicate::Field(number) => self.strings.map(|strings| found(&strings.fields, *number)),
+            Predicate::Text(number) => self.strings.map(|strings| found(&strings.texts, *number)),
         }
     }
 
-    fn all(&self, tests: &[Test]) -> Option<bool> {
+    fn all(&self, tests: &[Predicate]) -> Option<bool> {
         let mut all = Some(true);
         for test in tests {
-            match self.hold(test) {
+            match self.evaluate(test) {
                 Some(true) => {}
                 Some(false) => return Some(false),
                 None => all = None,
@@ -135,12 +135,12 @@ fn in_addresses(structure: &Structure, field: AddressField, text: &TextMatch) ->
         AddressField::Cc => &envelope.cc,
         AddressField::Bcc => &envelope.bcc,
     };
-    let is_found = list.iter().any(|address| text.clone().push(&shown(address)));
+    let is_found = list.iter().any(|address| text.clone().push(&display_address(address)));
     (is_found || envelope.has_all_addresses()).then_some(is_found)
 }
 
 /// An address as people write it: `name <mailbox@host>`.
-fn shown(address: &EnvelopeAddress) -> String {
+fn display_address(address: &EnvelopeAddress) -> String {
     let text = |part: &Option<mail_message::RawText>| part.as_deref().map(decode_text).unwrap_or_default();
     let (name, mailbox) = (text(&address.name), text(&address.mailbox));
     match &address.host {
@@ -157,27 +157,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_not_known_decides_only_where_nothing_else_does() {
+    fn result_is_unknown_only_if_known_terms_do_not_decide_it() {
         let entry = ViewEntry {
             uid: Uid::MIN,
             flags: SystemFlags::SEEN,
             keywords: &KeywordBits::NONE,
         };
-        let facts = Facts::of_view(entry, false);
-        let (yes, no) = (|| Test::Has(SystemFlags::SEEN), || Test::Has(SystemFlags::DELETED));
-        let open = || Test::Text(0);
-        let or = |one, other| Test::Or(Box::new(one), Box::new(other));
-        assert_eq!(facts.hold(&Test::And(vec![open(), no()])), Some(false));
-        assert_eq!(facts.hold(&Test::And(vec![open(), yes()])), None);
-        assert_eq!(facts.hold(&or(open(), yes())), Some(true));
-        assert_eq!(facts.hold(&or(open(), no())), None);
-        assert_eq!(facts.hold(&Test::Not(Box::new(open()))), None);
-        let strings = Strings {
+        let facts = MessageData::of_view(entry, false);
+        let (yes, no) = (
+            || Predicate::Has(SystemFlags::SEEN),
+            || Predicate::Has(SystemFlags::DELETED),
+        );
+        let open = || Predicate::Text(0);
+        let or = |one, other| Predicate::Or(Box::new(one), Box::new(other));
+        assert_eq!(facts.evaluate(&Predicate::And(vec![open(), no()])), Some(false));
+        assert_eq!(facts.evaluate(&Predicate::And(vec![open(), yes()])), None);
+        assert_eq!(facts.evaluate(&or(open(), yes())), Some(true));
+        assert_eq!(facts.evaluate(&or(open(), no())), None);
+        assert_eq!(facts.evaluate(&Predicate::Not(Box::new(open()))), None);
+        let strings = StringMatches {
             texts: vec![true],
             fields: Vec::new(),
         };
         assert_eq!(
-            facts.with_strings(&strings).hold(&Test::Not(Box::new(open()))),
+            facts.with_strings(&strings).evaluate(&Predicate::Not(Box::new(open()))),
             Some(false)
         );
     }

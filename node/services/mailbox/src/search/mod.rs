@@ -14,7 +14,7 @@ use mailstore::query::Details;
 use tokio::task::yield_now;
 
 use self::criteria::Criteria;
-use self::facts::Facts;
+use self::facts::MessageData;
 use crate::limits::MESSAGES_PER_TURN;
 use crate::operation::Operation;
 use crate::rows::Pages;
@@ -65,13 +65,13 @@ struct Search<'a> {
 
 impl<'a> Search<'a> {
     /// What the view knows about a message.
-    fn facts(&self, position: usize) -> Option<Facts<'a>> {
+    fn facts(&self, position: usize) -> Option<MessageData<'a>> {
         let entry = self.view.entries().get(position)?;
-        Some(Facts::of_view(entry, self.view.is_recent(entry.uid)))
+        Some(MessageData::of_view(entry, self.view.is_recent(entry.uid)))
     }
 
-    fn decide(&mut self, position: usize, facts: &Facts<'_>, undecided: &mut Vec<usize>) {
-        match self.criteria.holds(facts) {
+    fn decide(&mut self, position: usize, facts: &MessageData<'_>, undecided: &mut Vec<usize>) {
+        match self.criteria.evaluate(facts) {
             Some(true) => self.matches.push(position),
             Some(false) => {}
             None => undecided.push(position),
@@ -99,7 +99,7 @@ impl<'a> Search<'a> {
         for batch in positions.chunks(MESSAGES_PER_TURN) {
             operation.check().await?;
             let mut pages = Pages::new(self.view, batch);
-            while !pages.is_over() {
+            while !pages.is_done() {
                 for (position, summary) in pages.summaries(false).await? {
                     if let (Some(summary), Some(facts)) = (summary, self.facts(position)) {
                         self.decide(position, &facts.with_row(&summary.hot), &mut undecided);
@@ -112,7 +112,7 @@ impl<'a> Search<'a> {
 
     async fn message_pass(&mut self, positions: &[usize], operation: &mut Operation<'_>) -> Result<(), Error> {
         let mut pages = Pages::new(self.view, positions);
-        while !pages.is_over() {
+        while !pages.is_done() {
             for (position, details) in pages.details(true).await? {
                 operation.check().await?;
                 // A filter may have hundreds of conditions.
@@ -144,10 +144,10 @@ impl<'a> Search<'a> {
             .with_row(&details.summary.hot)
             .with_cold_row(&details.cold, &operation.layer.zone)
             .with_structure(&structure);
-        if let Some(is_match) = self.criteria.holds(&facts) {
+        if let Some(is_match) = self.criteria.evaluate(&facts) {
             return Ok(is_match);
         }
         let strings = text::scan(&self.criteria, account, details, &structure, operation).await?;
-        Ok(self.criteria.holds(&facts.with_strings(&strings)).unwrap_or(false))
+        Ok(self.criteria.evaluate(&facts.with_strings(&strings)).unwrap_or(false))
     }
 }

@@ -1,14 +1,14 @@
 //! The last pass: one reading of a message, for all strings at once.
 
-use crate::Error;
-use crate::operation::Operation;
 use mail_message::{Field, FieldReader, Structure, TextSearch};
 use mailstore::Account;
 use mailstore::query::Details;
 
 use super::criteria::Criteria;
-use super::facts::Strings;
+use super::facts::StringMatches;
+use crate::Error;
 use crate::limits::{SEARCH_BYTES_PER_TURN, SEARCH_FIELD_BYTES_MAX};
+use crate::operation::Operation;
 
 /// Looks for the strings and fields of `criteria`. Reads no more of the message than it needs.
 pub(super) async fn scan(
@@ -17,7 +17,7 @@ pub(super) async fn scan(
     details: &Details,
     structure: &Structure,
     operation: &mut Operation<'_>,
-) -> Result<Strings, Error> {
+) -> Result<StringMatches, Error> {
     let prefix_len = details.cold.prefix.len() as u64;
     let strings: Vec<_> = criteria
         .strings
@@ -43,7 +43,7 @@ pub(super) async fn scan(
         }
         operation.check().await?;
     }
-    Ok(Strings {
+    Ok(StringMatches {
         texts: texts.finish(),
         fields: in_fields(criteria, &fields.finish()),
     })

@@ -45,7 +45,7 @@ impl Excerpt for Threading {
 
 /// Adds the message at `position` of the view, by its excerpt.
 pub(super) fn add(links: &mut Links, position: usize, excerpt: &[u8]) -> Result<(), Error> {
-    let short = || StoreError::Broken("the excerpt of a message is too short".to_owned());
+    let short = || StoreError::Inconsistent("the excerpt of a message is too short".to_owned());
     let (date, rest) = excerpt.split_first_chunk().ok_or_else(short)?;
     let (received, rest) = rest.split_first_chunk().ok_or_else(short)?;
     let (marks, rest) = rest.split_first().ok_or_else(short)?;

@@ -79,7 +79,7 @@ impl Forest {
     }
 
     /// ORDEREDSUBJECT, for messages without links: the first message of a subject gets all others as its children.
-    pub(super) fn gather_under_the_first(&mut self) {
+    pub(super) fn group_under_first_message(&mut self) {
         let mut firsts = HashMap::new();
         for node in std::mem::take(&mut self.roots) {
             match *firsts.entry(self.first_mail(node).subject).or_insert(node) {
@@ -90,44 +90,44 @@ impl Forest {
     }
 
     /// Step 5: threads with the same subject become one.
-    pub(super) fn gather_by_subject(&mut self) {
+    pub(super) fn merge_by_subject(&mut self) {
         let subjects: Vec<_> = self.roots.iter().map(|root| self.first_mail(*root).subject).collect();
         // As the root of a merge, prefer a missing message, and choose a reply last.
-        let unfitness = |at: usize| self.mails[self.roots[at]].map(|mail| mail.is_reply);
-        let mut takers = HashMap::new();
+        let root_rank = |at: usize| self.mails[self.roots[at]].map(|mail| mail.is_reply);
+        let mut merge_targets = HashMap::new();
         for (at, subject) in subjects.iter().enumerate() {
             if let Some(subject) = subject {
-                let taker = takers.entry(*subject).or_insert(at);
-                if unfitness(at) < unfitness(*taker) {
-                    *taker = at;
+                let target = merge_targets.entry(*subject).or_insert(at);
+                if root_rank(at) < root_rank(*target) {
+                    *target = at;
                 }
             }
         }
-        let mut staying = Vec::new();
+        let mut remaining = Vec::new();
         for (at, subject) in subjects.iter().enumerate() {
-            match subject.map(|subject| takers[&subject]) {
-                Some(taker) if taker != at => self.roots[taker] = self.merge(self.roots[taker], self.roots[at]),
-                _ => staying.push(at),
+            match subject.map(|subject| merge_targets[&subject]) {
+                Some(target) if target != at => self.roots[target] = self.merge(self.roots[target], self.roots[at]),
+                _ => remaining.push(at),
             }
         }
-        self.roots = staying.into_iter().map(|at| self.roots[at]).collect();
+        self.roots = remaining.into_iter().map(|at| self.roots[at]).collect();
         self.sort();
     }
 
     /// Merges two threads and returns the resulting root.
-    fn merge(&mut self, taker: usize, other: usize) -> usize {
-        let taken = match (self.mails[taker], self.mails[other]) {
+    fn merge(&mut self, target: usize, other: usize) -> usize {
+        let adopted = match (self.mails[target], self.mails[other]) {
             (_, None) => std::mem::take(&mut self.children[other]),
             (None, Some(_)) => vec![other],
             (Some(first), Some(second)) if second.is_reply && !first.is_reply => vec![other],
             (Some(_), Some(_)) => {
                 self.mails.push(None);
-                self.children.push(vec![taker, other]);
+                self.children.push(vec![target, other]);
                 return self.mails.len() - 1;
             }
         };
-        self.children[taker].extend(taken);
-        taker
+        self.children[target].extend(adopted);
+        target
     }
 
     /// REFS: threads ascend by the INTERNALDATE of their newest message.

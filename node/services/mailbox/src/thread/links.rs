@@ -74,13 +74,13 @@ impl Links {
     }
 
     fn link(&mut self, parent: usize, child: usize) {
-        if !self.may_be_above(child, parent) {
+        if !self.may_be_ancestor(child, parent) {
             self.nodes[child].parent = Some(parent);
             self.nodes[parent].has_had_children = true;
         }
     }
 
-    fn may_be_above(&mut self, upper: usize, mut node: usize) -> bool {
+    fn may_be_ancestor(&mut self, upper: usize, mut node: usize) -> bool {
         while node != upper {
             // Most messages precede their replies, so the usual link takes no step, however deep its thread is.
             let Some(parent) = self.nodes[node].parent.filter(|_| self.nodes[upper].has_had_children) else {
@@ -100,13 +100,13 @@ impl Links {
         let all = 0..self.nodes.len();
         let parent_of = |node: usize| {
             let Node { mail, parent, .. } = self.nodes[node];
-            (mail, mail.and(parent).map(|parent| self.shown_for(parent)))
+            (mail, mail.and(parent).map(|parent| self.effective_parent(parent)))
         };
         all.map(parent_of).collect()
     }
 
     /// Returns `node`, or the ancestor that adopts its children if its message is missing.
-    fn shown_for(&mut self, node: usize) -> usize {
+    fn effective_parent(&mut self, node: usize) -> usize {
         let mut shown = node;
         while let Node {
             mail: None,

@@ -51,8 +51,8 @@ impl MailLayer {
 fn arrange(links: Links, algorithm: Threading) -> Vec<ThreadToken> {
     let mut forest = Forest::new(links.into_parents());
     match algorithm {
-        Threading::OrderedSubject => forest.gather_under_the_first(),
-        Threading::References => forest.gather_by_subject(),
+        Threading::OrderedSubject => forest.group_under_first_message(),
+        Threading::References => forest.merge_by_subject(),
         Threading::Refs => forest.sort_by_newest(),
     }
     forest.tokens()

@@ -42,7 +42,7 @@ fn has_each_once(tokens: &[ThreadToken], positions: Range<u32>) -> bool {
 }
 
 #[test]
-fn a_thread_of_100_000_answers_is_one_chain_in_either_order() {
+fn thread_of_100_000_replies_is_one_chain_in_either_order() {
     let chain = || (0..100_000).map(|at| (at + 1, vec![at]));
     let forwards = threads(chain(), Threading::References);
     assert!(
@@ -61,13 +61,13 @@ fn a_thread_of_100_000_answers_is_one_chain_in_either_order() {
 }
 
 #[test]
-fn a_thread_that_branches_at_every_answer_needs_no_stack() {
+fn thread_branching_at_every_reply_does_not_overflow_the_stack() {
     let comb = (0..100_000).map(|at| (at + 2, vec![at & !1]));
     assert!(has_each_once(&threads(comb, Threading::References), 0..100_000));
 }
 
 #[test]
-fn references_that_are_made_to_cost_time_are_given_up() {
+fn loop_detection_is_bounded_for_forged_references() {
     // Each of the later messages has a child already, so its link walks up the whole chain.
     let chain = (0..10_000).map(|at| (at + 1, vec![at]));
     let costly = (0..10_000).flat_map(|at| [(20_000 + at, vec![30_000 + at]), (30_000 + at, vec![10_000])]);

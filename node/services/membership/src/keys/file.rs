@@ -30,7 +30,10 @@ pub(super) fn read(dir: &Path) -> anyhow::Result<Option<Keys>> {
     let mut keys = PrivateKeyDer::pem_slice_iter(&text);
     let key = keys.next().context("the file contains no private key")??;
     let keys = Keys::new(chain, key, keys.next().transpose()?)?;
-    ensure!(keys.lineage().is_unbroken(), "a certificate in the file is damaged");
+    ensure!(
+        keys.lineage().has_valid_signatures(),
+        "a certificate in the file is damaged"
+    );
     Ok(Some(keys))
 }
 

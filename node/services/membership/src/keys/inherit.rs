@@ -8,7 +8,7 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 use super::own::Keys;
-use super::seal::{Opener, Recipients, Seal};
+use super::seal::{DecryptionKey, Recipients, Sealer};
 
 /// Returns the commands that give `new_cluster` the secret. The key of the former CA (PKCS #8) decrypts it.
 ///
@@ -17,22 +17,27 @@ use super::seal::{Opener, Recipients, Seal};
 pub fn inherit(
     secret: &SealedSecret,
     (former, authority): (ClusterId, &[u8]),
-    heir: &NewClusterKeys,
+    new_cluster: &NewClusterKeys,
 ) -> anyhow::Result<Vec<DirectoryCommand>> {
     let name = SecretName::CertificateKeys;
-    let content = Seal::new(former, name, Vec::new()).recover(secret, authority);
+    let content = Sealer::new(former, name, Vec::new()).recover(secret, authority);
     let content = content.context("the recovery key cannot decrypt the certificate and DKIM keys")?;
     let (mut commands, mut to) = (Vec::new(), Recipients::new());
-    for (certificate, key) in &heir.nodes {
+    for (certificate, key) in &new_cluster.nodes {
         let chain = vec![CertificateDer::from_pem_slice(certificate.as_bytes())?];
         let private = PrivateKeyDer::from_pem_slice(key.as_bytes())?;
-        let opener = Opener::of(&private)?;
-        let (node, key) = Keys::new(chain, private, None)?.to_enter(&opener);
+        let opener = DecryptionKey::of(&private)?;
+        let (node, key) = Keys::new(chain, private, None)?.directory_entry(&opener);
         to.insert(node, key.encryption);
         let replaces = None;
         commands.push(SetNodeKey { node, replaces, key }.into());
     }
-    let secret = Seal::new(heir.cluster, name, heir.authority.clone()).seal(&content, &to, 1, secret.made_ms)?;
+    let secret = Sealer::new(new_cluster.cluster, name, new_cluster.authority.clone()).seal(
+        &content,
+        &to,
+        1,
+        secret.created_ms,
+    )?;
     commands.push(SetSecret { name, secret }.into());
     Ok(commands)
 }

@@ -25,10 +25,10 @@ pub use self::file::write_private;
 pub use self::inherit::inherit;
 pub use self::own::OwnKey;
 pub use self::tickets::Tickets;
-pub use self::wrappers::Wrappers;
+pub use self::wrappers::WrappingKeys;
 
 /// Returns the instructions for issuing a valid key to a node.
-pub fn remedy(name: &str, state_dir: &Path) -> String {
+pub fn reissue_instructions(name: &str, state_dir: &Path) -> String {
     let dir = state_dir.display();
     format!(
         "run holdfast ca issue --node {name} --from {dir} --out DIR, copy node.pem and node.key from DIR to {dir} with the \

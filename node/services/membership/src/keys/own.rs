@@ -21,12 +21,12 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
 
-use super::seal::Opener;
-use super::{file, remedy};
+use super::seal::DecryptionKey;
+use super::{file, reissue_instructions};
 
 /// The private keys of this node at one time, with its lineage.
 pub struct Keys {
-    shown: Arc<CertifiedKey>,
+    certified: Arc<CertifiedKey>,
     key: PrivateKeyDer<'static>,
     /// The key before, while a secret may still be sealed to it.
     former: Option<PrivateKeyDer<'static>>,
@@ -43,12 +43,16 @@ impl Keys {
             .renewals();
         chain.truncate(renewals as usize + 1);
         let shown = Arc::new(CertifiedKey::from_der(chain, key.clone_key(), &default_provider())?);
-        Ok(Self { shown, key, former })
+        Ok(Self {
+            certified: shown,
+            key,
+            former,
+        })
     }
 
     /// Newest first.
     pub fn chain(&self) -> &[CertificateDer<'static>] {
-        &self.shown.cert
+        &self.certified.cert
     }
 
     pub(crate) fn lineage(&self) -> Lineage<'_> {
@@ -61,12 +65,12 @@ impl Keys {
     }
 
     /// The encryption keys that belong to these, in the same order.
-    pub(crate) fn openers(&self) -> anyhow::Result<Vec<Opener>> {
-        self.private().map(Opener::of).collect()
+    pub(crate) fn openers(&self) -> anyhow::Result<Vec<DecryptionKey>> {
+        self.private().map(DecryptionKey::of).collect()
     }
 
     /// Returns this node's id and the directory entry for its current key.
-    pub(crate) fn to_enter(&self, opener: &Opener) -> (NodeId, NodeKey) {
+    pub(crate) fn directory_entry(&self, opener: &DecryptionKey) -> (NodeId, NodeKey) {
         let entry = self.lineage().entry();
         let key = NodeKey {
             admission: entry.admission,
@@ -90,13 +94,13 @@ impl Keys {
         let chain = [&[params.signed_by(&next, &issuer)?.into()], self.chain()].concat();
         let key = PrivateKeyDer::Pkcs8(next.serialize_der().into());
         let keys = Self::new(chain, key, Some(self.key.clone_key()))?;
-        ensure!(keys.lineage().is_unbroken(), "the node key is not a P-256 key");
+        ensure!(keys.lineage().has_valid_signatures(), "the node key is not a P-256 key");
         Ok(keys)
     }
 
     pub(crate) fn without_former(&self) -> Self {
         Self {
-            shown: self.shown.clone(),
+            certified: self.certified.clone(),
             key: self.key.clone_key(),
             former: None,
         }
@@ -108,7 +112,7 @@ pub struct OwnKey {
     state_dir: PathBuf,
     keys: RwLock<Arc<Keys>>,
     /// A description of the current problem with the key.
-    trouble: RwLock<Option<String>>,
+    warning: RwLock<Option<String>>,
 }
 
 impl OwnKey {
@@ -119,7 +123,7 @@ impl OwnKey {
         let admitted = Keys::new(chain, key, None)
             .with_context(|| format!("use {} with {}", files.chain.display(), files.key.display()))?;
         let renewed = file::read(state_dir).map_err(|error| {
-            let (path, remedy) = (state_dir.join(file::FILE), remedy(name, state_dir));
+            let (path, remedy) = (state_dir.join(file::FILE), reissue_instructions(name, state_dir));
             anyhow::anyhow!(
                 "read {}: {error:#}; if it is damaged, delete it, {remedy}",
                 path.display()
@@ -129,7 +133,7 @@ impl OwnKey {
         Ok(Arc::new(Self {
             state_dir: state_dir.to_owned(),
             keys: RwLock::new(Arc::new(renewed.unwrap_or(admitted))),
-            trouble: RwLock::default(),
+            warning: RwLock::default(),
         }))
     }
 
@@ -149,12 +153,12 @@ impl OwnKey {
     }
 
     /// What is wrong with the key, and what to do about it.
-    pub fn trouble(&self) -> Option<String> {
-        self.trouble.read().unwrap_or_else(PoisonError::into_inner).clone()
+    pub fn warning(&self) -> Option<String> {
+        self.warning.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    pub(crate) fn set_trouble(&self, trouble: Option<String>) {
-        *self.trouble.write().unwrap_or_else(PoisonError::into_inner) = trouble;
+    pub(crate) fn set_warning(&self, trouble: Option<String>) {
+        *self.warning.write().unwrap_or_else(PoisonError::into_inner) = trouble;
     }
 }
 
@@ -166,13 +170,13 @@ impl fmt::Debug for OwnKey {
 
 impl ResolvesServerCert for OwnKey {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
-        Some(self.keys().shown.clone())
+        Some(self.keys().certified.clone())
     }
 }
 
 impl ResolvesClientCert for OwnKey {
     fn resolve(&self, _: &[&[u8]], _: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
-        Some(self.keys().shown.clone())
+        Some(self.keys().certified.clone())
     }
 
     fn has_certs(&self) -> bool {

@@ -21,9 +21,9 @@ pub(crate) enum KeyStep {
     /// Nothing.
     Wait,
     /// Register the key in the directory.
-    Enter,
+    Register,
     /// Delete the former key.
-    Forget,
+    DeleteFormer,
     /// Generate the next key.
     Renew,
     /// Warn that the key is no longer valid.
@@ -42,21 +42,21 @@ pub(crate) fn key_step(
     now_s: u64,
 ) -> KeyStep {
     let present = own.entry();
-    let entered = keyrings.first().and_then(|keyring| keyring.keys.get(&present.node));
-    let entered = entered.map(|key| key_entry(present.node, key));
-    if entered.iter().chain(known).any(|entry| !own.counts(entry)) {
+    let registered = keyrings.first().and_then(|keyring| keyring.keys.get(&present.node));
+    let registered = registered.map(|key| key_entry(present.node, key));
+    if registered.iter().chain(known).any(|entry| !own.is_accepted(entry)) {
         return KeyStep::Outdated;
     }
-    if entered != Some(present) {
-        return KeyStep::Enter;
+    if registered != Some(present) {
+        return KeyStep::Register;
     }
     let secrets = keyrings.iter().flat_map(|keyring| &keyring.secret);
     let mut envelopes = secrets.flat_map(|secret| &secret.envelopes);
     match former {
         Some(former) if envelopes.any(|envelope| envelope.key == former) => KeyStep::Wait,
-        Some(_) => KeyStep::Forget,
+        Some(_) => KeyStep::DeleteFormer,
         // A key from the future comes from a wrong clock, and must not last until then.
-        None if now_s.abs_diff(own.made_s()) < KEY_RENEWED_AFTER.as_secs() => KeyStep::Wait,
+        None if now_s.abs_diff(own.key_created_s()) < KEY_RENEWED_AFTER.as_secs() => KeyStep::Wait,
         None if present.renewals >= KEY_RENEWALS_MAX => KeyStep::Exhausted,
         None => KeyStep::Renew,
     }
@@ -87,21 +87,21 @@ pub(crate) struct SecretContext<'a> {
     pub(crate) own: NodeId,
     pub(crate) can_open: bool,
     /// Whether anything is lost when a node replaces the secret without having opened it.
-    pub(crate) is_lasting: bool,
+    pub(crate) is_irreplaceable: bool,
     pub(crate) dead: &'a BTreeSet<NodeId>,
     /// For how long some node has lacked an envelope, or had one that it must not have.
-    pub(crate) waited: Duration,
+    pub(crate) unsealed_for: Duration,
     /// For how much of that time no node has joined, left or registered a key.
-    pub(crate) stable: Duration,
+    pub(crate) stable_for: Duration,
 }
 
 /// The next step for a secret.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SecretStep {
     /// Nothing.
-    Rest,
+    Idle,
     /// Create the secret, or write the next version if one is due.
-    Tend,
+    Maintain,
     /// Wait for these nodes, which may be able to open the secret.
     Await(Vec<NodeId>),
     /// Replace the secret, which no node can open any more.
@@ -110,55 +110,60 @@ pub(crate) enum SecretStep {
 
 /// Decides the next step. An irreplaceable secret is replaced only when no other node can open it, however long that node is
 /// down.
-pub(crate) fn secret_step(keyring: &Keyring, to: &Recipients, outlook: SecretContext<'_>) -> SecretStep {
-    let SecretContext { own, dead, waited, .. } = outlook;
+pub(crate) fn secret_step(keyring: &Keyring, to: &Recipients, context: SecretContext<'_>) -> SecretStep {
+    let SecretContext {
+        own,
+        dead,
+        unsealed_for: waited,
+        ..
+    } = context;
     let is_sealer = sealer(keyring.secret.as_ref(), to, dead) == Some(own);
     let lacking = keyring
         .secret
         .as_ref()
-        .filter(|_| outlook.is_lasting && !outlook.can_open);
+        .filter(|_| context.is_irreplaceable && !context.can_open);
     let Some(secret) = lacking else {
         // The sealer may answer its peers and yet be unable to change the directory.
-        let takes_over = outlook.can_open && waited >= SECRET_SEAL_TIMEOUT;
+        let takes_over = context.can_open && waited >= SECRET_SEAL_TIMEOUT;
         return if is_sealer || takes_over {
-            SecretStep::Tend
+            SecretStep::Maintain
         } else {
-            SecretStep::Rest
+            SecretStep::Idle
         };
     };
     let may_open = |envelope: &&Envelope| {
         let node = envelope.node;
         // A renewal keeps the former key; a new admission has none. A node that runs and can open it would have taken over.
         let has_renewed = keyring.keys.get(&node).is_some_and(|key| key.renewals > 0);
-        let may_have_former = has_renewed && (dead.contains(&node) || outlook.stable < SECRET_LOST_AFTER);
+        let may_have_former = has_renewed && (dead.contains(&node) || context.stable_for < SECRET_LOST_AFTER);
         node != own && to.get(&node).is_some_and(|key| *key == envelope.key || may_have_former)
     };
     let holders = Vec::from_iter(secret.envelopes.iter().filter(may_open).map(|envelope| envelope.node));
     match (holders.is_empty(), is_sealer) {
         (false, _) => SecretStep::Await(holders),
         (true, true) => SecretStep::Replace,
-        (true, false) => SecretStep::Rest,
+        (true, false) => SecretStep::Idle,
     }
 }
 
 /// How the envelopes of a secret match its recipients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Fit {
+pub(crate) enum SealStatus {
     /// Each recipient has an envelope for its current key.
-    Whole,
+    Complete,
     /// A recipient has joined or changed its key, so the secret must be resealed.
-    Lacking,
+    Incomplete,
     /// A node that is no longer a recipient knows the secret, so it must be replaced.
     Leaked,
 }
 
-pub(crate) fn fit(secret: &SealedSecret, to: &Recipients) -> Fit {
+pub(crate) fn seal_status(secret: &SealedSecret, to: &Recipients) -> SealStatus {
     let sealed = secret.envelopes.iter().map(|envelope| (&envelope.node, &envelope.key));
     if sealed.clone().any(|(node, _)| !to.contains_key(node)) {
-        Fit::Leaked
+        SealStatus::Leaked
     } else if sealed.eq(to) {
-        Fit::Whole
+        SealStatus::Complete
     } else {
-        Fit::Lacking
+        SealStatus::Incomplete
     }
 }

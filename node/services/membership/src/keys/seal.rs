@@ -22,12 +22,12 @@ const CONTEXT: &str = "holdfast 2026-12 encryption key of a node";
 pub(crate) type Recipients = BTreeMap<NodeId, [u8; 32]>;
 
 /// An encryption key of this node. It is derived from the key for handshakes, so one write renews both.
-pub(crate) struct Opener {
+pub(crate) struct DecryptionKey {
     pub(crate) public: [u8; 32],
     private: HpkePrivateKey,
 }
 
-impl Opener {
+impl DecryptionKey {
     pub(crate) fn of(key: &PrivateKeyDer<'_>) -> anyhow::Result<Self> {
         let private = blake3::derive_key(CONTEXT, key.secret_der());
         let public = PrivateKey::from_private_key(&X25519, &private)?.compute_public_key()?;
@@ -39,14 +39,14 @@ impl Opener {
 }
 
 /// Seals and opens one secret.
-pub(crate) struct Seal {
+pub(crate) struct Sealer {
     /// Cluster and name, which HPKE binds the secret to.
     pub(crate) info: Vec<u8>,
     /// The public key of the CA, if the recovery key is to open the secret.
     authority: Option<Vec<u8>>,
 }
 
-impl Seal {
+impl Sealer {
     pub(crate) fn new(cluster: ClusterId, name: SecretName, authority: Vec<u8>) -> Self {
         let info = [b"holdfast secret 1".as_slice(), &cluster.0, &[name as u8]].concat();
         let authority = match name {
@@ -81,7 +81,7 @@ impl Seal {
             .map(|key| seal(DH_KEM_P256_HKDF_SHA256_AES_256, key));
         Ok(SealedSecret {
             version,
-            made_ms,
+            created_ms: made_ms,
             envelopes: to.iter().map(envelope).collect::<Result<_, _>>()?,
             for_recovery: for_recovery.transpose().context("seal to the CA")?.unwrap_or_default(),
         })
@@ -99,7 +99,7 @@ impl Seal {
     }
 
     /// The content, if one of these keys opens it.
-    pub(crate) fn open(&self, secret: &SealedSecret, openers: &[Opener]) -> Option<Vec<u8>> {
+    pub(crate) fn open(&self, secret: &SealedSecret, openers: &[DecryptionKey]) -> Option<Vec<u8>> {
         openers.iter().find_map(|opener| {
             let envelope = secret.envelopes.iter().find(|envelope| envelope.key == opener.public)?;
             let (head, text) = envelope.sealed.split_at_checked(opener.public.len())?;

@@ -12,12 +12,12 @@ use bytes::Bytes;
 use cluster_config::keys::{KeyEntry, KnownKeys};
 use cluster_config::limits::KEY_RENEWALS_MAX;
 use cluster_config::tls::{self, CertificateFiles, Credentials};
-use cluster_config::{FormerNode, Inventory};
+use cluster_config::{Inventory, RemovedNodeEntry};
 use cluster_directory::{Keyring, NodeKey, SealedSecret, SecretName};
 use mail_model::{ClusterId, NodeId};
 use node_base::clock::now_ms;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, Issuer, KeyPair, date_time_ymd};
-use replication::quic::{PeerTable, QuicConfig, QuicTransport, Waits};
+use replication::quic::{PeerTable, QuicConfig, QuicTimeouts, QuicTransport};
 use replication::{BoxFuture, Class, Handler, Transport};
 use rustls::crypto::aws_lc_rs::Ticketer;
 use rustls::crypto::aws_lc_rs::hpke::DH_KEM_P256_HKDF_SHA256_AES_256;
@@ -28,10 +28,12 @@ use tempfile::TempDir;
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
 use super::own::Keys;
-use super::plan::{Fit, KeyStep, SecretContext, SecretStep, fit, key_step, recipients, sealer, secret_step};
-use super::seal::{Recipients, Seal};
+use super::plan::{
+    KeyStep, SealStatus, SecretContext, SecretStep, key_step, recipients, seal_status, sealer, secret_step,
+};
+use super::seal::{Recipients, Sealer};
 use super::tickets::next_secret;
-use super::{OwnKey, Tickets, Wrappers, file};
+use super::{OwnKey, Tickets, WrappingKeys, file};
 use crate::key_rotation::Stability;
 use crate::limits::{KEY_RENEWED_AFTER, SECRET_LOST_AFTER, SECRET_SEAL_TIMEOUT, TICKET_KEY_RENEWED_AFTER};
 
@@ -75,13 +77,13 @@ impl Ca {
         Member(dir, own)
     }
 
-    fn seal(&self, cluster: ClusterId) -> Seal {
+    fn seal(&self, cluster: ClusterId) -> Sealer {
         self.seal_of(cluster, SecretName::CertificateKeys)
     }
 
-    fn seal_of(&self, cluster: ClusterId, name: SecretName) -> Seal {
+    fn seal_of(&self, cluster: ClusterId, name: SecretName) -> Sealer {
         let key = tls::authority_key(&self.admit(1, 1).0.path().join(tls::AUTHORITY_FILE));
-        Seal::new(cluster, name, key.unwrap())
+        Sealer::new(cluster, name, key.unwrap())
     }
 }
 
@@ -124,13 +126,13 @@ impl Member {
 
     /// Whether this member accepts `other` as its node, given these known keys. The result must not depend on which side
     /// connects.
-    async fn takes(&self, other: &Self, knows: &[KeyEntry]) -> bool {
-        let calling = self.meets(other, knows, true).await;
-        assert_eq!(self.meets(other, knows, false).await, calling);
+    async fn accepts(&self, other: &Self, knows: &[KeyEntry]) -> bool {
+        let calling = self.handshake_succeeds(other, knows, true).await;
+        assert_eq!(self.handshake_succeeds(other, knows, false).await, calling);
         calling
     }
 
-    async fn meets(&self, other: &Self, knows: &[KeyEntry], calls: bool) -> bool {
+    async fn handshake_succeeds(&self, other: &Self, knows: &[KeyEntry], calls: bool) -> bool {
         let (own, others) = (self.credentials(), other.credentials());
         let known: &KnownKeys = own.known_keys();
         known.set(knows);
@@ -151,7 +153,7 @@ impl Member {
             true => client.get_ref().1.peer_certificates(),
             false => server.get_ref().1.peer_certificates(),
         };
-        known.counts(shown.unwrap())
+        known.accepts(shown.unwrap())
     }
 
     fn step(&self, keyring: &Keyring, known: Option<KeyEntry>, now_s: u64) -> KeyStep {
@@ -160,7 +162,7 @@ impl Member {
         key_step(&keys.lineage(), former, (&[keyring], known.as_ref()), now_s)
     }
 
-    fn open(&self, seal: &Seal, secret: &SealedSecret) -> Option<Vec<u8>> {
+    fn open(&self, seal: &Sealer, secret: &SealedSecret) -> Option<Vec<u8>> {
         seal.open(secret, &self.1.keys().openers().unwrap())
     }
 }
@@ -176,13 +178,13 @@ fn to(members: &[&Member]) -> Recipients {
 }
 
 #[tokio::test]
-async fn a_peer_that_missed_every_renewal_takes_the_present_key() {
+async fn peer_that_missed_all_renewals_accepts_the_current_key() {
     let ca = Ca::new();
     let (peer, node) = (ca.admit(1, 1), ca.admit(2, 1));
     let first = node.entry();
     node.renew(KEY_RENEWALS_MAX);
     for knows in [&[][..], &[first], &[node.entry()]] {
-        assert!(peer.takes(&node, knows).await);
+        assert!(peer.accepts(&node, knows).await);
     }
     assert_eq!(node.copy().1.keys().chain(), node.1.keys().chain());
     node.1.replace(node.1.keys().without_former()).unwrap();
@@ -198,7 +200,7 @@ impl Handler for Echo {
 }
 
 #[tokio::test]
-async fn the_longest_lineages_pass_between_nodes() {
+async fn handshake_succeeds_with_the_longest_lineage() {
     const LONG: Duration = Duration::from_secs(40);
     let (ca, peers) = (Ca::new(), PeerTable::new());
     let [caller, called] = [1, 2].map(|node| {
@@ -211,7 +213,7 @@ async fn the_longest_lineages_pass_between_nodes() {
             server: tls::node_server_config(&member.credentials()).unwrap(),
             client: tls::node_client_config(&member.credentials()).unwrap(),
             reset_key: [node; 32],
-            waits: Waits {
+            timeouts: QuicTimeouts {
                 dial: LONG,
                 handshake: LONG,
                 idle: LONG,
@@ -226,29 +228,29 @@ async fn the_longest_lineages_pass_between_nodes() {
 }
 
 #[tokio::test]
-async fn a_former_key_opens_nothing_however_often_its_thief_renews_it() {
+async fn stolen_former_key_is_rejected_even_after_renewals() {
     let ca = Ca::new();
     let (peer, node) = (ca.admit(1, 1), ca.admit(2, 1));
     let thief = node.copy();
     node.renew(1);
     for _ in 0..3 {
-        assert!(!peer.takes(&thief, &[node.entry()]).await);
+        assert!(!peer.accepts(&thief, &[node.entry()]).await);
         thief.renew(1);
     }
 }
 
 #[tokio::test]
-async fn a_new_admission_is_let_in_and_then_ends_all_keys_of_the_old_one() {
+async fn new_admission_is_accepted_and_revokes_keys_of_the_old_one() {
     let ca = Ca::new();
     let (peer, old, restored) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(2, 2));
     old.renew(2);
-    assert!(peer.takes(&restored, &[old.entry()]).await);
-    assert!(!peer.takes(&old, &[restored.entry()]).await);
-    assert!(!peer.takes(&Ca::new().admit(2, 3), &[restored.entry()]).await);
+    assert!(peer.accepts(&restored, &[old.entry()]).await);
+    assert!(!peer.accepts(&old, &[restored.entry()]).await);
+    assert!(!peer.accepts(&Ca::new().admit(2, 3), &[restored.entry()]).await);
 }
 
 #[tokio::test]
-async fn nobody_renews_the_key_of_another_node() {
+async fn node_cannot_renew_the_key_of_another_node() {
     let ca = Ca::new();
     let (peer, victim, thief) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(3, 1));
     let signer = KeyPair::try_from(thief.1.keys().private().next().unwrap()).unwrap();
@@ -259,22 +261,22 @@ async fn nobody_renews_the_key_of_another_node() {
         let chain = [&[forged.der().clone()], rest.chain()].concat();
         let keys = Keys::new(chain, PrivateKeyDer::Pkcs8(key.serialize_der().into()), None);
         thief.1.replace(keys.unwrap()).unwrap();
-        assert!(!peer.takes(&thief, &[victim.entry()]).await);
-        assert!(!peer.takes(&thief, &[]).await);
+        assert!(!peer.accepts(&thief, &[victim.entry()]).await);
+        assert!(!peer.accepts(&thief, &[]).await);
     }
 }
 
 #[tokio::test]
-async fn dates_count_only_until_the_cluster_has_seen_the_admission() {
+async fn validity_dates_apply_only_until_the_admission_is_known() {
     let ca = Ca::new();
     let (peer, node) = (ca.admit(1, 1), ca.admit_until(2, 2, 2000));
-    assert!(!peer.takes(&node, &[]).await);
-    assert!(!peer.takes(&node, &[ca.admit(2, 1).entry()]).await);
-    assert!(peer.takes(&node, &[node.entry()]).await);
+    assert!(!peer.accepts(&node, &[]).await);
+    assert!(!peer.accepts(&node, &[ca.admit(2, 1).entry()]).await);
+    assert!(peer.accepts(&node, &[node.entry()]).await);
 }
 
 #[test]
-fn a_key_is_used_only_once_it_is_on_the_disk_and_gives_way_to_a_new_certificate() {
+fn renewed_key_is_used_once_durable_and_superseded_by_new_certificate() {
     let ca = Ca::new();
     let node = ca.admit(1, 1);
     let (first, path) = (node.entry(), node.0.path().join(file::FILE));
@@ -294,20 +296,20 @@ fn a_key_is_used_only_once_it_is_on_the_disk_and_gives_way_to_a_new_certificate(
 }
 
 #[test]
-fn a_renewal_goes_on_from_each_of_its_steps() {
+fn renewal_resumes_from_any_step() {
     let ca = Ca::new();
     let (node, seal) = (ca.admit(1, 1), ca.seal(CLUSTER));
     // Each step is that of a node that has just started.
     let step = |keyring: &Keyring, now_s| node.copy().step(keyring, None, now_s);
-    let made_s = node.1.keys().lineage().made_s();
-    assert_eq!(step(&Keyring::default(), made_s + MONTH_S), KeyStep::Enter);
+    let made_s = node.1.keys().lineage().key_created_s();
+    assert_eq!(step(&Keyring::default(), made_s + MONTH_S), KeyStep::Register);
     let mut ring = keyring(&[&node]);
     ring.secret = Some(seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap());
     assert_eq!(step(&ring, made_s + MONTH_S - 1), KeyStep::Wait);
     assert_eq!(step(&ring, made_s + MONTH_S), KeyStep::Renew);
     assert_eq!(step(&ring, made_s - MONTH_S), KeyStep::Renew, "its clock was ahead");
     node.renew(1);
-    assert_eq!(step(&ring, 9 * MONTH_S), KeyStep::Enter);
+    assert_eq!(step(&ring, 9 * MONTH_S), KeyStep::Register);
     ring.keys = keyring(&[&node]).keys;
     assert_eq!(step(&ring, 9 * MONTH_S), KeyStep::Wait);
     assert_eq!(
@@ -315,19 +317,19 @@ fn a_renewal_goes_on_from_each_of_its_steps() {
         b"secret"
     );
     let old = ring.secret.replace(seal.seal(b"secret", &to(&[&node]), 2, 0).unwrap());
-    assert_eq!(step(&ring, MONTH_S), KeyStep::Forget);
+    assert_eq!(step(&ring, MONTH_S), KeyStep::DeleteFormer);
     node.1.replace(node.1.keys().without_former()).unwrap();
     assert_eq!(node.copy().open(&seal, &old.unwrap()), None);
     assert_eq!(step(&ring, MONTH_S), KeyStep::Wait);
 }
 
 #[test]
-fn a_recovered_directory_gets_the_present_key_again_and_seals_nothing_to_what_it_has_forgotten() {
+fn recovered_directory_gets_current_key_and_stale_keys_get_no_secret() {
     let ca = Ca::new();
     let (node, refused, other) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(3, 1));
     let (recovered, thief) = (keyring(&[&node, &refused, &other]), node.copy());
     node.renew(3);
-    assert_eq!(node.step(&recovered, Some(node.entry()), 0), KeyStep::Enter);
+    assert_eq!(node.step(&recovered, Some(node.entry()), 0), KeyStep::Register);
     assert_eq!(thief.step(&recovered, Some(node.entry()), 0), KeyStep::Outdated);
     assert_eq!(thief.step(&keyring(&[&node]), None, 0), KeyStep::Outdated);
     let inventory = Inventory {
@@ -335,7 +337,7 @@ fn a_recovered_directory_gets_the_present_key_again_and_seals_nothing_to_what_it
         revision: (1, 0),
         is_as_founded: false,
         nodes: Vec::new(),
-        removed: vec![FormerNode {
+        removed: vec![RemovedNodeEntry {
             id: id(2),
             name: "n2".to_owned(),
             is_refused: true,
@@ -346,7 +348,7 @@ fn a_recovered_directory_gets_the_present_key_again_and_seals_nothing_to_what_it
 }
 
 #[test]
-fn a_secret_opens_for_its_nodes_and_for_the_key_of_the_ca_in_its_cluster_only() {
+fn secret_opens_only_for_its_recipients_and_ca_key_in_its_cluster() {
     let ca = Ca::new();
     let (node, stranger, seal) = (ca.admit(1, 1), ca.admit(2, 1), ca.seal(CLUSTER));
     let secret = seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap();
@@ -363,15 +365,15 @@ fn a_secret_opens_for_its_nodes_and_for_the_key_of_the_ca_in_its_cluster_only() 
 }
 
 #[test]
-fn a_node_that_can_open_the_secret_seals_it_anew_and_replaces_it_after_a_removal() {
+fn holder_reseals_the_secret_and_replaces_it_after_a_node_removal() {
     let ca = Ca::new();
     let (new, a, b) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(3, 1));
     let secret = ca.seal(CLUSTER).seal(b"secret", &to(&[&a, &b]), 1, 0).unwrap();
-    assert_eq!(fit(&secret, &to(&[&a, &b])), Fit::Whole);
-    assert_eq!(fit(&secret, &to(&[&new, &a, &b])), Fit::Lacking);
-    assert_eq!(fit(&secret, &to(&[&new, &a])), Fit::Leaked);
+    assert_eq!(seal_status(&secret, &to(&[&a, &b])), SealStatus::Complete);
+    assert_eq!(seal_status(&secret, &to(&[&new, &a, &b])), SealStatus::Incomplete);
+    assert_eq!(seal_status(&secret, &to(&[&new, &a])), SealStatus::Leaked);
     a.renew(1);
-    assert_eq!(fit(&secret, &to(&[&a, &b])), Fit::Lacking);
+    assert_eq!(seal_status(&secret, &to(&[&a, &b])), SealStatus::Incomplete);
     let all = to(&[&new, &a, &b]);
     let without = |dead: &[u8]| sealer(Some(&secret), &all, &BTreeSet::from_iter(dead.iter().copied().map(id)));
     assert_eq!(
@@ -389,10 +391,10 @@ fn secret_steps(ca: &Ca, secret: &SealedSecret, members: &[&Member], dead: &[u8]
         let outlook = SecretContext {
             own: member.entry().node,
             can_open: member.open(&ca.seal(CLUSTER), secret).is_some(),
-            is_lasting: true,
+            is_irreplaceable: true,
             dead: &dead,
-            waited,
-            stable: waited,
+            unsealed_for: waited,
+            stable_for: waited,
         };
         secret_step(&ring, &to(members), outlook)
     };
@@ -401,29 +403,29 @@ fn secret_steps(ca: &Ca, secret: &SealedSecret, members: &[&Member], dead: &[u8]
 
 #[test]
 fn a_restored_node_waits_for_the_last_node_that_can_open_the_secret() {
-    use SecretStep::{Await, Replace, Rest, Tend};
+    use SecretStep::{Await, Idle, Maintain, Replace};
     let ca = Ca::new();
     let (lost, holder) = (ca.admit(1, 1), ca.admit(2, 1));
     let secret = ca.seal(CLUSTER).seal(b"secret", &to(&[&lost, &holder]), 1, 0).unwrap();
     let restored = ca.admit(1, 2);
     let steps = |other: &Member, dead: &[u8], waited| secret_steps(&ca, &secret, &[&restored, other], dead, waited);
     let waits = || Await(vec![id(2)]);
-    assert_eq!(steps(&holder, &[], Duration::ZERO), [waits(), Tend]);
+    assert_eq!(steps(&holder, &[], Duration::ZERO), [waits(), Maintain]);
     assert_eq!(steps(&holder, &[2], Duration::MAX), [waits()]);
-    assert_eq!(steps(&ca.admit(2, 2), &[], Duration::ZERO), [Replace, Rest]);
+    assert_eq!(steps(&ca.admit(2, 2), &[], Duration::ZERO), [Replace, Idle]);
     assert_eq!(secret_steps(&ca, &secret, &[&restored], &[], Duration::ZERO), [Replace]);
 
     // Only its former key opens the secret now.
     holder.renew(1);
     assert_eq!(steps(&holder, &[2], Duration::MAX), [waits()]);
-    assert_eq!(steps(&holder, &[], SECRET_SEAL_TIMEOUT), [waits(), Tend]);
+    assert_eq!(steps(&holder, &[], SECRET_SEAL_TIMEOUT), [waits(), Maintain]);
     // As when the directory has gone back to a secret for keys that nobody has any more.
     holder.renew(1);
-    assert_eq!(steps(&holder, &[], SECRET_LOST_AFTER), [Replace, Rest]);
+    assert_eq!(steps(&holder, &[], SECRET_LOST_AFTER), [Replace, Idle]);
 }
 
 #[test]
-fn a_node_that_returns_or_renews_its_key_gets_the_whole_time_to_pass_the_secret_on() {
+fn resealing_timeout_restarts_when_a_node_returns_or_renews_its_key() {
     let ca = Ca::new();
     let (lost, holder, restored) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(1, 2));
     let secret = ca.seal(CLUSTER).seal(b"secret", &to(&[&lost, &holder]), 1, 0).unwrap();
@@ -435,10 +437,10 @@ fn a_node_that_returns_or_renews_its_key_gets_the_whole_time_to_pass_the_secret_
         let outlook = SecretContext {
             own: id(1),
             can_open: false,
-            is_lasting: true,
+            is_irreplaceable: true,
             dead: &dead,
-            waited,
-            stable: stability.update(&dead, vec![to(&members)], start + waited),
+            unsealed_for: waited,
+            stable_for: stability.update(&dead, vec![to(&members)], start + waited),
         };
         secret_step(&ring, &to(&members), outlook)
     };
@@ -453,17 +455,17 @@ fn a_node_that_returns_or_renews_its_key_gets_the_whole_time_to_pass_the_secret_
 
 #[test]
 fn another_node_seals_the_secret_if_the_first_one_does_not() {
-    use SecretStep::{Await, Rest, Tend};
+    use SecretStep::{Await, Idle, Maintain};
     let ca = Ca::new();
     let (first, second, new) = (ca.admit(1, 1), ca.admit(2, 1), ca.admit(3, 1));
     let secret = ca.seal(CLUSTER).seal(b"secret", &to(&[&first, &second]), 1, 0).unwrap();
     let steps = |waited| secret_steps(&ca, &secret, &[&first, &second, &new], &[], waited);
-    assert_eq!(steps(Duration::ZERO), [Tend, Rest, Await(vec![id(1), id(2)])]);
-    assert_eq!(steps(SECRET_SEAL_TIMEOUT)[..2], [Tend, Tend]);
+    assert_eq!(steps(Duration::ZERO), [Maintain, Idle, Await(vec![id(1), id(2)])]);
+    assert_eq!(steps(SECRET_SEAL_TIMEOUT)[..2], [Maintain, Maintain]);
 }
 
 #[test]
-fn the_key_of_the_ca_opens_no_ticket_keys() {
+fn ca_key_cannot_decrypt_ticket_keys() {
     let ca = Ca::new();
     let (node, seal) = (ca.admit(1, 1), ca.seal_of(CLUSTER, SecretName::TicketKeys));
     let secret = seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap();
@@ -472,7 +474,7 @@ fn the_key_of_the_ca_opens_no_ticket_keys() {
 }
 
 #[test]
-fn a_former_key_stays_until_every_secret_is_sealed_anew() {
+fn former_key_is_retained_until_every_secret_is_resealed() {
     let ca = Ca::new();
     let (node, seal) = (ca.admit(1, 1), ca.seal(CLUSTER));
     let secret = Some(seal.seal(b"secret", &to(&[&node]), 1, 0).unwrap());
@@ -482,18 +484,18 @@ fn a_former_key_stays_until_every_secret_is_sealed_anew() {
     let former = Some(keys.openers().unwrap()[1].public);
     let step = |keyrings: &[&Keyring]| key_step(&keys.lineage(), former, (keyrings, None), MONTH_S);
     assert_eq!(step(&[&done, &behind]), KeyStep::Wait);
-    assert_eq!(step(&[&done, &done]), KeyStep::Forget);
+    assert_eq!(step(&[&done, &done]), KeyStep::DeleteFormer);
 }
 
 #[test]
-fn after_a_removal_old_keys_are_still_unwrapped_and_the_removed_node_unwraps_no_new_one() {
-    let before = Wrappers::fresh();
+fn after_removal_old_keys_unwrap_and_removed_node_cannot_unwrap_new_ones() {
+    let before = WrappingKeys::fresh();
     let after = before.after_a_removal();
     let (old, new) = (before.wrap(b"old").unwrap(), after.wrap(b"new").unwrap());
-    assert_eq!(after.open_key(&old).unwrap(), b"old");
-    assert_eq!(before.open_key(&new), None);
-    assert!(after.is_present(&new) && !after.is_present(&old));
-    assert!((0..new.len()).all(|len| after.open_key(&new[..len]).is_none()));
+    assert_eq!(after.unwrap_key(&old).unwrap(), b"old");
+    assert_eq!(before.unwrap_key(&new), None);
+    assert!(after.is_wrapped_by_current(&new) && !after.is_wrapped_by_current(&old));
+    assert!((0..new.len()).all(|len| after.unwrap_key(&new[..len]).is_none()));
 }
 
 fn tickets((secret, made_ms): &(Vec<u8>, u64)) -> Arc<Tickets> {
@@ -503,7 +505,7 @@ fn tickets((secret, made_ms): &(Vec<u8>, u64)) -> Arc<Tickets> {
 }
 
 #[test]
-fn a_ticket_outlasts_one_rotation_and_no_refusal() {
+fn ticket_survives_one_rotation_but_not_a_node_refusal() {
     let now = now_ms();
     let next = |fit, old: &(Vec<u8>, u64), age_ms| next_secret(Some((fit, &old.0, now - age_ms)), now).unwrap();
     let first = next_secret(None, now).unwrap().unwrap();
@@ -513,22 +515,25 @@ fn a_ticket_outlasts_one_rotation_and_no_refusal() {
             .decrypt(&ticket)
             .is_some_and(|plain| plain == b"session")
     };
-    assert_eq!(next(Fit::Whole, &first, PERIOD_MS - 1), None);
-    assert_eq!(next(Fit::Lacking, &first, 7), Some((first.0.clone(), now - 7)));
-    let second = next(Fit::Whole, &first, PERIOD_MS).unwrap();
+    assert_eq!(next(SealStatus::Complete, &first, PERIOD_MS - 1), None);
+    assert_eq!(
+        next(SealStatus::Incomplete, &first, 7),
+        Some((first.0.clone(), now - 7))
+    );
+    let second = next(SealStatus::Complete, &first, PERIOD_MS).unwrap();
     assert!(opens(&first) && opens(&second));
     assert_eq!(
         tickets(&first).decrypt(&tickets(&second).encrypt(b"later").unwrap()),
         None
     );
-    assert!(!opens(&next(Fit::Whole, &second, PERIOD_MS).unwrap()));
-    assert!(!opens(&next(Fit::Whole, &first, 2 * PERIOD_MS).unwrap()));
-    assert!(!opens(&next(Fit::Leaked, &first, 0).unwrap()));
+    assert!(!opens(&next(SealStatus::Complete, &second, PERIOD_MS).unwrap()));
+    assert!(!opens(&next(SealStatus::Complete, &first, 2 * PERIOD_MS).unwrap()));
+    assert!(!opens(&next(SealStatus::Leaked, &first, 0).unwrap()));
     assert!((0..ticket.len()).all(|len| tickets(&first).decrypt(&ticket[..len]).is_none()));
 }
 
 #[test]
-fn a_secret_that_nobody_has_rotated_gives_way_to_a_key_of_the_node() {
+fn stale_ticket_secret_falls_back_to_the_local_key() {
     let then = now_ms() - 2 * PERIOD_MS;
     let old = next_secret(None, then).unwrap().unwrap();
     let (here, there) = (tickets(&old), tickets(&old));

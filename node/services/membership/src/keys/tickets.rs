@@ -14,7 +14,7 @@ use aws_lc_rs::aead::{AES_256_GCM, Aad, NONCE_LEN, Nonce, RandomizedNonceKey};
 use node_base::clock::now_ms;
 use rustls::server::ProducesTickets;
 
-use super::plan::Fit;
+use super::plan::SealStatus;
 use crate::limits::TICKET_KEY_RENEWED_AFTER;
 
 const KEY_LEN: usize = 32;
@@ -27,16 +27,19 @@ fn periods(made_ms: u64, now_ms: u64) -> u64 {
 /// The next content of the secret and when it was made, if the secret has to change. `old` is what this node could open.
 ///
 /// New keys cost each client only one full handshake, so the cluster does not wait for a node that could open the old ones.
-pub(crate) fn next_secret(old: Option<(Fit, &[u8], u64)>, now_ms: u64) -> anyhow::Result<Option<(Vec<u8>, u64)>> {
-    let kept = match old.map(|(fit, content, made_ms)| (fit, periods(made_ms, now_ms), content, made_ms)) {
-        None | Some((Fit::Leaked, ..) | (_, 2.., ..)) => &[][..],
+pub(crate) fn next_secret(
+    old: Option<(SealStatus, &[u8], u64)>,
+    now_ms: u64,
+) -> anyhow::Result<Option<(Vec<u8>, u64)>> {
+    let retained = match old.map(|(fit, content, made_ms)| (fit, periods(made_ms, now_ms), content, made_ms)) {
+        None | Some((SealStatus::Leaked, ..) | (_, 2.., ..)) => &[][..],
         Some((_, 1, content, _)) => content.get(..KEY_LEN).unwrap_or_default(),
-        Some((Fit::Lacking, 0, content, made_ms)) => return Ok(Some((content.to_vec(), made_ms))),
-        Some((Fit::Whole, 0, ..)) => return Ok(None),
+        Some((SealStatus::Incomplete, 0, content, made_ms)) => return Ok(Some((content.to_vec(), made_ms))),
+        Some((SealStatus::Complete, 0, ..)) => return Ok(None),
     };
     let mut key = [0; KEY_LEN];
     aws_lc_rs::rand::fill(&mut key)?;
-    Ok(Some(([&key, kept].concat(), now_ms)))
+    Ok(Some(([&key, retained].concat(), now_ms)))
 }
 
 /// Encrypts and decrypts session tickets with the shared keys, or else with a local key.

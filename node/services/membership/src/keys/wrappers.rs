@@ -13,22 +13,25 @@ use cluster_directory::{SealedSecret, SecretName};
 use mail_model::ClusterId;
 
 use super::OwnKey;
-use super::plan::Fit;
-use super::seal::Seal;
+use super::plan::SealStatus;
+use super::seal::Sealer;
 use crate::limits::WRAPPERS_KEPT;
 
 const KEY_LEN: usize = 32;
-const MARK_LEN: usize = 8;
+const KEY_ID_LEN: usize = 8;
 /// The key derivation context for the id of a wrapping key.
 const CONTEXT: &str = "holdfast 2026-12 mark of a key that wraps keys";
 
 /// The next content of the secret and when it was made, if the secret has to change. `old` is what this node could open.
-pub(crate) fn next_secret(old: Option<(Fit, &[u8], u64)>, now_ms: u64) -> anyhow::Result<Option<(Vec<u8>, u64)>> {
+pub(crate) fn next_secret(
+    old: Option<(SealStatus, &[u8], u64)>,
+    now_ms: u64,
+) -> anyhow::Result<Option<(Vec<u8>, u64)>> {
     let former = match old {
         None => &[][..],
-        Some((Fit::Leaked, content, _)) => content,
-        Some((Fit::Lacking, content, made_ms)) => return Ok(Some((content.to_vec(), made_ms))),
-        Some((Fit::Whole, ..)) => return Ok(None),
+        Some((SealStatus::Leaked, content, _)) => content,
+        Some((SealStatus::Incomplete, content, made_ms)) => return Ok(Some((content.to_vec(), made_ms))),
+        Some((SealStatus::Complete, ..)) => return Ok(None),
     };
     let mut content = vec![0; KEY_LEN];
     aws_lc_rs::rand::fill(&mut content)?;
@@ -39,13 +42,13 @@ pub(crate) fn next_secret(old: Option<(Fit, &[u8], u64)>, now_ms: u64) -> anyhow
 
 /// The decrypted wrapping keys, the current one first.
 #[derive(Clone, PartialEq, Eq)]
-pub struct Wrappers(Vec<u8>);
+pub struct WrappingKeys(Vec<u8>);
 
-impl Wrappers {
+impl WrappingKeys {
     /// `None` if the secret is not sealed to this node yet.
     pub fn open(secret: &SealedSecret, cluster: ClusterId, own: &OwnKey) -> Option<Self> {
         // Only sealing needs the key of the CA.
-        let seal = Seal::new(cluster, SecretName::CertificateKeys, Vec::new());
+        let seal = Sealer::new(cluster, SecretName::CertificateKeys, Vec::new());
         seal.open(secret, &own.keys().openers().ok()?).map(Self)
     }
 
@@ -55,28 +58,28 @@ impl Wrappers {
         let mut text = private.to_vec();
         let cipher = RandomizedNonceKey::new(&AES_256_GCM, wrapper)?;
         let nonce = cipher.seal_in_place_append_tag(Aad::empty(), &mut text)?;
-        Ok([mark(wrapper).as_slice(), nonce.as_ref(), &text].concat())
+        Ok([key_id(wrapper).as_slice(), nonce.as_ref(), &text].concat())
     }
 
     /// The private key, if one of these keys has wrapped it.
-    pub fn open_key(&self, wrapped: &[u8]) -> Option<Vec<u8>> {
-        let (marked, rest) = wrapped.split_first_chunk::<MARK_LEN>()?;
+    pub fn unwrap_key(&self, wrapped: &[u8]) -> Option<Vec<u8>> {
+        let (marked, rest) = wrapped.split_first_chunk::<KEY_ID_LEN>()?;
         let (nonce, text) = rest.split_first_chunk::<NONCE_LEN>()?;
-        let wrapper = self.0.chunks(KEY_LEN).find(|wrapper| mark(wrapper) == *marked)?;
+        let wrapper = self.0.chunks(KEY_LEN).find(|wrapper| key_id(wrapper) == *marked)?;
         let (cipher, mut text) = (RandomizedNonceKey::new(&AES_256_GCM, wrapper).ok()?, text.to_vec());
         let private = cipher.open_in_place(Nonce::from(nonce), Aad::empty(), &mut text);
         Some(private.ok()?.to_vec())
     }
 
     /// Whether the current wrapping key has wrapped this key. Any other private key is lost, or known to a node that was removed.
-    pub fn is_present(&self, wrapped: &[u8]) -> bool {
+    pub fn is_wrapped_by_current(&self, wrapped: &[u8]) -> bool {
         let wrapper = self.0.get(..KEY_LEN);
-        wrapper.is_some_and(|wrapper| wrapped.starts_with(&mark(wrapper)))
+        wrapper.is_some_and(|wrapper| wrapped.starts_with(&key_id(wrapper)))
     }
 }
 
 #[cfg(any(test, feature = "testing"))]
-impl Wrappers {
+impl WrappingKeys {
     /// Returns the wrapping keys of a new cluster.
     pub fn fresh() -> Self {
         Self(next_secret(None, 0).unwrap().unwrap().0)
@@ -84,11 +87,16 @@ impl Wrappers {
 
     /// Returns the wrapping keys after the removal of a node.
     pub fn after_a_removal(&self) -> Self {
-        Self(next_secret(Some((Fit::Leaked, &self.0, 0)), 0).unwrap().unwrap().0)
+        Self(
+            next_secret(Some((SealStatus::Leaked, &self.0, 0)), 0)
+                .unwrap()
+                .unwrap()
+                .0,
+        )
     }
 }
 
-fn mark(wrapper: &[u8]) -> [u8; MARK_LEN] {
+fn key_id(wrapper: &[u8]) -> [u8; KEY_ID_LEN] {
     let hash = blake3::derive_key(CONTEXT, wrapper);
     std::array::from_fn(|at| hash[at])
 }

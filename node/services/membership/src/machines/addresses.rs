@@ -15,7 +15,7 @@ use crate::limits::PEERS_EVERY;
 pub struct PeerAddresses {
     pub machines: Arc<Machines>,
     /// The peers listed in the cluster file.
-    pub written: Vec<Peer>,
+    pub configured: Vec<Peer>,
 }
 
 impl Worker for PeerAddresses {
@@ -24,7 +24,7 @@ impl Worker for PeerAddresses {
     async fn work(&self) {
         let mut inventory = self.machines.inventory.subscribe();
         loop {
-            self.find_all().await;
+            self.resolve_all().await;
             let _ = timeout(PEERS_EVERY, inventory.changed()).await;
         }
     }
@@ -32,22 +32,28 @@ impl Worker for PeerAddresses {
 
 impl PeerAddresses {
     /// Resolves all peers. A peer keeps its previous address if the lookup fails.
-    pub async fn find_all(&self) {
-        let inventory = self.machines.now();
+    pub async fn resolve_all(&self) {
+        let inventory = self.machines.current();
         let others = inventory.nodes.iter().filter(|node| node.id != self.machines.id);
-        join_all(others.map(|node| self.find(node))).await;
+        join_all(others.map(|node| self.resolve_peer(node))).await;
     }
 
-    async fn find(&self, node: &NodeEntry) {
-        let written = self.written.iter().find(|peer| peer.name.as_str() == node.name);
-        let mut hosts = Vec::from_iter(written.map(|peer| (peer.host.as_str(), peer.port)));
+    async fn resolve_peer(&self, node: &NodeEntry) {
+        let configured = self.configured.iter().find(|peer| peer.name.as_str() == node.name);
+        let mut hosts = Vec::from_iter(configured.map(|peer| (peer.host.as_str(), peer.port)));
         hosts.extend(
             node.reach
                 .as_ref()
                 .and_then(|at| Some((at.host.as_str(), at.node_port?))),
         );
         hosts.dedup();
-        if self.machines.founded.nodes.iter().all(|founder| founder.id != node.id) {
+        if self
+            .machines
+            .bootstrap_inventory
+            .nodes
+            .iter()
+            .all(|founder| founder.id != node.id)
+        {
             // The file may mean an earlier machine of this name.
             hosts.reverse();
         }

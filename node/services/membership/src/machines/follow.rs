@@ -18,7 +18,7 @@ use crate::limits::INVENTORY_EVERY;
 use crate::shelves::{ShelfSpec, Shelves};
 
 /// The worker that applies inventory changes to this node.
-pub struct Follower {
+pub struct InventoryFollower {
     pub machines: Arc<Machines>,
     pub shelves: Arc<Shelves>,
     /// The cluster file.
@@ -30,7 +30,7 @@ type Copies = BTreeMap<ShelfId, (((u64, u64), u64), JoinHandle<()>)>;
 
 /// Why a pass opened no shelf.
 #[derive(Debug, thiserror::Error)]
-enum Obstacle {
+enum ApplyError {
     #[error("it cannot save its inventory: {0}")]
     Unsaved(io::Error),
     #[error("it cannot read its cluster file: {0:#}")]
@@ -43,53 +43,53 @@ pub async fn read_file(file: &Path) -> anyhow::Result<ClusterConfig> {
     Ok(spawn_blocking(move || ClusterConfig::load(&file)).await??)
 }
 
-impl Worker for Follower {
+impl Worker for InventoryFollower {
     const NAME: &'static str = "inventory";
 
     async fn work(&self) {
-        let mut news = self.machines.inventory.subscribe();
+        let mut updates = self.machines.inventory.subscribe();
         let (mut warned, mut copies, mut is_due) = (Vec::new(), Copies::new(), true);
         loop {
             if is_due {
-                let inventory = self.machines.now();
-                let followed = self.follow().await;
-                let trouble = self.trouble(&inventory, followed.as_ref().err());
-                let is_done = followed.is_ok() && trouble.is_none();
+                let inventory = self.machines.current();
+                let followed = self.apply_inventory().await;
+                let problem = self.status_problem(&inventory, followed.as_ref().err());
+                let is_done = followed.is_ok() && problem.is_none();
                 let warnings = followed.unwrap_or_else(|obstacle| {
                     vec![format!("this node failed to update its nodes and shelves: {obstacle}")]
                 });
-                self.machines.trouble.send_replace(trouble);
+                self.machines.problem.send_replace(problem);
                 for line in warnings.iter().filter(|line| !warned.contains(*line)) {
                     tracing::warn!("{line}");
                 }
                 (is_due, warned) = (!is_done, warnings);
             }
             self.copy_to_shelves(&mut copies);
-            is_due |= timeout(INVENTORY_EVERY, news.changed()).await.is_ok();
+            is_due |= timeout(INVENTORY_EVERY, updates.changed()).await.is_ok();
         }
     }
 }
 
-impl Follower {
+impl InventoryFollower {
     /// Returns the warnings.
-    async fn follow(&self) -> Result<Vec<String>, Obstacle> {
+    async fn apply_inventory(&self) -> Result<Vec<String>, ApplyError> {
         let Self {
             machines,
             shelves,
             file,
         } = self;
-        if let Some(wanted) = self.own_shelves(&machines.now()) {
-            shelves.want(&wanted).await;
+        if let Some(wanted) = self.own_shelves(&machines.current()) {
+            shelves.set_wanted(&wanted).await;
         }
-        let inventory = machines.save().await.map_err(Obstacle::Unsaved)?;
-        let config = read_file(file).await.map_err(Obstacle::File)?;
+        let inventory = machines.save().await.map_err(ApplyError::Unsaved)?;
+        let config = read_file(file).await.map_err(ApplyError::File)?;
         if let Some((entry, node)) = machines
             .own_entry(&inventory)
             .zip(config.node(machines.own.name.as_str()))
         {
             for dir in &node.shelves {
                 if let Some(shelf) = entry.shelf(dir.name.as_str()) {
-                    shelves.keep(ShelfSpec {
+                    shelves.add(ShelfSpec {
                         id: shelf.id,
                         config: machines.shelf_config(node, dir),
                     });
@@ -104,14 +104,14 @@ impl Follower {
     }
 
     /// Returns the problem that `holdfast status` shows after a pass over `inventory`. An unopened shelf has no status row.
-    fn trouble(&self, inventory: &Inventory, obstacle: Option<&Obstacle>) -> Option<String> {
+    fn status_problem(&self, inventory: &Inventory, obstacle: Option<&ApplyError>) -> Option<String> {
         let listed = &self.machines.own_entry(inventory)?.shelves;
         let unused = listed
             .iter()
-            .filter(|shelf| self.shelves.iter().all(|kept| kept.id != shelf.id));
+            .filter(|shelf| self.shelves.iter().all(|handle| handle.id != shelf.id));
         let unused = Vec::from_iter(unused.map(|shelf| format!("shelf {}", shelf.name))).join(" and ");
         match (unused.is_empty(), obstacle) {
-            (true, Some(unsaved @ Obstacle::Unsaved(_))) => Some(unsaved.to_string()),
+            (true, Some(unsaved @ ApplyError::Unsaved(_))) => Some(unsaved.to_string()),
             (true, _) => None,
             (false, Some(obstacle)) => Some(format!("it does not use {unused}, because {obstacle}")),
             (false, None) => Some(format!(
@@ -134,17 +134,17 @@ impl Follower {
 
     /// Copies the inventory to each shelf, for `holdfast node restore`. Does not wait, because a disk may hang.
     fn copy_to_shelves(&self, copies: &mut Copies) {
-        let inventory = self.machines.now();
-        for kept in self.shelves.iter().filter(|_| inventory.needs_file()) {
-            let Some(opened) = kept.in_use() else { continue };
-            let (id, wanted, inventory) = (kept.id, (inventory.revision, opened.label().epoch), inventory.clone());
+        let inventory = self.machines.current();
+        for handle in self.shelves.iter().filter(|_| inventory.needs_file()) {
+            let Some(opened) = handle.in_use() else { continue };
+            let (id, wanted, inventory) = (handle.id, (inventory.revision, opened.label().epoch), inventory.clone());
             if copies
                 .get(&id)
                 .is_some_and(|(last, writer)| *last == wanted || !writer.is_finished())
             {
                 continue;
             }
-            let write = move || anyhow::Ok(kept.keep_copy(INVENTORY_FILE, inventory.to_toml()?.as_bytes())?);
+            let write = move || anyhow::Ok(handle.write_copy(INVENTORY_FILE, inventory.to_toml()?.as_bytes())?);
             let writer = spawn_blocking(move || {
                 if let Err(error) = write() {
                     tracing::warn!(%error, "failed to write the inventory to a shelf");

@@ -9,7 +9,7 @@
 
 mod addresses;
 mod follow;
-mod introduce;
+mod register;
 mod rows;
 
 use std::collections::BTreeSet;
@@ -17,7 +17,7 @@ use std::io;
 use std::sync::Arc;
 
 use cluster_config::keys::KnownKeys;
-use cluster_config::{FoundingPlan, INVENTORY_FILE, Inventory, NodeConfig, NodeEntry, ShelfDir, tls};
+use cluster_config::{BootstrapPlan, INVENTORY_FILE, Inventory, NodeConfig, NodeEntry, ShelfDir, tls};
 use cluster_directory::{RemovedShelf, Topology};
 use mail_model::{GroupId, Level, NodeId};
 use node_base::names::Names;
@@ -28,8 +28,8 @@ use tokio::sync::{Mutex, watch};
 use tokio::task::spawn_blocking;
 
 pub use self::addresses::PeerAddresses;
-pub use self::follow::{Follower, read_file};
-pub use self::introduce::Introducer;
+pub use self::follow::{InventoryFollower, read_file};
+pub use self::register::NodeRegistrar;
 pub use self::rows::{added_shelf, address, key_entry};
 
 /// This node's view of the nodes, shelves and keys of the cluster.
@@ -37,8 +37,8 @@ pub struct Machines {
     id: NodeId,
     /// This node's table in the cluster file, at the start.
     own: NodeConfig,
-    knows: Level,
-    founded: Inventory,
+    max_known_level: Level,
+    bootstrap_inventory: Inventory,
     inventory: watch::Sender<Arc<Inventory>>,
     /// The inventory as last saved to disk.
     saved: Arc<Mutex<Arc<Inventory>>>,
@@ -47,7 +47,7 @@ pub struct Machines {
     /// The keys of the inventory, for TLS.
     keys: KnownKeys,
     /// Why the inventory is not saved, or a shelf of it is not opened.
-    pub trouble: watch::Sender<Option<String>>,
+    pub problem: watch::Sender<Option<String>>,
     pub names: Arc<Names>,
     pub peers: PeerTable,
 }
@@ -66,12 +66,12 @@ fn system_level(topology: &Topology) -> Level {
 fn check_keys(inventory: &Inventory, keys: &KnownKeys, peers: &PeerTable) {
     keys.set(&inventory.keys);
     let keys = keys.clone();
-    peers.check_keys(move |chain| keys.counts(chain));
+    peers.check_keys(move |chain| keys.accepts(chain));
 }
 
 /// Puts this node and its shelves back where `next` lacks them: the directory may have continued from an old replica. Each goes
 /// before any other of its name, so that the name still finds it.
-fn keep_own(next: &mut Inventory, own: &NodeEntry, removed: &[RemovedShelf]) {
+fn restore_own_entry(next: &mut Inventory, own: &NodeEntry, removed: &[RemovedShelf]) {
     if next.has_removed(own.id) {
         return;
     }
@@ -98,31 +98,31 @@ impl Machines {
         id: NodeId,
         own: NodeConfig,
         knows: Level,
-        plan: &FoundingPlan,
+        plan: &BootstrapPlan,
         saved: Inventory,
         keys: KnownKeys,
     ) -> Self {
         let (names, peers, saved) = (Arc::new(Names::default()), PeerTable::new(), Arc::new(saved));
-        names.learn(&saved, &[]);
+        names.update(&saved, &[]);
         saved.removed.iter().for_each(|former| peers.bar(former.id));
         check_keys(&saved, &keys, &peers);
         Self {
             id,
             own,
-            knows,
-            founded: Inventory::of(plan),
+            max_known_level: knows,
+            bootstrap_inventory: Inventory::of(plan),
             inventory: watch::Sender::new(saved.clone()),
             saved: Arc::new(Mutex::new(saved)),
             level: watch::Sender::default(),
             keys,
-            trouble: watch::Sender::default(),
+            problem: watch::Sender::default(),
             names,
             peers,
         }
     }
 
     /// The newest inventory.
-    pub fn now(&self) -> Arc<Inventory> {
+    pub fn current(&self) -> Arc<Inventory> {
         self.inventory.borrow().clone()
     }
 
@@ -132,7 +132,7 @@ impl Machines {
     }
 
     /// Waits until a level is in force in the system group. Cancel safe.
-    pub async fn reached(&self, level: Level) {
+    pub async fn wait_for_level(&self, level: Level) {
         // This value holds the sender.
         let _ = self.level.subscribe().wait_for(|now| *now >= level).await;
     }
@@ -144,7 +144,7 @@ impl Machines {
 
     /// Whether a chain that TLS has verified belongs to a node that is not removed, and has a valid key.
     pub fn is_member(&self, chain: &[CertificateDer<'_>]) -> bool {
-        tls::peer_node(chain).is_ok_and(|node| !self.now().has_removed(node)) && self.keys.counts(chain)
+        tls::peer_node(chain).is_ok_and(|node| !self.current().has_removed(node)) && self.keys.accepts(chain)
     }
 
     fn own_entry<'i>(&self, inventory: &'i Inventory) -> Option<&'i NodeEntry> {
@@ -152,23 +152,23 @@ impl Machines {
     }
 
     /// Merges the directory's topology into the inventory, unless it is stale.
-    pub fn learn(&self, topology: &Topology) {
-        let heard = rows::inventory(topology, &self.founded);
+    pub fn merge_topology(&self, topology: &Topology) {
+        let from_directory = rows::inventory(topology, &self.bootstrap_inventory);
         self.inventory.send_if_modified(|known| {
-            let mut next = known.merged(&heard);
+            let mut next = known.merged(&from_directory);
             if let Some(own) = self.own_entry(known) {
-                keep_own(&mut next, own, &topology.removed_shelves);
+                restore_own_entry(&mut next, own, &topology.removed_shelves);
             }
-            self.names.learn(&next, &topology.removed_shelves);
-            let is_news = next != **known;
-            if is_news {
+            self.names.update(&next, &topology.removed_shelves);
+            let has_changed = next != **known;
+            if has_changed {
                 next.removed.iter().for_each(|former| self.peers.bar(former.id));
                 if next.keys != known.keys {
                     check_keys(&next, &self.keys, &self.peers);
                 }
                 *known = Arc::new(next);
             }
-            is_news
+            has_changed
         });
         self.level.send_replace(system_level(topology));
     }
@@ -176,7 +176,7 @@ impl Machines {
     /// Makes the newest inventory durable, and returns it. Cancel safe.
     pub async fn save(&self) -> io::Result<Arc<Inventory>> {
         let mut saved = self.saved.clone().lock_owned().await;
-        let (now, dir) = (self.now(), self.own.state_dir.clone());
+        let (now, dir) = (self.current(), self.own.state_dir.clone());
         if !now.needs_file() || Arc::ptr_eq(&saved, &now) {
             return Ok(now);
         }
@@ -191,11 +191,11 @@ impl Machines {
     }
 
     /// Waits until this node learns that it is removed or its key is refused. Names the peer if only a peer says so. Cancel safe.
-    pub async fn removed(&self, is_silent: impl Fn(NodeId) -> bool) -> Option<(String, Refusal)> {
+    pub async fn wait_until_removed(&self, is_silent: impl Fn(NodeId) -> bool) -> Option<(String, Refusal)> {
         let mut inventory = self.inventory.subscribe();
         tokio::select! {
             // This is not saved: the next start asks again.
-            (peer, why) = self.shut_out(is_silent) => return Some((self.names.node(peer), why)),
+            (peer, why) = self.wait_until_barred(is_silent) => return Some((self.names.node(peer), why)),
             _ = inventory.wait_for(|inventory| inventory.has_removed(self.id)) => {}
         }
         // If saving fails, the peers report the removal at the next start.
@@ -204,12 +204,12 @@ impl Machines {
     }
 
     /// Waits until a peer bars this node while no other peer answers. A single peer may be compromised.
-    async fn shut_out(&self, is_silent: impl Fn(NodeId) -> bool) -> (NodeId, Refusal) {
+    async fn wait_until_barred(&self, is_silent: impl Fn(NodeId) -> bool) -> (NodeId, Refusal) {
         let mut warned = BTreeSet::new();
         loop {
-            let (peer, why) = self.peers.barred_by().await;
+            let (peer, why) = self.peers.wait_for_refusal().await;
             let is_alone = self
-                .now()
+                .current()
                 .nodes
                 .iter()
                 .all(|node| [self.id, peer].contains(&node.id) || is_silent(node.id));
@@ -233,12 +233,12 @@ impl Machines {
         ShelfConfig {
             name: dir.name.to_string(),
             dir: dir.path.clone(),
-            cluster: self.founded.cluster,
+            cluster: self.bootstrap_inventory.cluster,
             node: self.id,
             state_dir: self.own.state_dir.clone(),
             siblings: siblings.map(|other| other.path.clone()).collect(),
             epoch: 0,
-            knows: self.knows,
+            max_level: self.max_known_level,
         }
     }
 }
@@ -278,21 +278,21 @@ mod tests {
     }
 
     #[test]
-    fn a_forgotten_shelf_stays_and_a_removed_one_goes() {
+    fn own_shelf_missing_from_directory_is_retained_unless_removed() {
         let (mut next, own) = (listing(n4(4, &[1])), n4(4, &[1, 2, 3]));
         let removed = RemovedShelf {
             id: ShelfId([3; 16]),
             node: own.id,
             name: "s3".to_owned(),
         };
-        keep_own(&mut next, &own, &[removed]);
+        restore_own_entry(&mut next, &own, &[removed]);
         assert_eq!(next.nodes, [n4(4, &[1, 2])]);
     }
 
     #[test]
-    fn a_forgotten_node_finds_itself_although_another_has_its_name() {
+    fn node_missing_from_directory_finds_own_entry_despite_name_clash() {
         let (mut next, own) = (listing(n4(5, &[2])), n4(4, &[1]));
-        keep_own(&mut next, &own, &[]);
+        restore_own_entry(&mut next, &own, &[]);
         assert_eq!((next.node("n4"), next.nodes.len()), (Some(&own), 2));
     }
 }

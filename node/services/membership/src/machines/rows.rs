@@ -4,25 +4,25 @@ use std::collections::HashMap;
 
 use cluster_config::keys::KeyEntry;
 use cluster_config::limits::SHELF_WEIGHT_DEFAULT;
-use cluster_config::{FormerNode, Inventory, NodeEndpoint, NodeEntry, ShelfEntry};
-use cluster_directory::{AddedShelf, NodeAddress, NodeInfo, NodeKey, ShelfInfo, ShelfTraits, Topology};
+use cluster_config::{Inventory, NodeEndpoint, NodeEntry, RemovedNodeEntry, ShelfEntry};
+use cluster_directory::{AddedShelf, NodeAddress, NodeInfo, NodeKey, ShelfAttributes, ShelfInfo, Topology};
 use mail_model::NodeId;
 
 /// Builds an inventory from the topology. `initial`, the inventory at bootstrap, supplies the order, and the labels that no node
 /// has registered yet.
-pub(super) fn inventory(topology: &Topology, founded: &Inventory) -> Inventory {
+pub(super) fn inventory(topology: &Topology, initial: &Inventory) -> Inventory {
     let mut shelves: HashMap<NodeId, Vec<&ShelfInfo>> = HashMap::new();
     for info in &topology.shelves {
         shelves.entry(info.record.node).or_default().push(info);
     }
-    let place = |id| founded.nodes.iter().position(|node| node.id == id);
+    let place = |id| initial.nodes.iter().position(|node| node.id == id);
     let entry = |info: &NodeInfo| {
-        let first = place(info.id).map_or(&[][..], |at| &founded.nodes[at].shelves);
+        let first = place(info.id).map_or(&[][..], |at| &initial.nodes[at].shelves);
         node(info, &shelves.remove(&info.id).unwrap_or_default(), first)
     };
     let mut nodes: Vec<NodeEntry> = topology.nodes.iter().map(entry).collect();
     nodes.sort_by_cached_key(|node| (place(node.id).unwrap_or(usize::MAX), node.name.clone()));
-    let removed = topology.removed_nodes.iter().map(|node| FormerNode {
+    let removed = topology.removed_nodes.iter().map(|node| RemovedNodeEntry {
         id: node.id,
         name: node.name.clone(),
         is_refused: node.is_refused,
@@ -34,7 +34,7 @@ pub(super) fn inventory(topology: &Topology, founded: &Inventory) -> Inventory {
     let has_same_shelves = nodes
         .iter()
         .map(|node| &node.shelves)
-        .eq(founded.nodes.iter().map(|node| &node.shelves));
+        .eq(initial.nodes.iter().map(|node| &node.shelves));
     Inventory {
         cluster: topology.cluster.id,
         revision: (
@@ -48,11 +48,11 @@ pub(super) fn inventory(topology: &Topology, founded: &Inventory) -> Inventory {
     }
 }
 
-fn node(info: &NodeInfo, shelves: &[&ShelfInfo], founded: &[ShelfEntry]) -> NodeEntry {
-    let place = |id| founded.iter().position(|shelf| shelf.id == id);
+fn node(info: &NodeInfo, shelves: &[&ShelfInfo], initial: &[ShelfEntry]) -> NodeEntry {
+    let place = |id| initial.iter().position(|shelf| shelf.id == id);
     let entry = |ShelfInfo { id, record }: &ShelfInfo| {
-        let ShelfTraits { labels, weight } = record.traits.clone().unwrap_or_else(|| ShelfTraits {
-            labels: place(*id).map(|at| founded[at].labels.clone()).unwrap_or_default(),
+        let ShelfAttributes { labels, weight } = record.attributes.clone().unwrap_or_else(|| ShelfAttributes {
+            labels: place(*id).map(|at| initial[at].labels.clone()).unwrap_or_default(),
             weight: SHELF_WEIGHT_DEFAULT,
         });
         ShelfEntry {
@@ -96,6 +96,10 @@ pub fn address(at: NodeEndpoint) -> NodeAddress {
 
 pub fn added_shelf(shelf: ShelfEntry) -> AddedShelf {
     let (id, name, labels, weight) = (shelf.id, shelf.name, shelf.labels, shelf.weight);
-    let traits = ShelfTraits { labels, weight };
-    AddedShelf { id, name, traits }
+    let traits = ShelfAttributes { labels, weight };
+    AddedShelf {
+        id,
+        name,
+        attributes: traits,
+    }
 }

@@ -3,14 +3,14 @@
 use shelf::{Shelf, ShelfError};
 use tokio::time::sleep;
 
-use super::scrub::on_a_thread;
+use super::scrub::run_blocking;
 use crate::limits::ACCESS_EVERY;
 
 /// Checks until the shelf is closed or fails, and returns that error.
 pub(super) async fn run(shelf: Shelf) -> Result<(), ShelfError> {
     loop {
         sleep(ACCESS_EVERY).await;
-        let of_thread = shelf.clone();
-        on_a_thread(&shelf, move || of_thread.check_access()).await?;
+        let shelf_clone = shelf.clone();
+        run_blocking(&shelf, move || shelf_clone.check_access()).await?;
     }
 }

@@ -9,9 +9,9 @@ use crate::limits::{SLOW_AFTER, SLOW_CALLS_FOR, SLOW_CALLS_MAX, STALLED_AFTER, U
 
 /// The latency class of the oldest call in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Pace {
+pub(super) enum CallLatency {
     /// Nothing to report.
-    Well,
+    Normal,
     /// Another call has become slow.
     Slow(InFlight),
     /// Another call has become slow. So many were slow recently that the shelf should not lead, though none took long.
@@ -19,50 +19,50 @@ pub(super) enum Pace {
     /// The call is so slow that the shelf should not lead.
     TooSlow(InFlight),
     /// The call has timed out.
-    Hangs(InFlight),
+    Hung(InFlight),
     /// The call that was too slow has returned.
     Recovered,
 }
 
 /// The state retained between two checks.
 #[derive(Debug)]
-pub(super) struct Calls {
-    looked: Instant,
+pub(super) struct CallMonitor {
+    last_checked: Instant,
     /// How old the oldest call was then.
     age: Duration,
     /// When the last calls were found to be slow.
     slow: VecDeque<Instant>,
 }
 
-impl Calls {
+impl CallMonitor {
     pub(super) fn new(now: Instant) -> Self {
         Self {
-            looked: now,
+            last_checked: now,
             age: Duration::ZERO,
             slow: VecDeque::new(),
         }
     }
 
     /// Runs one check. Call it every [`WATCH_EVERY`].
-    pub(super) fn look(&mut self, oldest: Option<InFlight>, now: Instant) -> Pace {
+    pub(super) fn check(&mut self, oldest: Option<InFlight>, now: Instant) -> CallLatency {
         // If this process was suspended, the age of a call says nothing about the disk.
-        let was_stopped = now.saturating_duration_since(self.looked) > 4 * WATCH_EVERY;
-        self.looked = now;
+        let was_stopped = now.saturating_duration_since(self.last_checked) > 4 * WATCH_EVERY;
+        self.last_checked = now;
         if was_stopped {
-            return Pace::Well;
+            return CallLatency::Normal;
         }
         let age = oldest.map_or(Duration::ZERO, |call| call.age);
         let before = std::mem::replace(&mut self.age, age);
         match oldest {
-            Some(call) if age >= STALLED_AFTER => Pace::Hangs(call),
-            Some(call) if age >= UNFIT_AFTER => Pace::TooSlow(call),
-            _ if before >= UNFIT_AFTER => Pace::Recovered,
+            Some(call) if age >= STALLED_AFTER => CallLatency::Hung(call),
+            Some(call) if age >= UNFIT_AFTER => CallLatency::TooSlow(call),
+            _ if before >= UNFIT_AFTER => CallLatency::Recovered,
             // If the age has decreased, this is a different call.
             Some(call) if age >= SLOW_AFTER && (before < SLOW_AFTER || age < before) => match self.is_often_slow(now) {
-                true => Pace::OftenSlow(call),
-                false => Pace::Slow(call),
+                true => CallLatency::OftenSlow(call),
+                false => CallLatency::Slow(call),
             },
-            _ => Pace::Well,
+            _ => CallLatency::Normal,
         }
     }
 
@@ -82,22 +82,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_call_is_slow_once_then_too_slow_then_it_hangs() {
+    fn call_is_reported_slow_once_then_too_slow_then_hung() {
         let start = Instant::now();
-        let mut calls = Calls::new(start);
+        let mut calls = CallMonitor::new(start);
         let mut look = |ms: u64| {
             let call = InFlight {
                 operation: "sync log",
                 age: Duration::from_millis(ms),
             };
-            let pace = calls.look(Some(call), start + Duration::from_millis(ms));
-            (pace != Pace::Well).then_some(match pace {
-                Pace::Well => "",
-                Pace::Slow(_) => "slow",
-                Pace::OftenSlow(_) => "often slow",
-                Pace::TooSlow(_) => "too slow",
-                Pace::Hangs(_) => "hangs",
-                Pace::Recovered => "recovered",
+            let pace = calls.check(Some(call), start + Duration::from_millis(ms));
+            (pace != CallLatency::Normal).then_some(match pace {
+                CallLatency::Normal => "",
+                CallLatency::Slow(_) => "slow",
+                CallLatency::OftenSlow(_) => "often slow",
+                CallLatency::TooSlow(_) => "too slow",
+                CallLatency::Hung(_) => "hangs",
+                CallLatency::Recovered => "recovered",
             })
         };
         let told: Vec<_> = (0..=40).map(|turn| look(turn * 250)).collect();
@@ -110,25 +110,25 @@ mod tests {
         assert_eq!(count("slow"), 1);
         let after = start + Duration::from_secs(11);
         assert_eq!(
-            (calls.look(None, after), calls.look(None, after)),
-            (Pace::Recovered, Pace::Well)
+            (calls.check(None, after), calls.check(None, after)),
+            (CallLatency::Recovered, CallLatency::Normal)
         );
     }
 
     #[test]
-    fn calls_that_are_each_a_little_slow_are_too_slow_together() {
+    fn many_slightly_slow_calls_make_the_shelf_unfit() {
         let start = Instant::now();
         // Each call takes so many milliseconds, and the next one begins at once.
         let unfit_after = |call_ms: u64, pause_ms: u64| {
-            let mut calls = Calls::new(start);
+            let mut calls = CallMonitor::new(start);
             (0..400u64).map(|look| look * 250).find(|ms| {
                 let age = Duration::from_millis(ms % (call_ms + pause_ms));
                 let running = (age.as_millis() < u128::from(call_ms)).then_some(InFlight {
                     operation: "sync log",
                     age,
                 });
-                let pace = calls.look(running, start + Duration::from_millis(*ms));
-                matches!(pace, Pace::OftenSlow(_))
+                let pace = calls.check(running, start + Duration::from_millis(*ms));
+                matches!(pace, CallLatency::OftenSlow(_))
             })
         };
         assert_eq!(unfit_after(1_500, 0), Some(7_000));
@@ -137,12 +137,15 @@ mod tests {
     }
 
     #[test]
-    fn a_process_that_stood_still_itself_blames_no_disk() {
+    fn process_suspension_is_not_reported_as_a_slow_disk() {
         let start = Instant::now();
-        let mut calls = Calls::new(start);
+        let mut calls = CallMonitor::new(start);
         let age = Duration::from_secs(60);
         let call = Some(InFlight { operation: "read", age });
-        assert_eq!(calls.look(call, start + age), Pace::Well);
-        assert!(matches!(calls.look(call, start + age + WATCH_EVERY), Pace::Hangs(_)));
+        assert_eq!(calls.check(call, start + age), CallLatency::Normal);
+        assert!(matches!(
+            calls.check(call, start + age + WATCH_EVERY),
+            CallLatency::Hung(_)
+        ));
     }
 }

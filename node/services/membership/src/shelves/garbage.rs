@@ -7,27 +7,27 @@ use shelf::limits::GARBAGE_LOOK_EVERY;
 use shelf::{CollectStep, ErrorClass, Shelf, ShelfError};
 use tokio::time::sleep;
 
-use super::scrub::{Scrubs, mend, on_a_thread};
-use super::space::Marks;
+use super::scrub::{ScrubState, repair_piece, run_blocking};
+use super::space::Watermarks;
 use crate::limits::{GARBAGE_BYTES_PER_SECOND, GARBAGE_RETRY_AFTER};
 
 /// Collects garbage until the shelf is closed or fails, and returns that error.
 pub(super) async fn run(
     shelf: Shelf,
     replicator: NodeReplicator,
-    scrubs: Arc<Scrubs>,
-    marks: Marks,
+    scrubs: Arc<ScrubState>,
+    marks: Watermarks,
 ) -> Result<(), ShelfError> {
     let mut collector = shelf.collector(GARBAGE_BYTES_PER_SECOND, marks.tight_permille);
     loop {
         let collected;
-        (collected, collector) = on_a_thread(&shelf, move || Ok((collector.step(), collector))).await?;
+        (collected, collector) = run_blocking(&shelf, move || Ok((collector.step(), collector))).await?;
         match collected {
             Ok(CollectStep::More) => {}
             Ok(CollectStep::Damaged(piece)) => {
-                if !mend(&shelf, &replicator, piece).await {
+                if !repair_piece(&shelf, &replicator, piece).await {
                     // A scrub retries the repair, and reports pieces that have no good copy.
-                    scrubs.ask(&shelf).await?;
+                    scrubs.request(&shelf).await?;
                 }
             }
             Ok(CollectStep::Idle) => sleep(GARBAGE_LOOK_EVERY).await,

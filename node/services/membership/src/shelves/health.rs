@@ -67,7 +67,7 @@ pub(super) enum Finding {
     /// It cannot be reached, read or written, or two reads differ.
     Unreachable,
     /// Its file system has no free space.
-    NoRoom,
+    NoSpace,
     /// Every read returns corrupt data.
     Damage,
 }
@@ -88,7 +88,7 @@ pub(super) enum Event {
     /// The shelf is too slow or too unreliable to lead.
     Unfit,
     /// The shelf has failed.
-    Ended {
+    Failed {
         /// Whether the cause is an I/O call that has not returned.
         hangs: bool,
     },
@@ -97,9 +97,9 @@ pub(super) enum Event {
     /// The directory has retired all replicas of the shelf.
     GivenUp,
     /// The directory has refused to retire the replicas, or is unavailable.
-    Kept,
+    RetireRefused,
     /// An administrator requests an immediate examination.
-    Asked,
+    ExamineRequested,
     /// An administrator ends its probation.
     Trusted,
     /// Time passes.
@@ -113,7 +113,7 @@ pub(super) enum Action {
     Release,
     /// Examine the shelf, and open it if it is sound or if [`Health::may_reinitialize`]. Ends with [`Event::Opened`] or
     /// [`Event::NotOpened`].
-    Look,
+    Examine,
     /// Ask the directory to retire its replicas. Ends with [`Event::GivenUp`] or [`Event::RetireRefused`].
     GiveUp,
 }
@@ -123,24 +123,24 @@ pub(super) enum Action {
 pub(super) struct Health {
     state: State,
     /// The action in progress.
-    doing: Option<Action>,
+    current_action: Option<Action>,
     /// The times of the most recent misreads.
     misreads: VecDeque<Instant>,
     /// The start of the probation: the last incident, or the reopening of the shelf.
-    well_since: Instant,
+    probation_start: Instant,
     /// The length of the current probation.
     probation: Duration,
     /// The length of a first probation.
     probation_min: Duration,
     /// When it last became suspect.
-    suspected: Option<Instant>,
+    last_suspected: Option<Instant>,
     /// When to retry a shelf that is not in use, and the next backoff delay. The delay for a flapping link grows until the shelf
     /// completes a probation.
-    again: (Instant, Duration),
+    retry: (Instant, Duration),
     /// Its replicas are retired, and it is not reinitialized yet.
     is_given_up: bool,
     /// When it was last reinitialized.
-    renewed: Option<Instant>,
+    last_reinitialized: Option<Instant>,
 }
 
 impl Health {
@@ -148,17 +148,17 @@ impl Health {
     pub(super) fn new(probation: Duration, now: Instant) -> (Self, Action) {
         let health = Self {
             state: State::Starting,
-            doing: Some(Action::Look),
+            current_action: Some(Action::Examine),
             misreads: VecDeque::new(),
-            well_since: now,
+            probation_start: now,
             probation,
             probation_min: probation,
-            suspected: None,
-            again: (now, LOOK_AGAIN_MIN),
+            last_suspected: None,
+            retry: (now, LOOK_AGAIN_MIN),
             is_given_up: false,
-            renewed: None,
+            last_reinitialized: None,
         };
-        (health, Action::Look)
+        (health, Action::Examine)
     }
 
     /// Whether the shelf may be reinitialized if it is damaged, because none of its data is needed any more.
@@ -172,73 +172,73 @@ impl Health {
 
     /// Whether it is being examined or opened.
     pub(crate) fn is_opening(&self) -> bool {
-        self.doing == Some(Action::Look)
+        self.current_action == Some(Action::Examine)
     }
 
     /// When the probation of a suspect shelf ends, if there is no further incident.
     pub(crate) fn trusted_at(&self) -> Option<Instant> {
-        (self.state == State::Suspect).then(|| self.well_since + self.probation)
+        (self.state == State::Suspect).then(|| self.probation_start + self.probation)
     }
 
     /// Applies an event, and returns the action to start, if any.
     pub(super) fn step(&mut self, event: Event, now: Instant) -> Option<Action> {
         match event {
             Event::Opened | Event::OpenedInDoubt => {
-                self.doing = None;
+                self.current_action = None;
                 if std::mem::take(&mut self.is_given_up) {
-                    self.renewed = Some(now);
+                    self.last_reinitialized = Some(now);
                 }
                 match (self.state, event) {
                     (State::Starting, Event::Opened) => self.enter(State::Healthy),
-                    _ => self.suspect(now),
+                    _ => self.make_suspect(now),
                 }
             }
             Event::NotOpened(finding) => {
-                self.doing = None;
-                self.again = (now + self.again.1, (2 * self.again.1).min(LOOK_AGAIN_MAX));
+                self.current_action = None;
+                self.retry = (now + self.retry.1, (2 * self.retry.1).min(LOOK_AGAIN_MAX));
                 self.enter(match finding {
                     Finding::Unreachable => State::LinkDown,
-                    Finding::NoRoom => State::Full,
+                    Finding::NoSpace => State::Full,
                     Finding::Damage => State::Damaged,
                 });
                 return self.give_up(now);
             }
-            Event::GivenUp if self.doing == Some(Action::GiveUp) => {
-                (self.doing, self.is_given_up) = (None, true);
-                return self.begin(Action::Look);
+            Event::GivenUp if self.current_action == Some(Action::GiveUp) => {
+                (self.current_action, self.is_given_up) = (None, true);
+                return self.begin(Action::Examine);
             }
-            Event::Kept if self.doing == Some(Action::GiveUp) => {
-                self.doing = None;
-                self.again = (now + self.again.1, (2 * self.again.1).min(LOOK_AGAIN_MAX));
+            Event::RetireRefused if self.current_action == Some(Action::GiveUp) => {
+                self.current_action = None;
+                self.retry = (now + self.retry.1, (2 * self.retry.1).min(LOOK_AGAIN_MAX));
             }
             Event::OpenTimedOut if self.is_opening() => self.enter(State::Stalled),
-            Event::Misread if self.state.is_in_use() => self.misread(now),
-            Event::Unfit if self.state.is_in_use() => self.incident(now),
-            Event::Ended { hangs } if self.state.is_in_use() => {
+            Event::Misread if self.state.is_in_use() => self.record_misread(now),
+            Event::Unfit if self.state.is_in_use() => self.record_incident(now),
+            Event::Failed { hangs } if self.state.is_in_use() => {
                 self.enter(if hangs { State::Stalled } else { State::Failed });
                 return self.begin(Action::Release);
             }
-            Event::Released if self.doing == Some(Action::Release) => {
+            Event::Released if self.current_action == Some(Action::Release) => {
                 if self.state == State::Stalled {
                     self.enter(State::Failed);
                 }
-                self.doing = None;
-                return self.begin(Action::Look);
+                self.current_action = None;
+                return self.begin(Action::Examine);
             }
-            Event::Asked if !self.state.is_in_use() => {
-                self.renewed = None;
-                return self.begin(Action::Look);
+            Event::ExamineRequested if !self.state.is_in_use() => {
+                self.last_reinitialized = None;
+                return self.begin(Action::Examine);
             }
             Event::Trusted if self.state == State::Suspect => {
                 // The next fault counts as a first one.
-                self.suspected = None;
+                self.last_suspected = None;
                 self.misreads.clear();
                 self.end_probation();
             }
             Event::Tick => return self.tick(now),
             // Ignore stale events about a shelf that is already closed.
-            Event::Misread | Event::Unfit | Event::Ended { .. } | Event::Released | Event::Asked => {}
-            Event::GivenUp | Event::Kept | Event::OpenTimedOut | Event::Trusted => {}
+            Event::Misread | Event::Unfit | Event::Failed { .. } | Event::Released | Event::ExamineRequested => {}
+            Event::GivenUp | Event::RetireRefused | Event::OpenTimedOut | Event::Trusted => {}
         }
         None
     }
@@ -246,15 +246,15 @@ impl Health {
     fn tick(&mut self, now: Instant) -> Option<Action> {
         match self.state {
             State::Suspect if self.trusted_at().is_some_and(|at| now >= at) => self.end_probation(),
-            State::LinkDown | State::Full if now >= self.again.0 => return self.begin(Action::Look),
-            State::Damaged if now >= self.again.0 => return self.give_up(now),
+            State::LinkDown | State::Full if now >= self.retry.0 => return self.begin(Action::Examine),
+            State::Damaged if now >= self.retry.0 => return self.give_up(now),
             _ => {}
         }
         None
     }
 
     fn end_probation(&mut self) {
-        self.again.1 = LOOK_AGAIN_MIN;
+        self.retry.1 = LOOK_AGAIN_MIN;
         self.enter(State::Healthy);
     }
 
@@ -262,16 +262,16 @@ impl Health {
     /// administrator.
     fn give_up(&mut self, now: Instant) -> Option<Action> {
         let was_renewed = self
-            .renewed
+            .last_reinitialized
             .is_some_and(|before| now.saturating_duration_since(before) < RENEWED_WITHIN);
         match self.state {
-            State::Damaged if self.is_given_up => self.begin(Action::Look),
+            State::Damaged if self.is_given_up => self.begin(Action::Examine),
             State::Damaged if !was_renewed => self.begin(Action::GiveUp),
             _ => None,
         }
     }
 
-    fn misread(&mut self, now: Instant) {
+    fn record_misread(&mut self, now: Instant) {
         self.misreads.push_back(now);
         if self.misreads.len() > MISREADS_MAX {
             self.misreads.pop_front();
@@ -279,38 +279,38 @@ impl Health {
         let first = self.misreads.front().filter(|_| self.misreads.len() == MISREADS_MAX);
         let is_often = first.is_some_and(|first| now.saturating_duration_since(*first) <= MISREADS_FOR);
         if is_often || self.state == State::Suspect {
-            self.incident(now);
+            self.record_incident(now);
         }
     }
 
     /// Starts or restarts the probation after a fault.
-    fn incident(&mut self, now: Instant) {
+    fn record_incident(&mut self, now: Instant) {
         match self.state {
-            State::Suspect => self.well_since = now,
-            _ => self.suspect(now),
+            State::Suspect => self.probation_start = now,
+            _ => self.make_suspect(now),
         }
     }
 
     /// Makes the shelf suspect. The probation doubles with each relapse.
-    fn suspect(&mut self, now: Instant) {
+    fn make_suspect(&mut self, now: Instant) {
         let relapsed = self
-            .suspected
+            .last_suspected
             .is_some_and(|before| now.saturating_duration_since(before) < RELAPSE_WITHIN);
         self.probation = match relapsed {
             true => (2 * self.probation).min(PROBATION_TIMES_MAX * self.probation_min),
             false => self.probation_min,
         };
-        self.suspected = Some(now);
-        self.well_since = now;
+        self.last_suspected = Some(now);
+        self.probation_start = now;
         self.misreads.clear();
         self.enter(State::Suspect);
     }
 
     fn begin(&mut self, action: Action) -> Option<Action> {
-        if self.doing.is_some() {
+        if self.current_action.is_some() {
             return None;
         }
-        self.doing = Some(action);
+        self.current_action = Some(action);
         Some(action)
     }
 
@@ -341,7 +341,7 @@ mod tests {
 
     fn opened(now: Instant) -> Health {
         let (mut health, first) = Health::new(MINUTE, now);
-        assert_eq!(first, Action::Look);
+        assert_eq!(first, Action::Examine);
         assert_eq!(health.step(Event::Opened, now), None);
         assert_eq!(health.state(), State::Healthy);
         health
@@ -349,29 +349,32 @@ mod tests {
 
     /// Fails and comes back at once.
     fn relapse(health: &mut Health, now: Instant) {
-        assert_eq!(health.step(Event::Ended { hangs: false }, now), Some(Action::Release));
-        assert_eq!(health.step(Event::Released, now), Some(Action::Look));
+        assert_eq!(health.step(Event::Failed { hangs: false }, now), Some(Action::Release));
+        assert_eq!(health.step(Event::Released, now), Some(Action::Examine));
         assert_eq!(health.step(Event::Opened, now), None);
         assert_eq!(health.state(), State::Suspect);
     }
 
     #[test]
-    fn a_link_that_returns_is_used_at_once_and_trusted_after_a_while() {
+    fn restored_link_is_used_at_once_and_trusted_after_probation() {
         let start = Instant::now();
         let mut health = opened(start);
-        assert_eq!(health.step(Event::Ended { hangs: false }, start), Some(Action::Release));
+        assert_eq!(
+            health.step(Event::Failed { hangs: false }, start),
+            Some(Action::Release)
+        );
         assert_eq!(health.state(), State::Failed);
         assert_eq!(
             health.step(Event::Tick, start + MINUTE),
             None,
             "nothing is opened before all have let go"
         );
-        assert_eq!(health.step(Event::Released, start), Some(Action::Look));
+        assert_eq!(health.step(Event::Released, start), Some(Action::Examine));
         assert_eq!(health.step(Event::NotOpened(Finding::Unreachable), start), None);
         assert_eq!(health.state(), State::LinkDown);
         assert_eq!(health.step(Event::Tick, start), None);
         let later = start + LOOK_AGAIN_MIN;
-        assert_eq!(health.step(Event::Tick, later), Some(Action::Look));
+        assert_eq!(health.step(Event::Tick, later), Some(Action::Examine));
         health.step(Event::Opened, later);
         assert_eq!(health.state(), State::Suspect);
         health.step(Event::Tick, later + MINUTE - Duration::from_millis(1));
@@ -381,7 +384,7 @@ mod tests {
     }
 
     #[test]
-    fn a_shelf_that_has_lost_something_is_used_and_not_trusted_yet() {
+    fn shelf_opened_in_doubt_is_used_but_suspect() {
         let now = Instant::now();
         let (mut health, _) = Health::new(MINUTE, now);
         assert_eq!(health.step(Event::OpenedInDoubt, now), None);
@@ -392,7 +395,7 @@ mod tests {
     }
 
     #[test]
-    fn it_has_to_be_well_for_longer_after_each_relapse() {
+    fn probation_grows_with_each_relapse() {
         let mut now = Instant::now();
         let mut health = opened(now);
         for minutes in [1, 2, 4, 8, 16, 16] {
@@ -406,7 +409,7 @@ mod tests {
     }
 
     #[test]
-    fn an_administrator_ends_a_probation_and_nothing_else() {
+    fn trust_command_only_ends_a_probation() {
         let now = Instant::now();
         let mut health = opened(now);
         (0..5).for_each(|_| relapse(&mut health, now));
@@ -414,13 +417,13 @@ mod tests {
         assert_eq!(health.state(), State::Healthy);
         relapse(&mut health, now);
         assert_eq!(health.trusted_at(), Some(now + MINUTE));
-        health.step(Event::Ended { hangs: false }, now);
+        health.step(Event::Failed { hangs: false }, now);
         assert_eq!(health.step(Event::Trusted, now), None);
         assert_eq!(health.state(), State::Failed);
     }
 
     #[test]
-    fn misreads_count_when_there_are_many_or_it_is_suspect_already() {
+    fn misreads_start_probation_if_frequent_or_already_suspect() {
         let start = Instant::now();
         let mut health = opened(start);
         let apart = MISREADS_FOR / 5;
@@ -438,26 +441,26 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_shelf_begins_anew_once_its_replicas_are_given_up_and_not_twice_a_day() {
+    fn damaged_shelf_is_reinitialized_after_retirement_at_most_daily() {
         let start = Instant::now();
         let mut health = opened(start);
         let is_damaged = |health: &mut Health, now| {
-            health.step(Event::Ended { hangs: false }, now);
+            health.step(Event::Failed { hangs: false }, now);
             health.step(Event::Released, now);
             health.step(Event::NotOpened(Finding::Damage), now)
         };
         assert_eq!(is_damaged(&mut health, start), Some(Action::GiveUp));
-        assert_eq!(health.step(Event::Kept, start), None);
+        assert_eq!(health.step(Event::RetireRefused, start), None);
         assert_eq!((health.state(), health.may_reinitialize()), (State::Damaged, false));
         let later = start + MINUTE;
         assert_eq!(health.step(Event::Tick, later), Some(Action::GiveUp));
-        assert_eq!(health.step(Event::GivenUp, later), Some(Action::Look));
+        assert_eq!(health.step(Event::GivenUp, later), Some(Action::Examine));
         assert!(health.may_reinitialize());
         health.step(Event::Opened, later);
         assert_eq!((health.state(), health.may_reinitialize()), (State::Suspect, false));
         assert_eq!(is_damaged(&mut health, later), None, "somebody has to look");
         assert_eq!(health.step(Event::Tick, later + 60 * MINUTE), None);
-        assert_eq!(health.step(Event::Asked, later), Some(Action::Look));
+        assert_eq!(health.step(Event::ExamineRequested, later), Some(Action::Examine));
         assert_eq!(
             health.step(Event::NotOpened(Finding::Damage), later),
             Some(Action::GiveUp)
@@ -465,10 +468,10 @@ mod tests {
     }
 
     #[test]
-    fn an_opening_that_times_out_is_stalled_until_it_returns_and_is_not_begun_twice() {
+    fn timed_out_open_is_stalled_until_it_returns_and_not_restarted() {
         let now = Instant::now();
         let (mut health, _) = Health::new(MINUTE, now);
-        for event in [Event::OpenTimedOut, Event::Asked, Event::Tick] {
+        for event in [Event::OpenTimedOut, Event::ExamineRequested, Event::Tick] {
             assert_eq!((health.step(event, now), health.state()), (None, State::Stalled));
         }
         health.step(Event::Opened, now);
@@ -477,42 +480,42 @@ mod tests {
     }
 
     #[derive(Clone, Copy, Debug)]
-    enum Happens {
+    enum Input {
         /// An event that originates in the shelf.
         Event(Event),
         /// The action in progress completes; an examination has this finding.
         Done(Option<Finding>),
     }
 
-    fn happens() -> impl Strategy<Value = Happens> {
+    fn any_input() -> impl Strategy<Value = Input> {
         let finding = prop::sample::select(vec![
             None,
             Some(Finding::Unreachable),
-            Some(Finding::NoRoom),
+            Some(Finding::NoSpace),
             Some(Finding::Damage),
         ]);
         let events = prop::sample::select(vec![
             Event::Misread,
             Event::Unfit,
             Event::OpenTimedOut,
-            Event::Ended { hangs: false },
-            Event::Ended { hangs: true },
-            Event::Asked,
+            Event::Failed { hangs: false },
+            Event::Failed { hangs: true },
+            Event::ExamineRequested,
             Event::Trusted,
             Event::Tick,
         ]);
-        prop_oneof![events.prop_map(Happens::Event), finding.prop_map(Happens::Done)]
+        prop_oneof![events.prop_map(Input::Event), finding.prop_map(Input::Done)]
     }
 
     /// A model of the supervisor: what is open, and the action in progress.
-    struct Kept {
+    struct SupervisorModel {
         health: Health,
         doing: Option<Action>,
         is_open: bool,
         now: Instant,
     }
 
-    impl Kept {
+    impl SupervisorModel {
         fn step(&mut self, event: Event) {
             if let Some(action) = self.health.step(event, self.now) {
                 assert_eq!(self.doing, None, "two things at once");
@@ -521,20 +524,20 @@ mod tests {
             }
         }
 
-        fn happens(&mut self, what: Happens) {
+        fn apply(&mut self, what: Input) {
             match what {
-                Happens::Event(event) => self.step(event),
-                Happens::Done(found) => match (self.doing.take(), found) {
+                Input::Event(event) => self.step(event),
+                Input::Done(found) => match (self.doing.take(), found) {
                     (Some(Action::Release), _) => {
                         self.is_open = false;
                         self.step(Event::Released);
                     }
-                    (Some(Action::Look), Some(finding)) => self.step(Event::NotOpened(finding)),
-                    (Some(Action::Look), None) => {
+                    (Some(Action::Examine), Some(finding)) => self.step(Event::NotOpened(finding)),
+                    (Some(Action::Examine), None) => {
                         self.is_open = true;
                         self.step(Event::Opened);
                     }
-                    (Some(Action::GiveUp), Some(_)) => self.step(Event::Kept),
+                    (Some(Action::GiveUp), Some(_)) => self.step(Event::RetireRefused),
                     (Some(Action::GiveUp), None) => self.step(Event::GivenUp),
                     (None, _) => {}
                 },
@@ -546,22 +549,22 @@ mod tests {
 
     proptest! {
         #[test]
-        fn whatever_happens_a_shelf_is_used_only_when_sound_and_comes_back_when_all_is_well(
-            history in prop::collection::vec((happens(), 0..100_000u64), 0..200),
+        fn shelf_is_used_only_when_intact_and_recovers_once_faults_end(
+            history in prop::collection::vec((any_input(), 0..100_000u64), 0..200),
         ) {
             let now = Instant::now();
             let (health, first) = Health::new(MINUTE, now);
-            let mut kept = Kept { health, doing: Some(first), is_open: false, now };
+            let mut kept = SupervisorModel { health, doing: Some(first), is_open: false, now };
             for (what, ms) in history {
                 kept.now += Duration::from_millis(ms);
-                kept.happens(what);
+                kept.apply(what);
             }
             // No more faults occur, and an administrator reopens a damaged shelf.
-            kept.happens(Happens::Event(Event::Asked));
+            kept.apply(Input::Event(Event::ExamineRequested));
             for _ in 0..100 {
                 kept.now += MINUTE;
-                kept.happens(Happens::Done(None));
-                kept.happens(Happens::Event(Event::Tick));
+                kept.apply(Input::Done(None));
+                kept.apply(Input::Event(Event::Tick));
             }
             prop_assert_eq!(kept.health.state(), State::Healthy);
         }

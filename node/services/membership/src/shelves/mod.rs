@@ -9,19 +9,19 @@
 
 mod access;
 mod calls;
-mod case;
+mod condition;
+mod fault_history;
 mod garbage;
 mod health;
-mod keeper;
-mod look;
-mod mends;
+mod messages;
 mod mount;
+mod opener;
+mod repairs;
 mod replace;
 mod scrub;
 mod set;
 mod space;
-mod standing;
-mod story;
+mod supervisor;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -31,24 +31,24 @@ use futures::future::{BoxFuture, join_all};
 use mail_model::{NodeId, ShelfId};
 use node_base::events::Journal;
 use node_base::replicator::NodeReplicator;
-use replication::Room;
+use replication::FreeSpaceClass;
 use shelf::{Examination, SharedPool, Shelf, ShelfConfig, ShelfError};
 use tokio::sync::{Semaphore, mpsc, oneshot, watch};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-use self::case::Case;
+use self::condition::ShelfConditions;
+use self::fault_history::FaultHistory;
 use self::health::{Health, State};
-pub use self::keeper::ShelfSnapshot;
-use self::keeper::{Keeper, Order};
-use self::look::ShelfOpener;
-pub use self::look::machine_of;
-use self::scrub::Scrubs;
+pub use self::messages::explain;
+use self::opener::ShelfOpener;
+pub use self::opener::state_machine_for;
+use self::scrub::ScrubState;
 pub use self::set::Shelves;
-use self::space::Marks;
+use self::space::Watermarks;
 pub use self::space::{bytes_before_drops, free_bytes};
-use self::standing::Standing;
-pub use self::story::explain;
+pub use self::supervisor::ShelfSnapshot;
+use self::supervisor::{ShelfSupervisor, SupervisorCommand};
 use crate::limits::PROBED_WITHIN;
 
 /// A shelf for this node to manage.
@@ -62,7 +62,7 @@ pub struct ShelfSpec {
 pub type Copies = Arc<[(&'static str, Vec<u8>)]>;
 
 /// Retires all replicas of a shelf in the cluster's directory, or says why that is not possible now.
-pub type Retire = Arc<dyn Fn(ShelfId) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
+pub type RetireFn = Arc<dyn Fn(ShelfId) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
 
 /// What all shelves of a node have in common.
 pub struct Common {
@@ -71,7 +71,7 @@ pub struct Common {
     pub pool: SharedPool,
     pub replicator: NodeReplicator,
     pub journal: Journal,
-    pub retire: Retire,
+    pub retire: RetireFn,
     /// The fill limit of a shelf, in percent.
     pub full_percent: u32,
     /// The length of the first probation after a fault.
@@ -85,69 +85,69 @@ pub struct ShelfHandle {
     pub id: ShelfId,
     /// The settings of the first open.
     config: ShelfConfig,
-    picture: watch::Receiver<ShelfSnapshot>,
-    orders: mpsc::Sender<Order>,
-    scrubs: Arc<Scrubs>,
-    standing: Arc<Standing>,
+    status: watch::Receiver<ShelfSnapshot>,
+    commands: mpsc::Sender<SupervisorCommand>,
+    scrubs: Arc<ScrubState>,
+    conditions: Arc<ShelfConditions>,
     /// Has one permit, for the replacement that is under way.
     replacing: Semaphore,
 }
 
 /// Spawns the supervisor of a shelf.
-fn keep(to_keep: ShelfSpec, common: &Common, standing: &Arc<Standing>) -> ShelfHandle {
-    let ShelfSpec { id, config } = to_keep;
-    let (picture, shown) = watch::channel(ShelfSnapshot::starting());
+fn spawn_supervisor(spec: ShelfSpec, common: &Common, standing: &Arc<ShelfConditions>) -> ShelfHandle {
+    let ShelfSpec { id, config } = spec;
+    let (picture, status_rx) = watch::channel(ShelfSnapshot::starting());
     let (sender, orders) = mpsc::channel(1);
     let (health, first) = Health::new(common.probation, Instant::now());
-    let (name, scrubs) = (config.name.clone(), Arc::new(Scrubs::default()));
-    let keeper = Keeper {
+    let (name, scrubs) = (config.name.clone(), Arc::new(ScrubState::default()));
+    let supervisor = ShelfSupervisor {
         id,
         name: format!("{}/{name}", common.node_name),
         config: config.clone(),
-        looker: ShelfOpener {
+        opener: ShelfOpener {
             node: common.node,
             id,
-            marks: Marks::of(common.full_percent),
+            marks: Watermarks::of(common.full_percent),
             pool: common.pool.clone(),
             replicator: common.replicator.clone(),
             copies: common.copies.clone(),
         },
-        standing: standing.clone(),
+        conditions: standing.clone(),
         journal: common.journal.clone(),
         retire: common.retire.clone(),
         health,
-        case: Arc::default(),
-        picture,
-        orders,
+        history: Arc::default(),
+        status: picture,
+        commands: orders,
         scrubs: scrubs.clone(),
     };
-    tokio::spawn(keeper.run(first));
+    tokio::spawn(supervisor.run(first));
     ShelfHandle {
         name,
         id,
         config,
-        picture: shown,
-        orders: sender,
+        status: status_rx,
+        commands: sender,
         replacing: Semaphore::new(1),
         scrubs,
-        standing: standing.clone(),
+        conditions: standing.clone(),
     }
 }
 
 /// Waits until every shelf has left the starting state, for at most `within`.
 pub async fn await_first_open(shelves: &Shelves, within: Duration) {
-    let looks = shelves.iter().map(|shelf| async move {
-        let mut picture = shelf.picture.clone();
+    let waits = shelves.iter().map(|shelf| async move {
+        let mut status = shelf.status.clone();
         // A supervisor ends with the process only.
-        let _ = picture.wait_for(|picture| picture.state != State::Starting).await;
+        let _ = status.wait_for(|status| status.state != State::Starting).await;
     });
-    if timeout(within, join_all(looks)).await.is_err() {
+    if timeout(within, join_all(waits)).await.is_err() {
         tracing::warn!("some shelves are still being opened");
     }
 }
 
 /// Waits until some shelf is in use. Returns false on timeout.
-pub async fn any_opens(shelves: &Shelves, within: Duration) -> bool {
+pub async fn wait_for_any_in_use(shelves: &Shelves, within: Duration) -> bool {
     let deadline = tokio::time::Instant::now() + within;
     while !shelves.iter().any(|shelf| shelf.is_in_use()) {
         if tokio::time::Instant::now() >= deadline {
@@ -160,7 +160,12 @@ pub async fn any_opens(shelves: &Shelves, within: Duration) -> bool {
 
 /// Closes all shelves concurrently.
 pub async fn close(shelves: &Shelves) {
-    join_all(shelves.iter().map(|shelf| async move { shelf.order(Order::End).await })).await;
+    join_all(
+        shelves
+            .iter()
+            .map(|shelf| async move { shelf.send_command(SupervisorCommand::Shutdown).await }),
+    )
+    .await;
 }
 
 impl ShelfHandle {
@@ -169,64 +174,64 @@ impl ShelfHandle {
     }
 
     /// Returns the current status.
-    pub fn picture(&self) -> ShelfSnapshot {
-        self.picture.borrow().clone()
+    pub fn snapshot(&self) -> ShelfSnapshot {
+        self.status.borrow().clone()
     }
 
     /// Returns the observations behind the state, one per line. For a healthy shelf, these are the misreads of the last day.
     pub fn evidence(&self) -> Vec<String> {
-        let picture = self.picture();
-        match (picture.state, picture.opened) {
-            (State::Healthy, Some(shelf)) => Case::lately(&shelf).evidence(),
-            _ => picture.evidence,
+        let status = self.snapshot();
+        match (status.state, status.opened) {
+            (State::Healthy, Some(shelf)) => FaultHistory::recent_misreads(&shelf).evidence(),
+            _ => status.evidence,
         }
     }
 
     /// Whether its replicas run.
     pub fn is_in_use(&self) -> bool {
-        self.picture.borrow().state.is_in_use()
+        self.status.borrow().state.is_in_use()
     }
 
     /// Whether it was examined and is not in use.
     pub fn is_out_of_use(&self) -> bool {
-        let state = self.picture.borrow().state;
+        let state = self.status.borrow().state;
         !state.is_in_use() && state != State::Starting
     }
 
     /// The shelf, while it is in use.
     pub fn in_use(&self) -> Option<Shelf> {
-        let picture = self.picture.borrow();
-        picture.opened.clone().filter(|_| picture.state.is_in_use())
+        let status = self.status.borrow();
+        status.opened.clone().filter(|_| status.state.is_in_use())
     }
 
     /// Sets whether an administrator has drained the shelf. A drained shelf leads no group.
     pub(crate) fn set_drained(&self, is_drained: bool) {
-        self.standing.set_drained(self.id, is_drained);
+        self.conditions.set_drained(self.id, is_drained);
     }
 
     /// See [`ShelfHandle::set_drained`].
     pub fn is_drained(&self) -> bool {
-        self.standing.is_drained(self.id)
+        self.conditions.is_drained(self.id)
     }
 
     /// Requests an immediate examination, if the shelf is not in use.
     pub async fn examine_now(&self) {
-        self.order(Order::Look).await;
+        self.send_command(SupervisorCommand::Examine).await;
     }
 
     /// Ends its probation, if it is suspect.
     pub async fn trust(&self) {
-        self.order(Order::Trust).await;
+        self.send_command(SupervisorCommand::Trust).await;
     }
 
     /// Writes a small file beside its database. Blocks.
-    pub(crate) fn keep_copy(&self, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
-        shelf::keep_copy(&self.config, name, bytes)
+    pub(crate) fn write_copy(&self, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
+        shelf::store_copy(&self.config, name, bytes)
     }
 
     /// Waits until the shelf is closed permanently. Cancel safe.
-    pub async fn ended(&self) {
-        self.orders.closed().await;
+    pub async fn wait_until_closed(&self) {
+        self.commands.closed().await;
     }
 
     /// Tests the disk, whether or not the shelf is in use.
@@ -235,18 +240,18 @@ impl ShelfHandle {
         let probing = spawn_blocking(move || shelf::probe(&config, is_open));
         match timeout(PROBED_WITHIN, probing).await {
             Ok(Ok(found)) => found,
-            _ => Examination::hanging(),
+            _ => Examination::timed_out(),
         }
     }
 
     /// Starts a scrub, unless one is running. Returns `None` if the shelf is not in use.
     pub async fn scrub_now(&self) -> Option<Result<(), ShelfError>> {
-        Some(self.scrubs.ask(&self.in_use()?).await)
+        Some(self.scrubs.request(&self.in_use()?).await)
     }
 
-    async fn order(&self, order: fn(oneshot::Sender<()>) -> Order) {
+    async fn send_command(&self, order: fn(oneshot::Sender<()>) -> SupervisorCommand) {
         let (done, is_done) = oneshot::channel();
-        if self.orders.send(order(done)).await.is_ok() {
+        if self.commands.send(order(done)).await.is_ok() {
             // A supervisor that has exited has nothing left to do.
             let _ = is_done.await;
         }
@@ -259,25 +264,27 @@ impl ShelfHandle {
 
     /// Returns the status row for administrators. `is_empty` means that the directory lists no replica on the shelf.
     pub fn row(&self, is_empty: bool) -> ShelfRow {
-        let picture = self.picture();
-        let reason = match picture.state {
-            State::Healthy if self.is_drained() && is_empty => Some(story::EMPTIED.to_owned()),
-            State::Healthy if self.is_drained() => Some(story::DRAINED.to_owned()),
-            State::Healthy if picture.room >= Room::NoLeaders => Some(story::of_little_room(picture.room).to_owned()),
-            _ => Some(picture.reason).filter(|reason| !reason.is_empty()),
+        let status = self.snapshot();
+        let reason = match status.state {
+            State::Healthy if self.is_drained() && is_empty => Some(messages::EMPTIED.to_owned()),
+            State::Healthy if self.is_drained() => Some(messages::DRAINED.to_owned()),
+            State::Healthy if status.space_level >= FreeSpaceClass::NoLeaders => {
+                Some(messages::describe_space_level(status.space_level).to_owned())
+            }
+            _ => Some(status.reason).filter(|reason| !reason.is_empty()),
         };
         ShelfRow {
             name: self.name.clone(),
-            state: shown(picture.state),
+            state: public_state(status.state),
             reason,
-            free_bytes: picture.space.map(|space| space.free),
-            total_bytes: picture.space.map(|space| space.total),
+            free_bytes: status.space.map(|space| space.free),
+            total_bytes: status.space.map(|space| space.total),
             scrubbed_ms: self.scrubs.ended_ms(),
         }
     }
 }
 
-fn shown(state: State) -> ShelfState {
+fn public_state(state: State) -> ShelfState {
     match state {
         State::Starting => ShelfState::Starting,
         State::Healthy => ShelfState::Healthy,

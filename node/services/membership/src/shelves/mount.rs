@@ -12,39 +12,39 @@ use std::{fs, io};
 
 use shelf::ShelfConfig;
 
-fn note_of(config: &ShelfConfig, shelf: &str) -> PathBuf {
+fn hint_file(config: &ShelfConfig, shelf: &str) -> PathBuf {
     config.state_dir.join(format!("mount-of-{shelf}"))
 }
 
 /// Records the mount point of a shelf that was just opened. Blocks.
-pub(super) fn remember(config: &ShelfConfig) -> io::Result<()> {
+pub(super) fn record_mount_point(config: &ShelfConfig) -> io::Result<()> {
     let now = mount_point(&config.dir)?;
-    if remembered(config, &config.name).as_ref() == Some(&now) {
+    if recorded_mount_point(config, &config.name).as_ref() == Some(&now) {
         return Ok(());
     }
-    fs::write(note_of(config, &config.name), now.as_os_str().as_bytes())
+    fs::write(hint_file(config, &config.name), now.as_os_str().as_bytes())
 }
 
-fn remembered(config: &ShelfConfig, shelf: &str) -> Option<PathBuf> {
-    let noted = fs::read(note_of(config, shelf))
+fn recorded_mount_point(config: &ShelfConfig, shelf: &str) -> Option<PathBuf> {
+    let noted = fs::read(hint_file(config, shelf))
         .ok()
         .filter(|bytes| !bytes.is_empty())?;
     Some(OsString::from_vec(noted).into())
 }
 
 /// Returns a reason if the disk of a shelf appears not to be mounted. `others` names shelves of this node. Blocks.
-pub(super) fn doubt(config: &ShelfConfig, others: &[String]) -> Option<String> {
+pub(super) fn unmounted_warning(config: &ShelfConfig, others: &[String]) -> Option<String> {
     let [fstab, mounts] = ["/etc/fstab", "/proc/self/mounts"].map(|file| fs::read(file).unwrap_or_default());
-    ShelfLocation::of(config, others, &fstab, &mounts)?.doubt()
+    ShelfLocation::of(config, others, &fstab, &mounts)?.unmounted_warning()
 }
 
 /// Where a new shelf would be.
 #[derive(Default)]
 struct ShelfLocation {
     /// The mount point of the file system that would hold the shelf.
-    now: PathBuf,
+    mount_point: PathBuf,
     /// The mount point of its old disk.
-    before: Option<PathBuf>,
+    old_mount_point: Option<PathBuf>,
     /// A mount point on its path that is listed in fstab but not mounted.
     unmounted: Option<PathBuf>,
     is_in_memory: bool,
@@ -60,31 +60,31 @@ impl ShelfLocation {
         let mut listed = on_path.filter(|path| fstab.contains_key(*path)).map(resolved);
         let shelves = others
             .iter()
-            .map(|name| (format!("shelf {name}"), remembered(config, name)));
+            .map(|name| (format!("shelf {name}"), recorded_mount_point(config, name)));
         let state = ("the state directory".to_owned(), mount_point(&config.state_dir).ok());
         let neighbours = shelves.chain([state]).filter(|(_, at)| at.as_ref() == Some(&now));
         Some(Self {
-            before: remembered(config, &config.name),
+            old_mount_point: recorded_mount_point(config, &config.name),
             // A bind mount may be of the file system that it is mounted on. Only the kernel's table shows it then.
             unmounted: listed.find(|point| is_below(point, &now) && !mounts.contains_key(point)),
             is_in_memory: matches!(mounts.get(&now).copied(), Some(b"tmpfs" | b"ramfs")),
             neighbours: neighbours.map(|(name, _)| name).collect(),
-            now,
+            mount_point: now,
         })
     }
 
-    fn doubt(&self) -> Option<String> {
-        let now = self.now.display();
+    fn unmounted_warning(&self) -> Option<String> {
+        let now = self.mount_point.display();
         let instead = format!("and nothing is mounted there: the new shelf would be on the file system of {now}");
         if let Some(point) = &self.unmounted {
             return Some(format!("/etc/fstab has {}, {instead}", point.display()));
         }
-        let place = match (&self.before, &self.neighbours[..]) {
-            (Some(before), _) if *before == self.now => return None,
-            (Some(before), _) if is_below(before, &self.now) => {
+        let place = match (&self.old_mount_point, &self.neighbours[..]) {
+            (Some(before), _) if *before == self.mount_point => return None,
+            (Some(before), _) if is_below(before, &self.mount_point) => {
                 return Some(format!("its old disk was at {}, {instead}", before.display()));
             }
-            _ if self.now == Path::new("/") => "on the system disk".to_owned(),
+            _ if self.mount_point == Path::new("/") => "on the system disk".to_owned(),
             // The node already shares this file system, so sharing is intended.
             (_, [_, _, ..]) => return None,
             (_, [other]) => format!("on the file system of {now}, with {other}"),
@@ -146,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_directory_that_is_missing_has_the_mount_point_of_its_parent() {
+    fn missing_directory_has_the_mount_point_of_its_parent() {
         assert_eq!(
             mount_point(Path::new("/proc/self/no/such")).unwrap(),
             Path::new("/proc")
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_system_is_doubted_unless_it_is_the_old_one_a_disk_of_its_own_or_shared_already() {
+    fn warns_unless_file_system_is_the_old_one_dedicated_or_already_shared() {
         let state = "the state directory";
         for (before, now, neighbours, said) in [
             (Some("/srv/a"), "/", &[][..], Some("its old disk was at /srv/a")),
@@ -170,12 +170,12 @@ mod tests {
             (None, "/data", &[state, "shelf b"], None),
         ] {
             let place = ShelfLocation {
-                before: before.map(PathBuf::from),
-                now: now.into(),
+                old_mount_point: before.map(PathBuf::from),
+                mount_point: now.into(),
                 neighbours: neighbours.iter().map(ToString::to_string).collect(),
                 ..ShelfLocation::default()
             };
-            let doubt = place.doubt();
+            let doubt = place.unmounted_warning();
             assert_eq!(doubt.is_some(), said.is_some(), "{before:?}, {now}: {doubt:?}");
             assert!(
                 doubt.unwrap_or_default().contains(said.unwrap_or_default()),
@@ -193,12 +193,12 @@ mod tests {
             state_dir: state_dir.to_owned(),
             siblings: Vec::new(),
             epoch: 0,
-            knows: Level::KNOWN,
+            max_level: Level::MAX_SUPPORTED,
         }
     }
 
     #[test]
-    fn a_mount_point_of_fstab_is_missed_until_the_kernel_has_it() {
+    fn fstab_entry_is_reported_as_unmounted_until_it_is_mounted() {
         let dir = tempfile::tempdir().unwrap();
         let top = dir.path().canonicalize().unwrap();
         fs::create_dir(top.join("disk 3")).unwrap();
@@ -207,7 +207,7 @@ mod tests {
         let unmounted = |path: &str, fstab: &str, mounts: &str| {
             let place =
                 ShelfLocation::of(&config(&top, &top.join(path)), &[], fstab.as_bytes(), mounts.as_bytes()).unwrap();
-            assert!(place.unmounted.is_none() || place.doubt().unwrap().starts_with("/etc/fstab has"));
+            assert!(place.unmounted.is_none() || place.unmounted_warning().unwrap().starts_with("/etc/fstab has"));
             place.unmounted
         };
         let disk = line(r"disk\0403/");
@@ -228,13 +228,17 @@ mod tests {
     }
 
     #[test]
-    fn neighbours_are_known_by_their_notes_and_memory_by_the_kernel() {
+    fn neighbours_come_from_hint_files_and_tmpfs_from_the_mount_table() {
         let state = tempfile::tempdir().unwrap();
         let config = config(state.path(), Path::new("/proc/disk/data"));
         for (shelf, point) in [("a", "/proc"), ("b", "/srv/b"), ("removed", "/proc")] {
-            fs::write(note_of(&config, shelf), point).unwrap();
+            fs::write(hint_file(&config, shelf), point).unwrap();
         }
-        let doubt = |others: &[String], mounts: &[u8]| ShelfLocation::of(&config, others, b"", mounts).unwrap().doubt();
+        let doubt = |others: &[String], mounts: &[u8]| {
+            ShelfLocation::of(&config, others, b"", mounts)
+                .unwrap()
+                .unmounted_warning()
+        };
         let others = ["a", "b", "unopened"].map(str::to_owned);
         assert!(doubt(&others, b"").unwrap().ends_with("of /proc, with shelf a"));
         assert_eq!(doubt(&others[1..], b"proc /proc proc rw 0 0"), None);

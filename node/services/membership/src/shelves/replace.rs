@@ -11,7 +11,7 @@ use super::{ShelfHandle, mount};
 /// A directory that was found fit for a new shelf. Nothing is written yet.
 pub struct Replacement<'a> {
     shelf: &'a ShelfHandle,
-    _turn: SemaphorePermit<'a>,
+    _permit: SemaphorePermit<'a>,
 }
 
 impl ShelfHandle {
@@ -26,7 +26,10 @@ impl ShelfHandle {
             true => Ok(false),
             false => check(&config, &[], accept_risk).map(|()| true),
         });
-        Ok(checking.await??.then_some(Replacement { shelf: self, _turn }))
+        Ok(checking.await??.then_some(Replacement {
+            shelf: self,
+            _permit: _turn,
+        }))
     }
 }
 
@@ -41,8 +44,8 @@ impl Replacement<'_> {
 /// Whether a new shelf may be made in this directory. It should not share a file system with the shelves named in `others`.
 pub(super) fn check(config: &ShelfConfig, others: &[String], accept_risk: bool) -> anyhow::Result<()> {
     let ShelfConfig { name, dir, .. } = config;
-    shelf::may_reserve(&ShelfLabel::new(name, 0), dir)?;
-    if let Some(doubt) = mount::doubt(config, others).filter(|_| !accept_risk) {
+    shelf::check_reservable(&ShelfLabel::new(name, 0), dir)?;
+    if let Some(doubt) = mount::unmounted_warning(config, others).filter(|_| !accept_risk) {
         bail!(
             "shelf {name}: {doubt}; is its disk mounted? Nothing was changed. To make it there anyway, add --accept-risk"
         );

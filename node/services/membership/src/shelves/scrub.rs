@@ -19,19 +19,19 @@ use crate::limits::{MEND_WITHIN, SCRUB_BYTES_PER_SECOND, SCRUB_EVERY, SCRUB_LOOK
 
 /// The scrub state of a shelf. It survives reopening.
 #[derive(Default)]
-pub(super) struct Scrubs {
+pub(super) struct ScrubState {
     /// Wakes the scrub task.
-    asked: Notify,
+    requested: Notify,
     /// When the last complete scrub ended, in milliseconds since 1970; 0 if unknown.
     ended_ms: AtomicU64,
 }
 
-impl Scrubs {
+impl ScrubState {
     /// Starts a scrub, unless one is running.
-    pub(super) async fn ask(&self, shelf: &Shelf) -> Result<(), ShelfError> {
-        let of_call = shelf.clone();
-        shelf.run_io(move || of_call.request_scrub()).await?;
-        self.asked.notify_one();
+    pub(super) async fn request(&self, shelf: &Shelf) -> Result<(), ShelfError> {
+        let shelf_clone = shelf.clone();
+        shelf.run_io(move || shelf_clone.request_scrub()).await?;
+        self.requested.notify_one();
         Ok(())
     }
 
@@ -40,7 +40,7 @@ impl Scrubs {
         Some(self.ended_ms.load(Ordering::Relaxed)).filter(|ms| *ms > 0)
     }
 
-    fn note(&self, report: &ScrubReport) {
+    fn record_completion(&self, report: &ScrubReport) {
         let since = report.ended.duration_since(UNIX_EPOCH).unwrap_or_default();
         let ms = u64::try_from(since.as_millis()).unwrap_or(u64::MAX);
         self.ended_ms.store(ms, Ordering::Relaxed);
@@ -51,12 +51,12 @@ impl Scrubs {
 pub(super) async fn run(
     shelf: Shelf,
     replicator: NodeReplicator,
-    scrubs: Arc<Scrubs>,
-    tell: impl Fn(&ScrubReport) + Send,
+    scrubs: Arc<ScrubState>,
+    on_report: impl Fn(&ScrubReport) + Send,
 ) {
-    let of_call = shelf.clone();
-    if let Ok(Some(last)) = shelf.run_io(move || of_call.last_scrub()).await {
-        scrubs.note(&last);
+    let shelf_clone = shelf.clone();
+    if let Ok(Some(last)) = shelf.run_io(move || shelf_clone.last_scrub()).await {
+        scrubs.record_completion(&last);
     }
     // Resume an interrupted scrub soon. Delay a new one, because a node is busy after its start.
     let mut pause = SCRUB_RESUMED_AFTER;
@@ -65,13 +65,13 @@ pub(super) async fn run(
             // Check for failure first, or this task would consume a wakeup meant for the next open.
             biased;
             _ = shelf.failed() => return,
-            () = scrubs.asked.notified() => false,
+            () = scrubs.requested.notified() => false,
             () = sleep(pause) => pause == SCRUB_LOOK_EVERY,
         };
         pause = SCRUB_LOOK_EVERY;
-        let of_call = shelf.clone();
-        let look = move || Ok(of_call.is_scrub_under_way()? || (may_begin && is_due(&of_call)?));
-        match shelf.run_io(look).await {
+        let shelf_clone = shelf.clone();
+        let should_scrub = move || Ok(shelf_clone.is_scrub_in_progress()? || (may_begin && is_due(&shelf_clone)?));
+        match shelf.run_io(should_scrub).await {
             Ok(true) => {}
             Ok(false) => continue,
             Err(_) => return,
@@ -79,8 +79,8 @@ pub(super) async fn run(
         match scrub(&shelf, &replicator).await {
             Ok(report) => {
                 // Report first, so that the event exists once the end time is visible.
-                tell(&report);
-                scrubs.note(&report);
+                on_report(&report);
+                scrubs.record_completion(&report);
             }
             // The supervisor handles a failed shelf.
             Err(error) => return tracing::info!(%error, "scrub was interrupted"),
@@ -95,26 +95,26 @@ fn is_due(shelf: &Shelf) -> Result<bool, ShelfError> {
 }
 
 async fn scrub(shelf: &Shelf, replicator: &NodeReplicator) -> Result<ScrubReport, ShelfError> {
-    let of_thread = shelf.clone();
-    let mut scrub = on_a_thread(shelf, move || of_thread.scrub(SCRUB_BYTES_PER_SECOND)).await?;
+    let shelf_clone = shelf.clone();
+    let mut scrub = run_blocking(shelf, move || shelf_clone.scrub(SCRUB_BYTES_PER_SECOND)).await?;
     loop {
         let step = move || scrub.step().map(|scrubbed| (scrub, scrubbed));
         let scrubbed;
-        (scrub, scrubbed) = on_a_thread(shelf, step).await?;
+        (scrub, scrubbed) = run_blocking(shelf, step).await?;
         let found = match scrubbed {
             ScrubStep::Page(found) => found,
-            ScrubStep::Whole(report) => return Ok(report),
+            ScrubStep::Finished(report) => return Ok(report),
         };
         for piece in found {
-            if mend(shelf, replicator, piece).await {
-                scrub.note_repaired();
+            if repair_piece(shelf, replicator, piece).await {
+                scrub.record_repair();
             }
         }
     }
 }
 
 /// Runs a long read on a blocking thread, outside the shelf's own threads.
-pub(super) async fn on_a_thread<T: Send + 'static>(
+pub(super) async fn run_blocking<T: Send + 'static>(
     shelf: &Shelf,
     call: impl FnOnce() -> Result<T, ShelfError> + Send + 'static,
 ) -> Result<T, ShelfError> {
@@ -123,14 +123,14 @@ pub(super) async fn on_a_thread<T: Send + 'static>(
 }
 
 /// Replaces a damaged piece with a good copy. Returns whether that succeeded.
-pub(super) async fn mend(shelf: &Shelf, replicator: &NodeReplicator, piece: DamagedPiece) -> bool {
+pub(super) async fn repair_piece(shelf: &Shelf, replicator: &NodeReplicator, piece: DamagedPiece) -> bool {
     let DamagedPiece { replica, index } = piece;
-    let mended = replicator.repair_piece(replica, index, MEND_WITHIN).await;
-    if let Err(error) = &mended {
+    let repaired = replicator.repair_piece(replica, index, MEND_WITHIN).await;
+    if let Err(error) = &repaired {
         let shelf = &shelf.label().name;
         tracing::error!(%shelf, %replica, %index, %error, "failed to repair a damaged piece of a body: no good copy is available");
     }
-    mended.is_ok()
+    repaired.is_ok()
 }
 
 #[cfg(test)]
@@ -151,7 +151,7 @@ mod tests {
     }
 
     /// Starts the scrub task of an open shelf, and returns a channel for its reports.
-    fn keep(shelf: &Shelf, scrubs: &Arc<Scrubs>) -> mpsc::UnboundedReceiver<ScrubReport> {
+    fn spawn_scrubber(shelf: &Shelf, scrubs: &Arc<ScrubState>) -> mpsc::UnboundedReceiver<ScrubReport> {
         let replicator = Replicator::new(ReplicatorConfig {
             node: NodeId([1; 16]),
             incarnation: Incarnation {
@@ -161,7 +161,7 @@ mod tests {
             groups: Vec::new(),
             shelves: BTreeSet::new(),
             clock: Arc::new(SystemClock),
-            knows: Level::KNOWN,
+            max_level: Level::MAX_SUPPORTED,
         });
         let (sender, told) = mpsc::unbounded_channel();
         let tell = move |report: &ScrubReport| {
@@ -173,28 +173,28 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_scrub_that_somebody_asks_for_is_done_by_the_opening_that_there_is() {
+    async fn requested_scrub_runs_on_the_currently_open_shelf() {
         // Repeat, so that a random choice between the failure and the wakeup cannot pass by luck.
         for _ in 0..20 {
             let (disk, scrubs) = (MemDisk::new("a"), Arc::default());
             let failed = open(&disk);
-            let mut told = keep(&failed, &scrubs);
+            let mut told = spawn_scrubber(&failed, &scrubs);
             // After one scrub the task waits for the next request.
-            scrubs.ask(&failed).await.unwrap();
+            scrubs.request(&failed).await.unwrap();
             assert!(told.recv().await.is_some() && scrubs.ended_ms().is_some());
             failed.fail(ErrorClass::Link, "it was away for a moment");
             let shelf = open(&disk);
-            let mut told = keep(&shelf, &scrubs);
+            let mut told = spawn_scrubber(&shelf, &scrubs);
             // No task runs in between, so the task of the failed shelf sees both wakeups.
             shelf.request_scrub().unwrap();
-            scrubs.asked.notify_one();
+            scrubs.requested.notify_one();
             let report = timeout(SCRUB_RESUMED_AFTER / 2, told.recv()).await;
             assert!(report.expect("somebody does it").is_some());
         }
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_scrub_that_was_interrupted_does_not_wait_for_the_weekly_one() {
+    async fn interrupted_scrub_resumes_before_the_weekly_one() {
         let disk = MemDisk::new("a");
         let before = open(&disk);
         let mut whole = before.scrub(u64::MAX).unwrap();
@@ -202,7 +202,7 @@ mod tests {
         before.request_scrub().unwrap();
         assert!(before.close(Duration::from_secs(60)));
         let began = Instant::now();
-        let mut told = keep(&open(&disk), &Arc::default());
+        let mut told = spawn_scrubber(&open(&disk), &Arc::default());
         assert!(told.recv().await.is_some());
         assert!(began.elapsed() < SCRUB_LOOK_EVERY, "{:?}", began.elapsed());
     }

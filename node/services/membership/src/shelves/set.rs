@@ -8,76 +8,77 @@ use shelf::{ShelfConfig, ShelfIdentity, ShelfLabel};
 use tokio::sync::{Semaphore, watch};
 use tokio::task::spawn_blocking;
 
-use super::keeper::Order;
-use super::standing::Standing;
+use super::condition::ShelfConditions;
+use super::supervisor::SupervisorCommand;
 use super::{Common, ShelfHandle, ShelfSpec, replace};
 
 /// The shelves of this node.
 pub struct Shelves {
     common: Common,
-    standing: Arc<Standing>,
-    kept: watch::Sender<Vec<Arc<ShelfHandle>>>,
+    conditions: Arc<ShelfConditions>,
+    handles: watch::Sender<Vec<Arc<ShelfHandle>>>,
     /// The shelves that the cluster expects here.
     wanted: Mutex<BTreeSet<ShelfId>>,
     /// Has one permit, for the shelf that is being made.
-    making: Arc<Semaphore>,
+    create_permit: Arc<Semaphore>,
 }
 
 impl Shelves {
     /// Creates an empty set.
     pub fn new(common: Common) -> Self {
         Self {
-            standing: Arc::new(Standing::new(common.replicator.clone())),
+            conditions: Arc::new(ShelfConditions::new(common.replicator.clone())),
             common,
-            kept: watch::Sender::default(),
+            handles: watch::Sender::default(),
             wanted: Mutex::default(),
-            making: Arc::new(Semaphore::new(1)),
+            create_permit: Arc::new(Semaphore::new(1)),
         }
     }
 
     /// Returns the current shelves.
     pub fn iter(&self) -> std::vec::IntoIter<Arc<ShelfHandle>> {
-        self.kept.borrow().clone().into_iter()
+        self.handles.borrow().clone().into_iter()
     }
 
     /// Subscribes to changes of the set.
     pub fn subscribe(&self) -> watch::Receiver<Vec<Arc<ShelfHandle>>> {
-        self.kept.subscribe()
+        self.handles.subscribe()
     }
 
     /// Starts managing a shelf, unless it is already in the set.
-    pub fn keep(&self, shelf: ShelfSpec) {
-        self.kept.send_if_modified(|kept| {
-            let is_new = kept.iter().all(|other| other.id != shelf.id);
+    pub fn add(&self, shelf: ShelfSpec) {
+        self.handles.send_if_modified(|handles| {
+            let is_new = handles.iter().all(|other| other.id != shelf.id);
             if is_new {
-                self.common.pool.resize(kept.len() + 1);
-                kept.push(Arc::new(super::keep(shelf, &self.common, &self.standing)));
+                self.common.pool.resize(handles.len() + 1);
+                handles.push(Arc::new(super::spawn_supervisor(shelf, &self.common, &self.conditions)));
             }
             is_new
         });
     }
 
     /// Closes the shelves that are not `wanted`, and leaves their files. A wanted shelf counts as away until it is added.
-    pub(crate) async fn want(&self, wanted: &BTreeSet<ShelfId>) {
+    pub(crate) async fn set_wanted(&self, wanted: &BTreeSet<ShelfId>) {
         let replicator = &self.common.replicator;
         let mut before = std::mem::replace(
             &mut *self.wanted.lock().unwrap_or_else(PoisonError::into_inner),
             wanted.clone(),
         );
-        let kept: BTreeSet<ShelfId> = self.iter().map(|shelf| shelf.id).collect();
+        let present: BTreeSet<ShelfId> = self.iter().map(|shelf| shelf.id).collect();
         wanted
-            .difference(&kept)
-            .for_each(|shelf| replicator.shelf_is_away(*shelf));
+            .difference(&present)
+            .for_each(|shelf| replicator.mark_shelf_unavailable(*shelf));
         for shelf in self.iter().filter(|shelf| !wanted.contains(&shelf.id)) {
-            replicator.end_replicas_on(shelf.id).await;
-            shelf.order(Order::End).await;
-            self.kept.send_modify(|kept| kept.retain(|other| other.id != shelf.id));
+            replicator.stop_replicas_on(shelf.id).await;
+            shelf.send_command(SupervisorCommand::Shutdown).await;
+            self.handles
+                .send_modify(|present| present.retain(|other| other.id != shelf.id));
             tracing::info!(shelf = %shelf.name, "closed a removed shelf");
         }
-        before.extend(kept);
+        before.extend(present);
         for shelf in before.difference(wanted) {
-            self.standing.forget(*shelf);
-            replicator.shelf_is_back(*shelf);
+            self.conditions.forget(*shelf);
+            replicator.mark_shelf_available(*shelf);
         }
     }
 
@@ -85,11 +86,14 @@ impl Shelves {
     ///
     /// # Errors
     /// When the directory is not empty or not writable, or no disk seems to be mounted and that risk is not accepted.
-    pub async fn make(&self, config: ShelfConfig, accept_risk: bool) -> anyhow::Result<ShelfId> {
-        let (turn, pool) = (self.making.clone().acquire_owned().await?, self.common.pool.clone());
+    pub async fn create(&self, config: ShelfConfig, accept_risk: bool) -> anyhow::Result<ShelfId> {
+        let (permit, pool) = (
+            self.create_permit.clone().acquire_owned().await?,
+            self.common.pool.clone(),
+        );
         let others = Vec::from_iter(self.iter().map(|shelf| shelf.name.clone()));
         let make = move || {
-            let _turn = turn;
+            let _permit = permit;
             let (label, cluster, node) = (ShelfLabel::new(&config.name, 0), config.cluster, config.node);
             if let Ok(found) = shelf::read_identity(&label, &config.dir)
                 && (found.cluster, found.node) == (cluster, node)

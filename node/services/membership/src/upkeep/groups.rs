@@ -24,50 +24,50 @@ enum PassOutcome {
     /// No comparison was due, or it is not finished.
     NotCompared,
     /// The replicas are equal, or those that differed are retired.
-    Alike,
+    Equal,
     /// The replicas differ, and stay so for now.
     Differ,
 }
 
 impl Upkeep {
     /// Runs maintenance passes for each group that this node leads. A long pass, such as a comparison, blocks no other group.
-    pub(super) async fn tend_groups(&self, mut known: watch::Receiver<DirectoryView>) {
+    pub(super) async fn maintain_groups(&self, mut view_rx: watch::Receiver<DirectoryView>) {
         // Back off after a mismatch: a comparison reads the whole group, and would find the same difference again.
         let mut differed: BTreeMap<GroupId, Instant> = BTreeMap::new();
         let mut compared_next: BTreeMap<GroupId, Instant> = BTreeMap::new();
-        let turns = Arc::new(Semaphore::new(COMPARED_AT_ONCE));
-        let (mut at_work, mut tended) = (BTreeSet::new(), FuturesUnordered::new());
+        let permits = Arc::new(Semaphore::new(COMPARED_AT_ONCE));
+        let (mut in_progress, mut passes) = (BTreeSet::new(), FuturesUnordered::new());
         loop {
             tokio::select! {
-                Some((group, found)) = tended.next() => {
+                Some((group, found)) = passes.next() => {
                     match found {
                         PassOutcome::Changing => {
-                            let now = known.borrow().clone();
-                            tended.push(self.tend_group(now, group, None));
+                            let now = view_rx.borrow().clone();
+                            passes.push(self.maintain_group(now, group, None));
                             continue;
                         }
-                        PassOutcome::Alike => drop(compared_next.insert(group, Instant::now() + COMPARED_EVERY)),
+                        PassOutcome::Equal => drop(compared_next.insert(group, Instant::now() + COMPARED_EVERY)),
                         PassOutcome::Differ => drop(differed.insert(group, Instant::now())),
                         PassOutcome::NotCompared => {}
                     }
-                    at_work.remove(&group);
+                    in_progress.remove(&group);
                 }
-                changed = known.changed() => {
+                changed = view_rx.changed() => {
                     if changed.is_err() {
                         return;
                     }
-                    let said = known.borrow_and_update().clone();
+                    let view = view_rx.borrow_and_update().clone();
                     differed.retain(|_, at| at.elapsed() < COMPARED_AGAIN_AFTER);
-                    let led = said.groups.keys().copied();
+                    let led = view.groups.keys().copied();
                     let led: BTreeSet<GroupId> = led.filter(|group| self.replicator.leads(*group)).collect();
                     compared_next.retain(|group, _| led.contains(group));
                     let now = Instant::now();
                     for group in led.into_iter().filter(|group| !differed.contains_key(group)) {
                         let next = *compared_next.entry(group).or_insert(now + COMPARED_FIRST_AFTER);
-                        if at_work.insert(group) {
+                        if in_progress.insert(group) {
                             let is_due = next <= now;
-                            let turn = if is_due { turns.clone().try_acquire_owned().ok() } else { None };
-                            tended.push(self.tend_group(said.clone(), group, turn));
+                            let permit = if is_due { permits.clone().try_acquire_owned().ok() } else { None };
+                            passes.push(self.maintain_group(view.clone(), group, permit));
                         }
                     }
                 }
@@ -77,90 +77,90 @@ impl Upkeep {
 
     /// Takes the next membership step for a group that this node leads. Compares its replicas if no step is due and `permit` is
     /// present.
-    async fn tend_group(
+    async fn maintain_group(
         &self,
-        known: DirectoryView,
+        view: DirectoryView,
         group: GroupId,
-        turn: Option<OwnedSemaphorePermit>,
+        permit: Option<OwnedSemaphorePermit>,
     ) -> (GroupId, PassOutcome) {
-        let Some(rows) = known.groups.get(&group) else {
+        let Some(rows) = view.groups.get(&group) else {
             return (group, PassOutcome::NotCompared);
         };
-        self.take_up_level(group, &known.levels).await;
+        self.raise_group_level(group, &view.levels).await;
         let wanted = wanted_members(rows, group);
-        self.note_caught_up(rows, group).await;
+        self.record_caught_up(rows, group).await;
         let (votes, is_current) = (wanted_votes(rows, group), self.are_current(rows, group));
-        let mended = match &votes {
+        let progress = match &votes {
             Some(votes) => self.replicator.change_votes(group, votes, is_current).await,
             None => self.replicator.reconcile_members(group, &wanted, is_current).await,
         };
-        let compared = match mended {
+        let compared = match progress {
             Ok(MemberProgress::Voting(number, voters)) => {
                 self.take_seat_step(group, SeatStep::End(number, voters)).await;
                 Ok(None)
             }
             Ok(MemberProgress::Done) => {
-                self.note_joined(rows, group, &wanted).await;
-                match turn.is_some() {
+                self.record_joined(rows, group, &wanted).await;
+                match permit.is_some() {
                     true => self.replicator.compare(group).await,
                     false => Ok(None),
                 }
             }
-            Ok(MemberProgress::UnderWay) => {
+            Ok(MemberProgress::InProgress) => {
                 sleep(MENDED_AGAIN_AFTER).await;
                 return (group, PassOutcome::Changing);
             }
-            Ok(MemberProgress::Elsewhere) => Ok(None),
-            Err(MemberChangeError::Differ { comparison, .. }) => Ok(Some(comparison)),
-            Err(error @ MemberChangeError::NotTaken { .. }) => Err(error.to_string()),
+            Ok(MemberProgress::NotLeader) => Ok(None),
+            Err(MemberChangeError::Diverged { comparison, .. }) => Ok(Some(comparison)),
+            Err(error @ MemberChangeError::NotAccepted { .. }) => Err(error.to_string()),
         };
-        let found = match compared {
+        let outcome = match compared {
             Ok(None) => PassOutcome::NotCompared,
             // The comparison continues in the next pass.
             Ok(Some(comparison)) if !comparison.is_finished() => PassOutcome::NotCompared,
-            Ok(Some(comparison)) if comparison.is_equal() => PassOutcome::Alike,
-            Ok(Some(comparison)) => self.settle(group, &comparison).await,
+            Ok(Some(comparison)) if comparison.is_equal() => PassOutcome::Equal,
+            Ok(Some(comparison)) => self.retire_diverged(group, &comparison).await,
             Err(error) => {
                 tracing::warn!(%group, %error, "failed to change or compare the members of a group, will retry");
                 PassOutcome::NotCompared
             }
         };
-        (group, found)
+        (group, outcome)
     }
 
     /// Retires the replicas that differ from most of their group, so that they get successors.
-    async fn settle(&self, group: GroupId, comparison: &Comparison) -> PassOutcome {
+    async fn retire_diverged(&self, group: GroupId, comparison: &Comparison) -> PassOutcome {
         tracing::error!(%group, ?comparison, "replicas of a group differ");
         let subject = Subject::Group(group);
-        let Some(odd_ones) = comparison.odd_ones() else {
+        let Some(odd_ones) = comparison.divergent_replicas() else {
             let text = format!(
                 "the replicas of group {group} differ, and no majority agrees: an administrator must investigate"
             );
-            self.journal.note(EventKind::CopiesDiffer, subject, text);
+            self.journal.record(EventKind::CopiesDiffer, subject, text);
             return PassOutcome::Differ;
         };
-        let mut found = PassOutcome::Alike;
+        let mut outcome = PassOutcome::Equal;
         for (odd, place) in odd_ones {
-            let place = self.names.place(place.shelf);
+            let place = self.names.qualified_shelf(place.shelf);
             let given_up = match retire(&self.directory, odd).await {
                 Ok(()) => "it is given up".to_owned(),
                 Err(error) => {
-                    found = PassOutcome::Differ;
+                    outcome = PassOutcome::Differ;
                     format!("it stays for now: {error}")
                 }
             };
             let text = format!("the replica of group {group} on {place} differs from the others: {given_up}");
-            self.journal.note(EventKind::CopyDiffers, subject, text);
+            self.journal.record(EventKind::CopyDiffers, subject, text);
         }
-        found
+        outcome
     }
 
     /// Records in the directory which replicas on new seats have caught up. Until then they count against the limit of their
     /// shelves.
-    async fn note_caught_up(&self, rows: &[Assignment], group: GroupId) {
+    async fn record_caught_up(&self, rows: &[Assignment], group: GroupId) {
         for row in rows.iter().filter(|row| row.is_on_new_seat()) {
             let (replica, stage) = (row.replica, Stage::Member);
-            if self.replicator.caught_up(group).contains(&replica)
+            if self.replicator.caught_up_members(group).contains(&replica)
                 && let Err(error) = self.directory.change(AdvanceReplica { replica, stage }).await
             {
                 tracing::warn!(%group, %replica, %error, "failed to record a new member in the directory, will retry");
@@ -169,7 +169,7 @@ impl Upkeep {
     }
 
     /// Records in the directory which successors have joined their groups.
-    async fn note_joined(&self, rows: &[Assignment], group: GroupId, wanted: &Members) {
+    async fn record_joined(&self, rows: &[Assignment], group: GroupId, wanted: &Members) {
         let joined = rows
             .iter()
             .filter(|row| wanted.contains_key(&row.replica) && row.stage == Stage::Joining && !row.is_on_new_seat());
@@ -177,12 +177,12 @@ impl Upkeep {
             let (replica, stage) = (row.replica, Stage::Member);
             match self.directory.change(AdvanceReplica { replica, stage }).await {
                 Ok(_) => {
-                    let place = self.names.place(row.place.shelf);
+                    let place = self.names.qualified_shelf(row.place.shelf);
                     let text = format!("group {group} has all its replicas: the new one on {place} is complete");
-                    self.journal.note(EventKind::GroupWhole, Subject::Group(group), text);
+                    self.journal.record(EventKind::GroupWhole, Subject::Group(group), text);
                     let before = rows.iter().find(|before| Some(before.replica) == row.succeeds);
                     if let Some(before) = before.filter(|before| !before.retired) {
-                        self.note_emptied(before.place.shelf).await;
+                        self.record_emptied(before.place.shelf).await;
                     }
                 }
                 Err(error) => {
@@ -193,7 +193,7 @@ impl Upkeep {
     }
 
     /// Records an event when the last replica has left a drained shelf.
-    pub(super) async fn note_emptied(&self, shelf: ShelfId) {
+    pub(super) async fn record_emptied(&self, shelf: ShelfId) {
         let Ok(Some(topology)) = self.directory.topology(Read::Fresh).await else {
             return;
         };
@@ -201,9 +201,9 @@ impl Upkeep {
         if topology.is_drained(shelf) && replicas.all(|row| row.retired || row.shelf != shelf) {
             let text = format!(
                 "{} is empty: its disk may be taken out, after umount -l",
-                self.names.place(shelf)
+                self.names.qualified_shelf(shelf)
             );
-            self.journal.note(EventKind::ShelfEmpty, Subject::Shelf(shelf), text);
+            self.journal.record(EventKind::ShelfEmpty, Subject::Shelf(shelf), text);
         }
     }
 }

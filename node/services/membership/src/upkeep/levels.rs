@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use cluster_directory::{Announce, Topology};
+use cluster_directory::{ReportVersion, Topology};
 use mail_model::{GroupId, Level};
 
 use super::Upkeep;
@@ -32,8 +32,8 @@ impl Levels {
 impl Upkeep {
     /// Announces the highest level that this program supports to the directory. Also reports the level of the node's shelves,
     /// because a directory that was recovered from an older replica may have lost an upgrade of the cluster.
-    pub(super) async fn announce(&self, topology: &Topology) {
-        let cluster = topology.cluster.mark();
+    pub(super) async fn report_version(&self, topology: &Topology) {
+        let cluster = topology.cluster.level_mark();
         // A node that does not support this level exits.
         self.replicator.record_level(&cluster);
         let shelves = self.shelves.iter().filter_map(|shelf| shelf.in_use());
@@ -41,18 +41,20 @@ impl Upkeep {
         let program = env!("CARGO_PKG_VERSION");
         let mut nodes = topology.nodes.iter().map(|info| (info.id, &info.record));
         let is_known = nodes.any(|(id, record)| {
-            id == self.node && record.knows == Some(self.knows) && record.program.as_deref() == Some(program)
+            id == self.node
+                && record.supported_level == Some(self.supported_level)
+                && record.program.as_deref() == Some(program)
         });
         if is_known && seen.level <= cluster.level {
             return;
         }
-        let command = Announce {
+        let command = ReportVersion {
             node: self.node,
-            knows: self.knows,
+            supported_level: self.supported_level,
             program: program.to_owned(),
-            seen,
+            shelf_level: seen,
         };
-        match self.directory.announce(command).await {
+        match self.directory.report_version(command).await {
             Ok(mark) => self.replicator.record_level(&mark),
             // The next pass retries.
             Err(error) => tracing::debug!(%error, "failed to announce this program to the directory, will retry"),
@@ -61,15 +63,15 @@ impl Upkeep {
 
     /// Raises a group that this node leads to the next level, if the cluster is at a higher one, and records that in the
     /// directory.
-    pub(super) async fn take_up_level(&self, group: GroupId, levels: &Levels) {
-        let noted = levels.of_group(group);
-        if noted >= levels.cluster {
+    pub(super) async fn raise_group_level(&self, group: GroupId, levels: &Levels) {
+        let recorded = levels.of_group(group);
+        if recorded >= levels.cluster {
             return;
         }
-        let outcome = match self.replicator.take_up_level(group, levels.cluster).await {
-            Ok(Some(level)) if level > noted => {
+        let outcome = match self.replicator.raise_level(group, levels.cluster).await {
+            Ok(Some(level)) if level > recorded => {
                 tracing::info!(%group, %level, "raised the level of a group");
-                let noting = self.directory.group_at_level(group, level).await;
+                let noting = self.directory.record_group_level(group, level).await;
                 noting.map_err(|error| error.to_string())
             }
             Ok(_) => Ok(()),

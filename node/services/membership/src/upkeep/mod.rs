@@ -23,7 +23,7 @@ use node_base::events::{AllowedLevel, EventKind, Journal};
 use node_base::names::Names;
 use node_base::replicator::NodeReplicator;
 use node_base::worker::Worker;
-use placement::{Assignment, Gone, Groups, Planner, SeatPlanner, Seats, by_group, group_plan};
+use placement::{Assignment, Groups, Planner, RetiredReplicaIds, SeatPlanner, Seats, by_group, group_plan};
 use replication::GroupClient;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
@@ -38,7 +38,7 @@ use crate::shelves::Shelves;
 pub struct Upkeep {
     pub node: NodeId,
     /// The highest level that this binary supports.
-    pub knows: Level,
+    pub supported_level: Level,
     pub names: Arc<Names>,
     pub machines: Arc<Machines>,
     pub directory: Directory,
@@ -46,11 +46,11 @@ pub struct Upkeep {
     pub shelves: Arc<Shelves>,
     pub journal: Journal,
     /// Publishes the state read from the directory.
-    pub known: watch::Sender<DirectoryView>,
+    pub view: watch::Sender<DirectoryView>,
     /// Publishes which shelves were recently nearly full.
-    pub filled: watch::Sender<BTreeSet<ShelfId>>,
+    pub nearly_full: watch::Sender<BTreeSet<ShelfId>>,
     /// Records the level that the cluster may use.
-    pub allowed: AllowedLevel,
+    pub allowed_level: AllowedLevel,
     /// How long a shelf or node may be unreachable before its replicas are recreated elsewhere.
     pub replace_after: Duration,
 }
@@ -64,9 +64,9 @@ pub struct DirectoryView {
     pub groups: Arc<Groups>,
     levels: Arc<Levels>,
     pub seats: Arc<Seats>,
-    gone: Arc<Gone>,
+    gone: Arc<RetiredReplicaIds>,
     /// How far this node had applied the directory's log.
-    pub as_of: u64,
+    pub applied_index: u64,
 }
 
 impl DirectoryView {
@@ -89,53 +89,57 @@ impl Worker for Upkeep {
 
     /// Runs until it is aborted.
     async fn work(&self) {
-        let (tell, known) = (self.known.clone(), self.known.subscribe());
-        let shelves = self.tend_shelves(known.clone());
+        let (view_tx, known) = (self.view.clone(), self.view.subscribe());
+        let shelves = self.maintain_shelves(known.clone());
         // Run concurrently: a hung disk blocks only its own shelf, and a slow comparison blocks nothing else.
-        tokio::join!(self.look(tell), shelves, self.tend_groups(known.clone()));
+        tokio::join!(
+            self.watch_directory(view_tx),
+            shelves,
+            self.maintain_groups(known.clone())
+        );
     }
 }
 
 impl Upkeep {
     /// Reads the directory whenever it changes, and wakes shelves and groups at least every second. Plans successors while this
     /// node leads the system group.
-    async fn look(&self, tell: watch::Sender<DirectoryView>) {
+    async fn watch_directory(&self, view_tx: watch::Sender<DirectoryView>) {
         let started = Instant::now();
         let mut planner = Planner::new(self.replace_after, started.elapsed());
         let mut seat_planner = SeatPlanner::default();
         let (mut topology, mut read_at) = (None, None);
-        let (mut watched, mut watched_at) = (self.machines.now(), started);
+        let (mut watched, mut watched_at) = (self.machines.current(), started);
         loop {
             // Debounce: changes often come in bursts.
             sleep(PLACEMENT_PAUSE).await;
-            let changed = self.replicator.applied_beyond(GroupId::SYSTEM, read_at);
+            let changed = self.replicator.wait_applied_beyond(GroupId::SYSTEM, read_at);
             let _ = timeout(PLACEMENT_EVERY, changed).await;
             // This includes replicas of the directory. Otherwise this node would act on a stale one.
             self.replicator.stop_retired().await;
             // The topology is large, so it is read only after a change.
             let applied = self.replicator.applied(GroupId::SYSTEM);
-            let is_another = applied.is_none()
+            let needs_reload = applied.is_none()
                 || applied != read_at
                 || !topology.as_ref().is_some_and(|known| self.is_newest(known));
-            if is_another {
-                (topology, read_at) = (self.read_directory(&tell).await, applied);
+            if needs_reload {
+                (topology, read_at) = (self.read_directory(&view_tx).await, applied);
             } else {
                 // Shelves and groups repeat the steps that failed.
-                tell.send_modify(|_| {});
+                view_tx.send_modify(|_| {});
             }
-            let inventory = self.machines.now();
-            if is_another || !Arc::ptr_eq(&inventory, &watched) || watched_at.elapsed() >= WATCHED_NODES_EVERY {
+            let inventory = self.machines.current();
+            if needs_reload || !Arc::ptr_eq(&inventory, &watched) || watched_at.elapsed() >= WATCHED_NODES_EVERY {
                 self.replicator
                     .set_nodes(inventory.nodes.iter().map(|node| node.id).collect());
                 (watched, watched_at) = (inventory, Instant::now());
             }
             if let Some(topology) = &topology {
-                self.announce(topology).await;
+                self.report_version(topology).await;
                 self.plan(&mut planner, &mut seat_planner, topology, started.elapsed())
                     .await;
             }
             if !self.replicator.leads(GroupId::SYSTEM) {
-                planner.stand_down(started.elapsed());
+                planner.reset_timers(started.elapsed());
             }
         }
     }
@@ -147,7 +151,7 @@ impl Upkeep {
     }
 
     /// Reads the topology from the directory, and publishes it within this node.
-    async fn read_directory(&self, tell: &watch::Sender<DirectoryView>) -> Option<Topology> {
+    async fn read_directory(&self, view_tx: &watch::Sender<DirectoryView>) -> Option<Topology> {
         let as_of = self.replicator.applied(GroupId::SYSTEM).map_or(0, |token| token.0);
         let topology = match self.directory.topology(Read::Local).await {
             Ok(topology) => topology.filter(|topology| self.is_newest(topology))?,
@@ -156,12 +160,12 @@ impl Upkeep {
                 return None;
             }
         };
-        self.machines.learn(&topology);
+        self.machines.merge_topology(&topology);
         // Every node sees the new level, but only the leader records the event.
-        let news = self.allowed.hear(&topology.cluster.mark());
-        if let Some(news) = news.filter(|_| self.replicator.leads(GroupId::SYSTEM)) {
+        let event = self.allowed_level.update(&topology.cluster.level_mark());
+        if let Some(event) = event.filter(|_| self.replicator.leads(GroupId::SYSTEM)) {
             let subject = Subject::Group(GroupId::SYSTEM);
-            self.journal.note(EventKind::LevelRaised, subject, news);
+            self.journal.record(EventKind::LevelRaised, subject, event);
         }
         let rows = topology.assignments();
         let groups = by_group(&rows);
@@ -175,13 +179,13 @@ impl Upkeep {
         for shelf in self.shelves.iter() {
             shelf.set_drained(topology.is_drained(shelf.id));
         }
-        tell.send_replace(DirectoryView {
+        view_tx.send_replace(DirectoryView {
             rows: rows.into(),
             groups: groups.into(),
             levels: levels.into(),
             seats: topology.seats.clone().into(),
             gone: topology.gone.clone().into(),
-            as_of,
+            applied_index: as_of,
         });
         Some(topology)
     }

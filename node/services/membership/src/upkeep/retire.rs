@@ -17,22 +17,22 @@ pub enum RetireError {
 
 /// Retires all replicas of a shelf, or none.
 pub async fn retire_shelf(directory: &Directory, shelf: ShelfId) -> Result<(), RetireError> {
-    retire_those(directory, false, |row| row.place.shelf == shelf).await
+    retire_matching(directory, false, |row| row.place.shelf == shelf).await
 }
 
 /// Retires all replicas of a group but the one from which an administrator lets it continue.
 pub async fn retire_all_but(directory: &Directory, group: GroupId, left: ReplicaId) -> Result<(), RetireError> {
-    retire_those(directory, true, |row| row.group == group && row.replica != left).await
+    retire_matching(directory, true, |row| row.group == group && row.replica != left).await
 }
 
-async fn retire_those(
+async fn retire_matching(
     directory: &Directory,
     accept_data_loss: bool,
-    is_meant: impl Fn(&Assignment) -> bool,
+    matches_row: impl Fn(&Assignment) -> bool,
 ) -> Result<(), RetireError> {
     let topology = directory.topology(Read::Fresh).await?;
     let mut rows = topology.map(|topology| topology.assignments()).unwrap_or_default();
-    rows.retain(|row| !row.retired && is_meant(row));
+    rows.retain(|row| !row.retired && matches_row(row));
     let command = RetireReplicas {
         replicas: rows.iter().map(|row| row.replica).collect(),
         accept_data_loss,

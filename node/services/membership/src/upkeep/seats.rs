@@ -7,7 +7,7 @@ use cluster_directory::{ChangeSeats, Read, Subject, Topology};
 use mail_model::{GroupId, Level};
 use node_base::clock::now_ms;
 use node_base::events::EventKind;
-use placement::{Assignment, SeatPlanner, SeatStep, Situation};
+use placement::{Assignment, PlannerInput, SeatPlanner, SeatStep};
 use replication::GroupClient;
 
 use super::Upkeep;
@@ -17,7 +17,7 @@ impl Upkeep {
     pub(super) async fn plan_seats(
         &self,
         planner: &mut SeatPlanner,
-        situation: &Situation<'_>,
+        situation: &PlannerInput<'_>,
         topology: &Topology,
         now: Duration,
     ) -> BTreeSet<GroupId> {
@@ -27,7 +27,7 @@ impl Upkeep {
         }
         let seats = &topology.seats;
         for (group, step) in planner.plan(situation, seats, topology.cluster.next_group, now, now_ms()) {
-            if step == SeatStep::Open && topology.behind().contains(&group) {
+            if step == SeatStep::Open && topology.groups_below_level().contains(&group) {
                 continue;
             }
             let mut rows = situation.groups.get(&group).into_iter().flatten();
@@ -37,7 +37,7 @@ impl Upkeep {
                 break;
             }
             if let Some(row) = dropped {
-                self.note_emptied(row.place.shelf).await;
+                self.record_emptied(row.place.shelf).await;
             }
             changed.insert(group);
         }
@@ -46,12 +46,15 @@ impl Upkeep {
 
     /// Records a step in the directory and the journal. Returns whether the directory accepted it.
     pub(super) async fn take_seat_step(&self, group: GroupId, step: SeatStep) -> bool {
-        let is_forming = self.known.borrow().seats.forming.contains(&group);
-        let news = match &step {
+        let is_forming = self.view.borrow().seats.forming.contains(&group);
+        let description = match &step {
             SeatStep::Open => Some("is added, and takes new accounts".to_owned()),
             SeatStep::Discard => Some("did not get its replicas: another group is added in its place".to_owned()),
             _ if is_forming => None,
-            SeatStep::Add(place) => Some(format!("gets another replica on {}", self.names.place(place.shelf))),
+            SeatStep::Add(place) => Some(format!(
+                "gets another replica on {}",
+                self.names.qualified_shelf(place.shelf)
+            )),
             SeatStep::End(_, voters) if voters.len() == 1 => Some("has one voter".to_owned()),
             SeatStep::End(_, voters) => Some(format!("has {} voters", voters.len())),
             _ => None,
@@ -64,11 +67,11 @@ impl Upkeep {
             tracing::info!(%group, ?step, %error, "failed to change the seats of a group");
             return false;
         }
-        if let Some(news) = news {
-            self.journal.note(
+        if let Some(description) = description {
+            self.journal.record(
                 EventKind::SeatsChanged,
                 Subject::Group(group),
-                format!("group {group} {news}"),
+                format!("group {group} {description}"),
             );
         }
         true

@@ -6,53 +6,54 @@ use std::time::Instant;
 use cluster_directory::{AdvanceReplica, Read};
 use futures::stream::{FuturesUnordered, StreamExt};
 use mail_model::{GroupId, ReplicaId};
-use placement::{LocalStep, OnShelf, ReplicaPlace, Stage, is_whole, local_steps};
+use placement::{LocalStep, ReplicaPlace, Stage, StoredReplica, is_complete_group, local_steps};
 use shelf::{ReplicaState, Shelf};
 use tokio::sync::watch;
 
 use super::retire::retire;
 use super::{DirectoryView, Upkeep};
 use crate::limits::RESTARTED_EVERY;
-use crate::shelves::{ShelfHandle, machine_of};
+use crate::shelves::{ShelfHandle, state_machine_for};
 
 impl Upkeep {
     /// Maintains each shelf for as long as this node manages it.
-    pub(super) async fn tend_shelves(&self, known: watch::Receiver<DirectoryView>) {
-        let (mut news, mut at_work, mut tended) = (self.shelves.subscribe(), BTreeSet::new(), FuturesUnordered::new());
+    pub(super) async fn maintain_shelves(&self, view: watch::Receiver<DirectoryView>) {
+        let (mut shelf_changes, mut active, mut tasks) =
+            (self.shelves.subscribe(), BTreeSet::new(), FuturesUnordered::new());
         loop {
             let shelves: Vec<_> = self.shelves.iter().collect();
-            at_work.retain(|id| shelves.iter().any(|kept| kept.id == *id));
-            for kept in shelves.into_iter().filter(|kept| at_work.insert(kept.id)) {
-                let known = known.clone();
-                tended.push(async move {
+            active.retain(|id| shelves.iter().any(|handle| handle.id == *id));
+            for handle in shelves.into_iter().filter(|handle| active.insert(handle.id)) {
+                let view = view.clone();
+                tasks.push(async move {
                     tokio::select! {
-                        () = self.tend_shelf(&kept, known) => {}
-                        () = kept.ended() => {}
+                        () = self.maintain_shelf(&handle, view) => {}
+                        () = handle.wait_until_closed() => {}
                     }
                 });
             }
             tokio::select! {
-                Some(()) = tended.next() => {}
-                _ = news.changed() => {}
+                Some(()) = tasks.next() => {}
+                _ = shelf_changes.changed() => {}
             }
         }
     }
 
     /// Reconciles the replicas on a shelf with the directory.
-    async fn tend_shelf(&self, kept: &ShelfHandle, mut known: watch::Receiver<DirectoryView>) {
+    async fn maintain_shelf(&self, handle: &ShelfHandle, mut view: watch::Receiver<DirectoryView>) {
         // Remove the data of a retired replica once after each start: its record stays, and does not say whether the data is
         // gone.
         let mut removed = BTreeSet::new();
         let mut restarted = Instant::now();
-        while known.changed().await.is_ok() {
-            if kept.is_in_use() && restarted.elapsed() >= RESTARTED_EVERY {
-                self.replicator.restart_stopped(kept.id).await;
+        while view.changed().await.is_ok() {
+            if handle.is_in_use() && restarted.elapsed() >= RESTARTED_EVERY {
+                self.replicator.restart_stopped(handle.id).await;
                 restarted = Instant::now();
             }
-            let DirectoryView { rows, groups, gone, .. } = known.borrow_and_update().clone();
-            let Some(shelf) = kept.in_use() else { continue };
-            let of_call = shelf.clone();
-            let Ok(on_shelf) = shelf.run_io(move || of_call.replicas()).await else {
+            let DirectoryView { rows, groups, gone, .. } = view.borrow_and_update().clone();
+            let Some(shelf) = handle.in_use() else { continue };
+            let io_shelf = shelf.clone();
+            let Ok(on_shelf) = shelf.run_io(move || io_shelf.replicas()).await else {
                 // The shelf's own worker handles the failure.
                 continue;
             };
@@ -61,7 +62,7 @@ impl Upkeep {
             let is_retired = |replica: ReplicaId| {
                 gone.contains(replica) || rows.iter().any(|row| row.replica == replica && row.retired)
             };
-            let on_shelf = on_shelf.iter().map(|info| OnShelf {
+            let on_shelf = on_shelf.iter().map(|info| StoredReplica {
                 replica: info.id,
                 group: info.group,
                 // A doubtful replica counts as lost until the directory retires it. Then it must be retired on the shelf too.
@@ -73,18 +74,21 @@ impl Upkeep {
             });
             let place = ReplicaPlace {
                 node: self.node,
-                shelf: kept.id,
+                shelf: handle.id,
             };
             let mut on_shelf: Vec<_> = on_shelf.collect();
-            let mut steps = local_steps(&rows, kept.id, &on_shelf);
+            let mut steps = local_steps(&rows, handle.id, &on_shelf);
             // The data of a retired replica stays while its group lacks a replica.
             on_shelf.retain(|found| {
-                !found.retired || groups.get(&found.group).is_none_or(|rows| is_whole(rows, found.group))
+                !found.retired
+                    || groups
+                        .get(&found.group)
+                        .is_none_or(|rows| is_complete_group(rows, found.group))
             });
             steps.extend(gone.local_steps(&on_shelf));
             if steps.iter().any(|step| matches!(step, LocalStep::Make(..))) {
                 // A stale answer could name a replica that has run and was lost. It must not be created again.
-                let planned = self.planned().await;
+                let planned = self.planned_replicas().await;
                 steps.retain(|step| !matches!(step, LocalStep::Make(replica, _) if !planned.contains(replica)));
             }
             for step in steps {
@@ -99,39 +103,43 @@ impl Upkeep {
                     continue;
                 }
                 // A failure in one group must not delay the others.
-                if let Err(error) = self.take(step, &shelf, place).await {
+                if let Err(error) = self.run_step(step, &shelf, place).await {
                     if let LocalStep::Remove(replica) = step {
                         removed.remove(&replica);
                     }
-                    tracing::warn!(shelf = %kept.name, ?step, error = format!("{error:#}"), "a replica maintenance step failed, will retry");
+                    tracing::warn!(shelf = %handle.name, ?step, error = format!("{error:#}"), "a replica maintenance step failed, will retry");
                 }
             }
         }
     }
 
-    async fn take(&self, step: LocalStep, shelf: &Shelf, place: ReplicaPlace) -> anyhow::Result<()> {
-        let of_call = shelf.clone();
+    async fn run_step(&self, step: LocalStep, shelf: &Shelf, place: ReplicaPlace) -> anyhow::Result<()> {
+        let io_shelf = shelf.clone();
         match step {
             LocalStep::Make(replica, group) => {
-                let made = shelf.run_io(move || of_call.create_replica(replica, group).map(drop));
+                let made = shelf.run_io(move || io_shelf.create_replica(replica, group).map(drop));
                 made.await?;
                 tracing::info!(%replica, %group, shelf = %shelf.label().name, "replica made");
-                self.begin(shelf, place, replica).await?;
+                self.start_new_replica(shelf, place, replica).await?;
             }
-            LocalStep::Announce(replica) => self.begin(shelf, place, replica).await?,
-            LocalStep::Found(replica) => self.replicator.found_alone(replica).await.map_err(anyhow::Error::msg)?,
+            LocalStep::Announce(replica) => self.start_new_replica(shelf, place, replica).await?,
+            LocalStep::Found(replica) => self
+                .replicator
+                .bootstrap_alone(replica)
+                .await
+                .map_err(anyhow::Error::msg)?,
             LocalStep::GiveUp(replica) => retire(&self.directory, replica).await?,
             LocalStep::Retire(replica) => {
-                self.replicator.end_replica(replica).await;
-                shelf.run_io(move || of_call.retire_replica(replica)).await?;
+                self.replicator.stop_replica(replica).await;
+                shelf.run_io(move || io_shelf.retire_replica(replica)).await?;
             }
-            LocalStep::Remove(replica) => shelf.run_io(move || of_call.remove_retired(replica)).await?,
+            LocalStep::Remove(replica) => shelf.run_io(move || io_shelf.remove_retired(replica)).await?,
         }
         Ok(())
     }
 
     /// Returns the replicas that are still to be created, from a fresh read of the directory. Empty if that read fails.
-    async fn planned(&self) -> BTreeSet<ReplicaId> {
+    async fn planned_replicas(&self) -> BTreeSet<ReplicaId> {
         let topology = self.directory.topology(Read::Fresh).await.unwrap_or_else(|error| {
             tracing::warn!(%error, "failed to read the planned replicas from the directory, will retry");
             None
@@ -142,11 +150,11 @@ impl Upkeep {
     }
 
     /// Starts a newly created replica, and records that in the directory.
-    async fn begin(&self, shelf: &Shelf, place: ReplicaPlace, replica: ReplicaId) -> anyhow::Result<()> {
-        let of_call = shelf.clone();
-        let store = shelf.run_io(move || of_call.replica(replica)).await?;
-        if !self.replicator.runs(replica) {
-            let app = machine_of(store.group());
+    async fn start_new_replica(&self, shelf: &Shelf, place: ReplicaPlace, replica: ReplicaId) -> anyhow::Result<()> {
+        let io_shelf = shelf.clone();
+        let store = shelf.run_io(move || io_shelf.replica(replica)).await?;
+        if !self.replicator.is_running(replica) {
+            let app = state_machine_for(store.group());
             self.replicator.start_replica(store, place, app).await?;
         }
         let stage = Stage::Joining;

@@ -14,7 +14,7 @@ fn admission(total_max: usize, client_max: usize) -> Admission {
 }
 
 #[tokio::test]
-async fn one_client_cannot_take_the_places_of_all() {
+async fn one_client_cannot_take_all_slots() {
     let admission = admission(4, 2);
     let first = admission.admit(from("192.0.2.1")).unwrap();
     let _second = admission.admit(from("::ffff:192.0.2.1")).unwrap();
@@ -33,23 +33,26 @@ async fn the_addresses_of_one_ipv6_host_count_together() {
 }
 
 #[tokio::test]
-async fn who_comes_by_way_of_a_balancer_counts_as_itself() {
+async fn proxied_client_is_counted_under_its_own_address() {
     let admission = admission(4, 1);
-    let first = admission.admit_unnamed().unwrap();
-    let second = admission.admit_unnamed().unwrap();
-    assert!(first.name(from("192.0.2.1")));
-    assert!(!second.name(from("192.0.2.1")), "it has one");
+    let first = admission.admit_unassigned().unwrap();
+    let second = admission.admit_unassigned().unwrap();
+    assert!(first.try_assign_client(from("192.0.2.1")));
+    assert!(!second.try_assign_client(from("192.0.2.1")), "it has one");
     drop(second);
-    let third = admission.admit_unnamed().unwrap();
-    assert!(third.name(from("192.0.2.2")));
+    let third = admission.admit_unassigned().unwrap();
+    assert!(third.try_assign_client(from("192.0.2.2")));
     drop((first, third));
     assert!(admission.inner.counts().members.is_empty());
-    let _all: Vec<_> = (0..4).map(|_| admission.admit_unnamed().unwrap()).collect();
-    assert!(admission.admit_unnamed().is_none(), "unnamed ones count in the total");
+    let _all: Vec<_> = (0..4).map(|_| admission.admit_unassigned().unwrap()).collect();
+    assert!(
+        admission.admit_unassigned().is_none(),
+        "unnamed ones count in the total"
+    );
 }
 
 #[tokio::test]
-async fn the_machine_itself_counts_in_the_total_alone() {
+async fn localhost_counts_only_toward_the_total() {
     let admission = admission(3, 1);
     let _first = admission.admit(from("127.0.0.1")).unwrap();
     let _second = admission.admit(from("::1")).unwrap();
@@ -61,10 +64,10 @@ async fn the_machine_itself_counts_in_the_total_alone() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_client_that_connects_again_and_again_is_held_to_its_rate_and_nobody_else_is() {
+async fn connection_rate_limit_affects_only_the_offending_client() {
     let limits = AdmissionLimits {
         client_max: 10,
-        client_every: Duration::from_millis(100),
+        client_interval: Duration::from_millis(100),
         ..AdmissionLimits::total(1_000)
     };
     let admission = Admission::new(limits);
@@ -113,32 +116,35 @@ fn logged_in(admission: &Admission, peer: Peer, account: u16) -> Option<Ticket> 
 /// How many of 3,000 connections are open in the end.
 fn open(connect: impl Fn(u16) -> Option<Ticket>) -> usize {
     let tickets: Vec<_> = (0..3_000).filter_map(connect).collect();
-    tickets.iter().filter(|ticket| !ticket.cutter.is_cut()).count()
+    tickets
+        .iter()
+        .filter(|ticket| !ticket.abort_handle.is_aborted())
+        .count()
 }
 
 #[test]
-fn a_full_site_or_provider_loses_its_own_oldest_stranger() {
+fn full_network_displaces_its_oldest_unauthenticated_client() {
     let admission = admission(10_000, 10);
     let elsewhere = admission.admit(numbered(1, 0, 0)).unwrap();
     let neighbour = logged_in(&admission, numbered(0, 0, 0), 1).unwrap();
     assert_eq!(open(|host| Some(admission.admit(numbered(0, 0, host)).unwrap())), 40);
     assert_eq!(open(|site| Some(admission.admit(numbered(0, site, 0)).unwrap())), 160);
-    assert!(!elsewhere.cutter.is_cut() && !neighbour.cutter.is_cut());
+    assert!(!elsewhere.abort_handle.is_aborted() && !neighbour.abort_handle.is_aborted());
     drop((elsewhere, neighbour));
     let counts = admission.inner.counts();
-    assert!(counts.members.is_empty() && counts.places.is_empty() && counts.tickets == 0);
+    assert!(counts.members.is_empty() && counts.slots.is_empty() && counts.tickets == 0);
 }
 
 #[test]
-fn a_full_node_drops_the_oldest_stranger_and_nobody_who_has_logged_in() {
+fn full_node_displaces_only_the_oldest_unauthenticated_client() {
     let admission = admission(3, 1);
     let user = logged_in(&admission, numbered(0, 0, 0), 1).unwrap();
     let [old, young] = [1, 2].map(|provider| admission.admit(numbered(provider, 0, 0)).unwrap());
     assert!(admission.admit(numbered(2, 0, 0)).is_none());
-    assert!(!old.cutter.is_cut(), "a refused connection displaces nobody");
+    assert!(!old.abort_handle.is_aborted(), "a refused connection displaces nobody");
     let _new = logged_in(&admission, numbered(3, 0, 0), 2).unwrap();
     assert_eq!(
-        [&user, &old, &young].map(|one| one.cutter.is_cut()),
+        [&user, &old, &young].map(|one| one.abort_handle.is_aborted()),
         [false, true, false]
     );
     assert!(!old.log_in(AccountId(3)) && young.log_in(AccountId(3)));
@@ -155,7 +161,7 @@ fn displaced_sessions_that_are_slow_to_end_are_bounded_too() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_conference_hall_and_a_webmail_server_need_no_setting() {
+async fn defaults_admit_many_logged_in_users_behind_one_address() {
     let admission = configured("");
     assert_eq!(
         open(|number| logged_in(&admission, from("192.0.2.1"), number / 3)),
@@ -167,7 +173,7 @@ async fn a_conference_hall_and_a_webmail_server_need_no_setting() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_limit_that_the_operator_wrote_counts_all_connections_except_those_of_trusted_hosts() {
+async fn explicit_per_client_limit_counts_all_but_trusted_hosts() {
     let admission = configured("trusted_from = ['192.0.2.9']\n[limits]\nconnections_per_client_max = 20");
     assert_eq!(open(|number| logged_in(&admission, from("192.0.2.1"), number)), 20);
     assert_eq!(open(|host| logged_in(&admission, numbered(0, 0, host), host)), 3_000);
@@ -175,7 +181,7 @@ async fn a_limit_that_the_operator_wrote_counts_all_connections_except_those_of_
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_account_has_so_many_connections_from_one_address_and_in_all() {
+async fn account_connections_are_limited_per_address_and_in_total() {
     let admission = configured("");
     assert_eq!(open(|_| logged_in(&admission, from("192.0.2.1"), 1)), 256);
     assert!(logged_in(&admission, from("192.0.2.1"), 2).is_some());
@@ -188,13 +194,16 @@ async fn an_account_has_so_many_connections_from_one_address_and_in_all() {
 }
 
 #[test]
-fn strangers_do_not_displace_the_handshake_of_a_known_administrator() {
+fn unauthenticated_clients_do_not_displace_a_known_admin_host() {
     let admission = Admission::new(AdmissionLimits::admin());
-    admission.admit(from("192.0.2.1")).unwrap().vouch();
+    admission.admit(from("192.0.2.1")).unwrap().mark_authenticated();
     let waiting = ["192.0.2.1", "127.0.0.1", "192.0.2.2"].map(|peer| admission.admit(from(peer)).unwrap());
     let crowd = (0..1_100).map(|provider| admission.admit(numbered(provider, 0, 0)).unwrap());
     let _crowd: Vec<_> = crowd.collect();
-    assert_eq!(waiting.each_ref().map(|one| one.cutter.is_cut()), [false, false, true]);
+    assert_eq!(
+        waiting.each_ref().map(|one| one.abort_handle.is_aborted()),
+        [false, false, true]
+    );
     assert!(
         admission.admit(from("192.0.2.3")).is_some(),
         "a new administrator gets a place"

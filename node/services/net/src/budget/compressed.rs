@@ -7,17 +7,17 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use super::limits::COMPRESSED_PER_NODE;
 
 /// The permits for compressed connections.
-pub struct Compressed(Arc<Semaphore>);
+pub struct CompressionPermits(Arc<Semaphore>);
 
-impl Default for Compressed {
+impl Default for CompressionPermits {
     fn default() -> Self {
         Self(Arc::new(Semaphore::new(COMPRESSED_PER_NODE)))
     }
 }
 
-impl Compressed {
+impl CompressionPermits {
     /// Returns a permit, or `None` if all are taken.
-    pub fn take(&self) -> Option<OwnedSemaphorePermit> {
+    pub fn try_acquire(&self) -> Option<OwnedSemaphorePermit> {
         self.0.clone().try_acquire_owned().ok()
     }
 }

@@ -8,30 +8,30 @@
 //! Must not know: protocols, and their reply texts for a refusal.
 
 mod compressed;
+mod heavy_commands;
+mod limit_key;
 pub mod limits;
-mod payer;
 mod rate;
 mod senders;
-mod turns;
 mod uploads;
 
-pub use self::payer::{Client, Payer};
-pub use self::rate::Rate;
-pub use self::turns::Turn;
+pub use self::heavy_commands::HeavyCommandPermit;
+pub use self::limit_key::{Client, LimitKey};
+pub use self::rate::RateLimiter;
 pub use self::uploads::{Upload, Uploads};
 
 /// The budgets of a node.
 #[derive(Default)]
 pub struct Budgets {
     pub uploads: uploads::Uploads,
-    pub senders: senders::Senders,
-    pub turns: turns::Turns,
-    pub compressed: compressed::Compressed,
+    pub senders: senders::SenderLimits,
+    pub heavy_commands: heavy_commands::HeavyCommandLimiter,
+    pub compressed: compressed::CompressionPermits,
 }
 
 /// A limit that a client has reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Reached {
+pub enum ReachedLimit {
     UploadMemory,
     UploadDisk,
     UploadTime,
@@ -43,7 +43,7 @@ pub enum Reached {
     CompressedConnections,
 }
 
-impl Reached {
+impl ReachedLimit {
     pub const ALL: [Self; 9] = [
         Self::UploadMemory,
         Self::UploadDisk,

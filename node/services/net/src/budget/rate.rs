@@ -8,41 +8,41 @@ use std::time::Duration;
 // Tests can pause this clock.
 use tokio::time::Instant;
 
-use super::{Client, Payer};
+use super::{Client, LimitKey};
 use crate::limits::CLIENTS_SWEPT_AT;
 
 /// The token buckets of one rate limit, by key.
-pub struct Rate {
+pub struct RateLimiter {
     /// The bucket size of one host or account.
-    at_once: u64,
-    refilled_after: Duration,
+    burst: u64,
+    refill_time: Duration,
     /// When each bucket is full again.
-    full_at: HashMap<Payer, Instant>,
-    swept_at: usize,
+    full_at: HashMap<LimitKey, Instant>,
+    sweep_threshold: usize,
 }
 
-impl Rate {
+impl RateLimiter {
     pub fn new(at_once: u64, refilled_after: Duration) -> Self {
         Self {
-            at_once: at_once.max(1),
-            refilled_after,
+            burst: at_once.max(1),
+            refill_time: refilled_after,
             full_at: HashMap::new(),
-            swept_at: 0,
+            sweep_threshold: 0,
         }
     }
 
     /// Returns the time until every bucket of the client has a token. Zero if they all have one now.
-    pub fn wait(&self, client: Client) -> Duration {
-        let waits = client.payers().filter_map(|payer| {
+    pub fn wait_time(&self, client: Client) -> Duration {
+        let waits = client.limit_keys().filter_map(|payer| {
             let full_at = *self.full_at.get(&payer)? + self.cost(payer, 1);
-            Some(full_at.saturating_duration_since(Instant::now() + self.refilled_after))
+            Some(full_at.saturating_duration_since(Instant::now() + self.refill_time))
         });
         waits.max().unwrap_or_default()
     }
 
     /// Charges all buckets of the client, even beyond their limit.
     pub fn charge(&mut self, client: Client, amount: u64) {
-        for payer in client.payers() {
+        for payer in client.limit_keys() {
             let (now, cost) = (Instant::now(), self.cost(payer, amount));
             self.sweep(now);
             let full_at = self.full_at.entry(payer).or_insert(now);
@@ -51,7 +51,7 @@ impl Rate {
     }
 
     /// Refunds a charge of one.
-    pub(crate) fn refund(&mut self, payers: impl Iterator<Item = Payer>) {
+    pub(crate) fn refund(&mut self, payers: impl Iterator<Item = LimitKey>) {
         for payer in payers {
             let cost = self.cost(payer, 1);
             if let Some(full_at) = self.full_at.get_mut(&payer) {
@@ -61,17 +61,17 @@ impl Rate {
     }
 
     /// The time in which the key's bucket refills by `amount`.
-    fn cost(&self, payer: Payer, amount: u64) -> Duration {
-        let allowance = u128::from(self.at_once) * u128::from(payer.hosts());
-        let nanos = self.refilled_after.as_nanos() * u128::from(amount) / allowance;
+    fn cost(&self, payer: LimitKey, amount: u64) -> Duration {
+        let capacity = u128::from(self.burst) * u128::from(payer.host_multiplier());
+        let nanos = self.refill_time.as_nanos() * u128::from(amount) / capacity;
         Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))
     }
 
     /// Evicts full buckets. Runs only when the table has doubled, so the amortized cost of a charge is low.
     fn sweep(&mut self, now: Instant) {
-        if self.full_at.len() >= self.swept_at.max(CLIENTS_SWEPT_AT) {
+        if self.full_at.len() >= self.sweep_threshold.max(CLIENTS_SWEPT_AT) {
             self.full_at.retain(|_, full_at| *full_at > now);
-            self.swept_at = 2 * self.full_at.len();
+            self.sweep_threshold = 2 * self.full_at.len();
         }
     }
 }
@@ -81,10 +81,10 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn more_addresses_give_no_more_than_the_allowance_of_their_network() {
-        let mut rate = Rate::new(10, Duration::from_secs(1));
+    async fn extra_addresses_do_not_exceed_the_network_rate_limit() {
+        let mut rate = RateLimiter::new(10, Duration::from_secs(1));
         let mut granted = |client: fn(u16) -> Client| {
-            let grant = |client| rate.wait(client).is_zero().then(|| rate.charge(client, 1));
+            let grant = |client| rate.wait_time(client).is_zero().then(|| rate.charge(client, 1));
             (0..1_000).map(client).filter_map(grant).count()
         };
         assert_eq!(granted(|_| Client::numbered(1, 0, 0)), 10);
@@ -94,8 +94,8 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn clients_that_came_once_are_forgotten() {
-        let mut rate = Rate::new(10, Duration::from_secs(1));
+    async fn inactive_clients_are_evicted() {
+        let mut rate = RateLimiter::new(10, Duration::from_secs(1));
         for provider in 0..4_000 {
             rate.charge(Client::numbered(provider, 0, 0), 1);
             tokio::time::advance(Duration::from_millis(1)).await;

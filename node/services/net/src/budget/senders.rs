@@ -6,36 +6,36 @@ use std::time::Duration;
 use super::limits::{
     REFUSED_AT_ONCE, REFUSED_PAUSE_MAX, REFUSED_REFILLED_AFTER, SENT_BYTES_MAX, SENT_MESSAGES_MAX, SENT_REFILLED_AFTER,
 };
-use super::{Client, Rate, Reached};
+use super::{Client, RateLimiter, ReachedLimit};
 
 /// The rate limits for messages, bytes and refused recipients.
-pub struct Senders(Mutex<Rates>);
+pub struct SenderLimits(Mutex<Rates>);
 
 struct Rates {
-    messages: Rate,
-    bytes: Rate,
-    refused: Rate,
+    messages: RateLimiter,
+    bytes: RateLimiter,
+    refused: RateLimiter,
 }
 
-impl Default for Senders {
+impl Default for SenderLimits {
     fn default() -> Self {
         Self(Mutex::new(Rates {
-            messages: Rate::new(SENT_MESSAGES_MAX, SENT_REFILLED_AFTER),
-            bytes: Rate::new(SENT_BYTES_MAX, SENT_REFILLED_AFTER),
-            refused: Rate::new(REFUSED_AT_ONCE, REFUSED_REFILLED_AFTER),
+            messages: RateLimiter::new(SENT_MESSAGES_MAX, SENT_REFILLED_AFTER),
+            bytes: RateLimiter::new(SENT_BYTES_MAX, SENT_REFILLED_AFTER),
+            refused: RateLimiter::new(REFUSED_AT_ONCE, REFUSED_REFILLED_AFTER),
         }))
     }
 }
 
-impl Senders {
+impl SenderLimits {
     /// Counts a message that begins, or refuses it. A refusal costs the client nothing.
-    pub fn begin_message(&self, client: Client) -> Result<(), Reached> {
+    pub fn begin_message(&self, client: Client) -> Result<(), ReachedLimit> {
         let mut rates = self.rates();
-        if !rates.messages.wait(client).is_zero() {
-            return Err(Reached::Messages);
+        if !rates.messages.wait_time(client).is_zero() {
+            return Err(ReachedLimit::Messages);
         }
-        if !rates.bytes.wait(client).is_zero() {
-            return Err(Reached::MessageBytes);
+        if !rates.bytes.wait_time(client).is_zero() {
+            return Err(ReachedLimit::MessageBytes);
         }
         rates.messages.charge(client, 1);
         Ok(())
@@ -50,7 +50,7 @@ impl Senders {
     /// connections make it no faster.
     pub fn count_refused(&self, client: Client) -> Duration {
         let mut rates = self.rates();
-        let pause = rates.refused.wait(client);
+        let pause = rates.refused.wait_time(client);
         if pause < REFUSED_PAUSE_MAX {
             rates.refused.charge(client, 1);
         }
@@ -70,20 +70,20 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn an_import_passes_at_once_and_a_flood_has_to_wait() {
-        let (senders, client) = (Senders::default(), Client::Account(AccountId(1)));
+    async fn import_fits_the_burst_and_a_flood_is_throttled() {
+        let (senders, client) = (SenderLimits::default(), Client::Account(AccountId(1)));
         senders.count_bytes(client, 200_000 * (100 << 10));
         let sent = (0..300_000).take_while(|_| senders.begin_message(client).is_ok());
         assert_eq!(sent.count(), 250_000);
-        assert_eq!(senders.begin_message(client), Err(Reached::Messages));
+        assert_eq!(senders.begin_message(client), Err(ReachedLimit::Messages));
         assert_eq!(senders.begin_message(Client::Account(AccountId(2))), Ok(()));
         advance(Duration::from_secs(1)).await;
         assert_eq!(senders.begin_message(client), Ok(()));
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_relay_that_nobody_named_brings_two_gigabytes_an_hour_for_a_week() {
-        let (senders, relay) = (Senders::default(), Client::numbered(0, 0, 0));
+    async fn untrusted_relay_can_sustain_two_gigabytes_per_hour() {
+        let (senders, relay) = (SenderLimits::default(), Client::numbered(0, 0, 0));
         for _ in 0..7 * 24 * 6 {
             assert_eq!(senders.begin_message(relay), Ok(()));
             senders.count_bytes(relay, (2 << 30) / 6);
@@ -93,8 +93,8 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn refused_recipients_of_all_connections_share_one_pace_that_is_soon_forgotten() {
-        let (senders, client) = (Senders::default(), Client::numbered(0, 0, 0));
+    async fn refused_recipient_limit_is_shared_and_refills_quickly() {
+        let (senders, client) = (SenderLimits::default(), Client::numbered(0, 0, 0));
         let pauses: Vec<_> = (0..5_000).map(|_| senders.count_refused(client).as_millis()).collect();
         assert_eq!([99, 100, 199, 4_999].map(|at| pauses[at]), [0, 100, 10_000, 30_000]);
         assert!(senders.count_refused(Client::numbered(0, 1, 0)).is_zero());

@@ -18,7 +18,7 @@ use super::limits::{
     STRANGERS_PERCENT, UPLOAD_BUFFER_BYTES, UPLOAD_BYTES_PER_SECOND_MIN, UPLOAD_DISK_BYTES_MAX, UPLOAD_DISK_BYTES_MIN,
     UPLOAD_LAG_MAX, UPLOAD_MEMORY_BYTES,
 };
-use super::{Client, Payer, Reached};
+use super::{Client, LimitKey, ReachedLimit};
 use crate::client_network::NetworkSize;
 
 /// The unfinished messages of a node. Clones share the counts.
@@ -34,7 +34,7 @@ struct Pools {
 struct Pool {
     bytes_max: u64,
     /// The bytes charged to each key. Has no zero entries.
-    held: HashMap<Payer, u64>,
+    charged: HashMap<LimitKey, u64>,
 }
 
 /// The charge and the deadline of one unfinished message, or of all messages of a MULTIAPPEND.
@@ -54,7 +54,7 @@ impl Default for Uploads {
     fn default() -> Self {
         let [memory, disk] = [UPLOAD_MEMORY_BYTES, UPLOAD_DISK_BYTES_MAX].map(|bytes_max| Pool {
             bytes_max,
-            held: HashMap::new(),
+            charged: HashMap::new(),
         });
         Self(Arc::new(Mutex::new(Pools { memory, disk })))
     }
@@ -62,7 +62,7 @@ impl Default for Uploads {
 
 impl Uploads {
     /// Begins a message that must be complete `within` this time, or refuses it.
-    pub fn begin(&self, client: Client, within: Duration) -> Result<Upload, Reached> {
+    pub fn begin(&self, client: Client, within: Duration) -> Result<Upload, ReachedLimit> {
         let now = Instant::now();
         let mut upload = Upload {
             uploads: self.clone(),
@@ -72,22 +72,22 @@ impl Uploads {
             too_slow_at: now + UPLOAD_LAG_MAX,
             ends_at: now + within,
         };
-        upload.hold(Footprint::default())?;
+        upload.charge(Footprint::default())?;
         Ok(upload)
     }
 
     /// Sets the disk budget from the bytes that the node's shelves can take before they count as full.
-    pub fn set_room(&self, room_bytes: u64) {
-        let bytes = room_bytes / ROOM_PER_UPLOAD_BYTE;
+    pub fn set_free_space(&self, free_bytes: u64) {
+        let bytes = free_bytes / ROOM_PER_UPLOAD_BYTE;
         self.pools().disk.bytes_max = bytes.clamp(UPLOAD_DISK_BYTES_MIN, UPLOAD_DISK_BYTES_MAX);
     }
 
     /// Returns the total charge of all messages.
-    pub fn held(&self) -> Footprint {
+    pub fn total_charge(&self) -> Footprint {
         let pools = self.pools();
         Footprint {
-            memory_bytes: pools.memory.held_by(Payer::Node),
-            disk_bytes: pools.disk.held_by(Payer::Node),
+            memory_bytes: pools.memory.charged_to(LimitKey::Node),
+            disk_bytes: pools.disk.charged_to(LimitKey::Node),
         }
     }
 
@@ -98,37 +98,37 @@ impl Uploads {
 
 impl Upload {
     /// Records received bytes, which extends the deadline.
-    pub fn count_arrived(&mut self, bytes: usize) {
+    pub fn record_received(&mut self, bytes: usize) {
         let earned = Duration::from_secs(bytes as u64) / UPLOAD_BYTES_PER_SECOND_MIN;
         self.too_slow_at = (self.too_slow_at + earned).min(Instant::now() + UPLOAD_LAG_MAX);
     }
 
     /// Charges what the message holds now. After a refusal the caller aborts the message.
-    pub fn hold(&mut self, footprint: Footprint) -> Result<(), Reached> {
+    pub fn charge(&mut self, footprint: Footprint) -> Result<(), ReachedLimit> {
         let mut pools = self.uploads.pools();
         let memory_bytes = footprint.memory_bytes + UPLOAD_BUFFER_BYTES;
         if !pools
             .memory
             .grow(self.client, &mut self.current.memory_bytes, memory_bytes)
         {
-            return Err(Reached::UploadMemory);
+            return Err(ReachedLimit::UploadMemory);
         }
         if !pools
             .disk
             .grow(self.client, &mut self.current.disk_bytes, footprint.disk_bytes)
         {
-            return Err(Reached::UploadDisk);
+            return Err(ReachedLimit::UploadDisk);
         }
         Ok(())
     }
 
     /// Completes the current message while more follow. It stays charged with `retained`.
-    pub fn next_message(&mut self, kept: Footprint) -> Result<(), Reached> {
-        self.hold(kept)?;
+    pub fn next_message(&mut self, retained: Footprint) -> Result<(), ReachedLimit> {
+        self.charge(retained)?;
         let current = std::mem::take(&mut self.current);
-        let freed = current.memory_bytes - kept.memory_bytes;
+        let freed = current.memory_bytes - retained.memory_bytes;
         self.uploads.pools().memory.release(self.client, freed);
-        self.earlier.memory_bytes += kept.memory_bytes;
+        self.earlier.memory_bytes += retained.memory_bytes;
         self.earlier.disk_bytes += current.disk_bytes;
         Ok(())
     }
@@ -140,7 +140,7 @@ impl Upload {
     }
 
     /// Shortens the overall deadline.
-    pub fn end_within(&mut self, within: Duration) {
+    pub fn shorten_deadline(&mut self, within: Duration) {
         self.ends_at = self.ends_at.min(Instant::now() + within);
     }
 
@@ -166,20 +166,20 @@ impl Pools {
 }
 
 impl Pool {
-    fn held_by(&self, payer: Payer) -> u64 {
-        self.held.get(&payer).copied().unwrap_or(0)
+    fn charged_to(&self, payer: LimitKey) -> u64 {
+        self.charged.get(&payer).copied().unwrap_or(0)
     }
 
     fn percent(&self, percent: u64) -> u64 {
         self.bytes_max * percent / 100
     }
 
-    fn share(&self, payer: Payer, is_crowded: bool) -> u64 {
+    fn share(&self, payer: LimitKey, is_crowded: bool) -> u64 {
         let percent = match payer {
-            Payer::Node => return self.bytes_max,
-            Payer::Strangers => return self.percent(STRANGERS_PERCENT),
-            Payer::Account(_) => HOST_PERCENT,
-            Payer::Network(network) => match network.size() {
+            LimitKey::Node => return self.bytes_max,
+            LimitKey::Unauthenticated => return self.percent(STRANGERS_PERCENT),
+            LimitKey::Account(_) => HOST_PERCENT,
+            LimitKey::Network(network) => match network.size() {
                 NetworkSize::Host => HOST_PERCENT,
                 NetworkSize::Site => SITE_PERCENT,
                 NetworkSize::Provider => PROVIDER_PERCENT,
@@ -193,14 +193,14 @@ impl Pool {
         if wanted <= *charged {
             return true;
         }
-        let others = |payer| self.held_by(payer) - *charged;
-        let is_crowded = others(Payer::Node) >= self.percent(CROWDED_PERCENT);
+        let others = |payer| self.charged_to(payer) - *charged;
+        let is_crowded = others(LimitKey::Node) >= self.percent(CROWDED_PERCENT);
         let is_full = |payer| others(payer) >= self.share(payer, is_crowded);
-        if client.payers_and_totals().any(is_full) {
+        if client.limit_keys_and_totals().any(is_full) {
             return false;
         }
-        for payer in client.payers_and_totals() {
-            *self.held.entry(payer).or_default() += wanted - *charged;
+        for payer in client.limit_keys_and_totals() {
+            *self.charged.entry(payer).or_default() += wanted - *charged;
         }
         *charged = wanted;
         true
@@ -210,10 +210,10 @@ impl Pool {
         if bytes == 0 {
             return;
         }
-        for payer in client.payers_and_totals() {
-            match self.held_by(payer) - bytes {
-                0 => self.held.remove(&payer),
-                left => self.held.insert(payer, left),
+        for payer in client.limit_keys_and_totals() {
+            match self.charged_to(payer) - bytes {
+                0 => self.charged.remove(&payer),
+                left => self.charged.insert(payer, left),
             };
         }
     }
@@ -225,7 +225,7 @@ impl Uploads {
     pub fn occupy(&self, client: Client, memory_bytes: u64, disk_bytes: u64) -> Upload {
         let mut upload = self.begin(client, Duration::ZERO).unwrap();
         upload
-            .hold(Footprint {
+            .charge(Footprint {
                 memory_bytes,
                 disk_bytes,
             })
@@ -245,10 +245,10 @@ mod tests {
     const ANN: Client = Client::Account(AccountId(1));
 
     /// A message with 1 MiB in memory.
-    fn open(uploads: &Uploads, client: Client, disk_bytes: u64) -> Result<Upload, Reached> {
+    fn open(uploads: &Uploads, client: Client, disk_bytes: u64) -> Result<Upload, ReachedLimit> {
         let mut upload = uploads.begin(client, MESSAGE_TIMEOUT)?;
         let memory_bytes = (1 << 20) - UPLOAD_BUFFER_BYTES;
-        upload.hold(Footprint {
+        upload.charge(Footprint {
             memory_bytes,
             disk_bytes,
         })?;
@@ -262,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn each_payer_has_its_share_of_the_memory_and_gets_it_back() {
+    fn memory_share_is_enforced_per_key_and_released() {
         let uploads = Uploads::default();
         assert_eq!(fill(&uploads, |_| ANN).len(), 154);
         assert_eq!(fill(&uploads, |_| Client::numbered(0, 0, 0)).len(), 154);
@@ -270,11 +270,11 @@ mod tests {
         assert_eq!(fill(&uploads, |site| Client::numbered(0, site, 0)).len(), 256);
         assert_eq!(fill(&uploads, |provider| Client::numbered(provider, 0, 0)).len(), 768);
         assert_eq!(fill(&uploads, |_| Client::Trusted).len(), 1_024);
-        assert!(uploads.pools().memory.held.is_empty());
+        assert!(uploads.pools().memory.charged.is_empty());
     }
 
     #[test]
-    fn thirty_providers_leave_room_for_other_senders_and_all_strangers_for_accounts() {
+    fn crowded_budget_leaves_space_for_other_senders_and_accounts() {
         let uploads = Uploads::default();
         let greedy = |provider| fill(&uploads, |site| Client::numbered(provider, site, 0));
         let _held: Vec<_> = (0..30).map(greedy).collect();
@@ -285,18 +285,18 @@ mod tests {
     }
 
     #[test]
-    fn the_disk_budget_follows_the_room_and_lets_one_message_of_any_size_pass() {
+    fn disk_budget_tracks_free_space_and_admits_one_message_of_any_size() {
         let (uploads, client) = (Uploads::default(), Client::numbered(0, 0, 0));
         let mut to_all = open(&uploads, client, 1 << 30).unwrap();
         assert!(open(&uploads, client, 1).is_ok());
-        uploads.set_room(20 << 30);
-        assert_eq!(open(&uploads, client, 1).err(), Some(Reached::UploadDisk));
+        uploads.set_free_space(20 << 30);
+        assert_eq!(open(&uploads, client, 1).err(), Some(ReachedLimit::UploadDisk));
         assert!(open(&uploads, Client::numbered(1, 0, 0), 1).is_ok());
         let huge = Footprint {
             memory_bytes: 0,
             disk_bytes: 64 << 30,
         };
-        assert_eq!(to_all.hold(huge), Ok(()));
+        assert_eq!(to_all.charge(huge), Ok(()));
         assert!(open(&uploads, client, 0).is_ok(), "a small message needs no upload");
     }
 
@@ -310,7 +310,7 @@ mod tests {
         };
         assert_eq!((0..500).take_while(|_| upload.next_message(kept).is_ok()).count(), 77);
         drop(upload);
-        assert_eq!(uploads.held(), Footprint::default());
+        assert_eq!(uploads.total_charge(), Footprint::default());
     }
 
     /// Minutes until a message times out, if `bytes` of it arrive in each minute.
@@ -318,7 +318,7 @@ mod tests {
         let mut upload = open(&Uploads::default(), ANN, 0).unwrap();
         let mut minute = 0;
         while Instant::now() < upload.deadline() {
-            upload.count_arrived(bytes(minute));
+            upload.record_received(bytes(minute));
             advance(Duration::from_mins(1)).await;
             minute += 1;
         }
@@ -326,7 +326,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_throttled_phone_has_time_for_the_largest_message_and_a_drip_has_not() {
+    async fn minimum_rate_allows_a_throttled_phone_but_not_a_trickle() {
         // 32 kbit/s, and five minutes of each hour in a tunnel.
         let phone = |minute| if minute % 60 < 5 { 0 } else { 60 * 4_000 };
         assert_eq!(minutes(phone).await, 360);

@@ -3,7 +3,6 @@
 //! After the peer's FIN we send our own. TCP acknowledges in order, so the socket reaches the state CLOSED without an error only
 //! if every octet before our FIN was acknowledged. A peer that closed before it had read everything sends a reset.
 
-use crate::cut::Cuttable;
 use std::os::fd::AsRawFd;
 
 use bytes::BytesMut;
@@ -15,6 +14,7 @@ use tokio::time::{sleep, timeout};
 use tokio_rustls::server::TlsStream;
 
 use super::{Connection, Duplex};
+use crate::abortable::AbortableStream;
 use crate::connection::limits::{
     ACKNOWLEDGED_PAUSE_MIN, ACKNOWLEDGED_WITHIN, CLIENT_ENDS_WITHIN, FIN_AFTER_ALERT_WITHIN,
 };
@@ -28,36 +28,36 @@ pub enum Socket<'a> {
 }
 
 /// A stream that exposes its underlying socket.
-pub trait OnSocket {
+pub trait AsSocket {
     /// `None` for a stream in memory.
     fn socket(&self) -> Option<Socket<'_>>;
 }
 
-impl<S: OnSocket> OnSocket for Cuttable<S> {
+impl<S: AsSocket> AsSocket for AbortableStream<S> {
     fn socket(&self) -> Option<Socket<'_>> {
         self.stream.socket()
     }
 }
 
-impl OnSocket for TcpStream {
+impl AsSocket for TcpStream {
     fn socket(&self) -> Option<Socket<'_>> {
         Some(Socket::Tcp(self))
     }
 }
 
-impl OnSocket for UnixStream {
+impl AsSocket for UnixStream {
     fn socket(&self) -> Option<Socket<'_>> {
         Some(Socket::Unix(self))
     }
 }
 
-impl OnSocket for TlsStream<Box<dyn Duplex>> {
+impl AsSocket for TlsStream<Box<dyn Duplex>> {
     fn socket(&self) -> Option<Socket<'_>> {
         self.get_ref().0.socket()
     }
 }
 
-impl OnSocket for DuplexStream {
+impl AsSocket for DuplexStream {
     fn socket(&self) -> Option<Socket<'_>> {
         None
     }
@@ -79,15 +79,15 @@ impl Connection {
     }
 
     /// Whether the peer ends the connection now, and has received all that was sent. Nothing can be sent afterwards.
-    pub async fn ends_in_order(&mut self) -> bool {
+    pub async fn ends_cleanly(&mut self) -> bool {
         let read = timeout(CLIENT_ENDS_WITHIN, self.read(&mut BytesMut::new(), 1)).await;
         if self.is_broken || !matches!(read, Ok(Ok(0) | Err(_))) {
             return false;
         }
-        timeout(ACKNOWLEDGED_WITHIN, self.end_our_side()).await == Ok(true)
+        timeout(ACKNOWLEDGED_WITHIN, self.shutdown_write()).await == Ok(true)
     }
 
-    async fn end_our_side(&mut self) -> bool {
+    async fn shutdown_write(&mut self) -> bool {
         if let Some(Socket::Tcp(tcp)) = self.socket() {
             match timeout(FIN_AFTER_ALERT_WITHIN, tcp.peek(&mut [0])).await {
                 Ok(Ok(0)) => {}
@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn only_a_peer_that_has_read_everything_ends_in_order() {
+    async fn close_is_clean_only_if_the_peer_read_everything() {
         for (read, expected) in [(3, true), (2, false)] {
             let (theirs, ours) = std::os::unix::net::UnixStream::pair().unwrap();
             ours.set_nonblocking(true).unwrap();
@@ -147,23 +147,23 @@ mod tests {
                 client.read_exact(&mut vec![0; read]).unwrap();
                 drop(client);
                 assert_eq!(connection.read(&mut BytesMut::new(), 1).await.is_ok(), expected);
-                assert_eq!(connection.ends_in_order().await, expected);
+                assert_eq!(connection.ends_cleanly().await, expected);
             }
         }
     }
 
     #[tokio::test]
-    async fn an_end_before_the_reply_is_not_in_order() {
+    async fn close_before_the_reply_is_not_clean() {
         let (client, mut connection) = pair().await;
         drop(client);
         assert_eq!(connection.read(&mut BytesMut::new(), 1).await.unwrap(), 0);
         assert!(!connection.is_peer_waiting());
         connection.write_all(b"250").await.unwrap();
-        assert!(!connection.ends_in_order().await);
+        assert!(!connection.ends_cleanly().await);
     }
 
     #[tokio::test]
-    async fn an_end_with_unacknowledged_octets_is_not_in_order() {
+    async fn close_with_unacknowledged_octets_is_not_clean() {
         let (client, mut connection) = pair().await;
         connection.write_all(b"250").await.unwrap();
         let Some(Socket::Tcp(tcp)) = connection.socket() else {
@@ -173,6 +173,6 @@ mod tests {
         client.shutdown(std::net::Shutdown::Write).unwrap();
         assert_eq!(connection.read(&mut BytesMut::new(), 1).await.unwrap(), 0);
         tokio::time::pause();
-        assert!(!connection.ends_in_order().await);
+        assert!(!connection.ends_cleanly().await);
     }
 }

@@ -225,7 +225,7 @@ impl EventKind {
     }
 
     /// Whether the event reports a problem.
-    pub(crate) fn is_trouble(self) -> bool {
+    pub(crate) fn is_problem(self) -> bool {
         matches!(
             self,
             Self::NodeSilent
@@ -267,7 +267,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_kind_is_told_to_administrators_and_no_other() {
+    fn documented_event_kinds_match_the_enum() {
         let page = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/admin/events.md");
         let page = std::fs::read_to_string(page).unwrap();
         let told = page
@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_short_and_each_its_own() {
+    fn event_names_are_short_and_unique() {
         let names: std::collections::BTreeSet<_> = EventKind::ALL.iter().map(|kind| kind.as_str()).collect();
         assert_eq!(names.len(), EventKind::ALL.len());
         assert!(names.iter().all(|name| name.len() <= EVENT_KIND_BYTES_MAX));

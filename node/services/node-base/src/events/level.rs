@@ -10,15 +10,15 @@ pub struct AllowedLevel(Arc<Mutex<Option<LevelMark>>>);
 
 impl AllowedLevel {
     /// The level last read from the directory; `None` until this node has read it.
-    pub fn heard(&self) -> Option<LevelMark> {
+    pub fn last_seen(&self) -> Option<LevelMark> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Records the level from the directory. Returns the journal text if the level has risen. The first level that a node sees
     /// does not count as a rise.
-    pub fn hear(&self, allowed: &LevelMark) -> Option<String> {
-        let mut heard = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let before = heard.replace(allowed.clone());
+    pub fn update(&self, allowed: &LevelMark) -> Option<String> {
+        let mut last_seen = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let before = last_seen.replace(allowed.clone());
         let has_risen = before.is_some_and(|before| before.level < allowed.level);
         has_risen.then(|| format!("the groups of the cluster take up {allowed}"))
     }
@@ -31,22 +31,25 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_rise_is_told_and_once() {
+    fn only_a_level_raise_is_reported_and_only_once() {
         let mark = |level, program: &str| LevelMark {
             level: Level(level),
             program: program.to_owned(),
         };
         let (first, second) = (mark(1, "0.2.0"), mark(2, "0.3.0"));
         let allowed = AllowedLevel::default();
-        assert_eq!((allowed.heard(), allowed.hear(&first)), (None, None));
-        let told = allowed.hear(&second).unwrap();
+        assert_eq!((allowed.last_seen(), allowed.update(&first)), (None, None));
+        let told = allowed.update(&second).unwrap();
         assert_eq!(
             told,
             "the groups of the cluster take up level 2, which needs holdfast 0.3.0 or later"
         );
-        assert_eq!((allowed.hear(&second), allowed.heard()), (None, Some(second.clone())));
+        assert_eq!(
+            (allowed.update(&second), allowed.last_seen()),
+            (None, Some(second.clone()))
+        );
         // The directory was recovered from a replica that lacked the raise.
-        assert_eq!(allowed.hear(&first), None);
-        assert!(allowed.hear(&second).is_some());
+        assert_eq!(allowed.update(&first), None);
+        assert!(allowed.update(&second).is_some());
     }
 }

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use cluster_directory::limits::{EVENT_EVIDENCE_MAX, EVENTS_AT_ONCE_MAX};
-use cluster_directory::{ChangeError, Directory, Event, NoteEvents, Rejection, Subject};
+use cluster_directory::{AppendEvents, ChangeError, Directory, Event, Rejection, Subject};
 use mail_model::NodeId;
 use tokio::sync::watch;
 use tokio::task::{JoinHandle, spawn_blocking};
@@ -42,7 +42,7 @@ struct Inner {
     series: Mutex<Option<Event>>,
     queue: Mutex<VecDeque<Event>>,
     /// The queue length, for tasks that wait for new events or for an empty queue.
-    waiting: watch::Sender<usize>,
+    queue_len: watch::Sender<usize>,
 }
 
 impl Journal {
@@ -58,25 +58,31 @@ impl Journal {
                 file,
                 series: Mutex::default(),
                 queue,
-                waiting,
+                queue_len: waiting,
             }),
         }
     }
 
     /// Records an event about `subject`, with a human-readable line.
-    pub fn note(&self, kind: EventKind, subject: Subject, text: impl Into<String>) {
-        self.note_with(kind, subject, text, Vec::new());
+    pub fn record(&self, kind: EventKind, subject: Subject, text: impl Into<String>) {
+        self.record_with_evidence(kind, subject, text, Vec::new());
     }
 
     /// Records an event with supporting evidence, one observation per line.
-    pub fn note_with(&self, kind: EventKind, subject: Subject, text: impl Into<String>, evidence: Vec<String>) {
+    pub fn record_with_evidence(
+        &self,
+        kind: EventKind,
+        subject: Subject,
+        text: impl Into<String>,
+        evidence: Vec<String>,
+    ) {
         self.end_series();
         self.enqueue(self.event(kind, subject, text.into(), evidence));
     }
 
     /// Records one line about this node. Lines that follow soon with the same text join its event, so that a script with
     /// thousands of changes does not push everything else out of the journal.
-    pub fn note_in_series(&self, kind: EventKind, text: String, line: String) {
+    pub fn record_in_series(&self, kind: EventKind, text: String, line: String) {
         let event = self.event(kind, Subject::Node(self.inner.node), text, vec![line]);
         let mut series = self.series();
         if let Some(open) = series.as_mut()
@@ -110,7 +116,7 @@ impl Journal {
     fn event(&self, kind: EventKind, subject: Subject, text: String, evidence: Vec<String>) -> Event {
         let name = kind.as_str();
         metrics::counter!("holdfast_events_total", "kind" => name).increment(1);
-        if kind.is_trouble() {
+        if kind.is_problem() {
             tracing::warn!(kind = name, ?evidence, "{text}");
         } else {
             tracing::info!(kind = name, ?evidence, "{text}");
@@ -132,25 +138,25 @@ impl Journal {
             metrics::counter!("holdfast_events_lost_total").increment(1);
             return;
         }
-        queue.push_back(event.cut_to_fit());
-        self.inner.waiting.send_replace(queue.len());
+        queue.push_back(event.truncated());
+        self.inner.queue_len.send_replace(queue.len());
     }
 
     /// Sends pending events to the directory, with retries. Never returns.
     pub async fn run(self, directory: Directory) {
-        let mut news = self.inner.waiting.subscribe();
+        let mut queue_len = self.inner.queue_len.subscribe();
         let mut saving = None;
         loop {
             // The sender lives in `self`.
-            let _ = news.wait_for(|waiting| *waiting > 0).await;
+            let _ = queue_len.wait_for(|waiting| *waiting > 0).await;
             self.save(&mut saving).await;
-            while let Some(command) = self.first() {
-                let taken = command.events.len();
+            while let Some(command) = self.next_batch() {
+                let count = command.events.len();
                 match directory.change(command).await {
-                    Ok(_) => self.forget(taken),
-                    Err(ChangeError::Rejected(rejection)) if rejection != Rejection::NotFounded => {
+                    Ok(_) => self.remove_sent(count),
+                    Err(ChangeError::Rejected(rejection)) if rejection != Rejection::NotBootstrapped => {
                         tracing::error!(%rejection, "the journal rejected these events; they are dropped");
-                        self.forget(taken);
+                        self.remove_sent(count);
                     }
                     Err(error) => {
                         tracing::debug!(%error, "failed to send events to the journal, will retry");
@@ -164,39 +170,39 @@ impl Journal {
     }
 
     /// Returns the pending events, oldest first.
-    pub fn untold(&self) -> Vec<Event> {
+    pub fn pending(&self) -> Vec<Event> {
         self.queue().iter().cloned().collect()
     }
 
     /// Waits until all recorded events are in the journal. Cancel safe.
-    pub async fn told(&self) {
+    pub async fn flushed(&self) {
         self.end_series();
-        let _ = self.inner.waiting.subscribe().wait_for(|waiting| *waiting == 0).await;
+        let _ = self.inner.queue_len.subscribe().wait_for(|waiting| *waiting == 0).await;
     }
 
     fn queue(&self) -> MutexGuard<'_, VecDeque<Event>> {
         self.inner.queue.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn first(&self) -> Option<NoteEvents> {
+    fn next_batch(&self) -> Option<AppendEvents> {
         let events: Vec<Event> = self.queue().iter().take(EVENTS_AT_ONCE_MAX).cloned().collect();
-        (!events.is_empty()).then_some(NoteEvents { events })
+        (!events.is_empty()).then_some(AppendEvents { events })
     }
 
-    fn forget(&self, taken: usize) {
+    fn remove_sent(&self, count: usize) {
         let mut queue = self.queue();
-        queue.drain(..taken);
-        self.inner.waiting.send_replace(queue.len());
+        queue.drain(..count);
+        self.inner.queue_len.send_replace(queue.len());
     }
 
     /// Saves the pending events to the file. A hung state directory blocks one thread, and delays events only briefly.
-    async fn save(&self, before: &mut Option<JoinHandle<()>>) {
-        if before.as_ref().is_some_and(|saving| !saving.is_finished()) {
+    async fn save(&self, previous_save: &mut Option<JoinHandle<()>>) {
+        if previous_save.as_ref().is_some_and(|saving| !saving.is_finished()) {
             return;
         }
         let journal = self.clone();
-        let saving = before.insert(spawn_blocking(move || {
-            let events = journal.untold();
+        let saving = previous_save.insert(spawn_blocking(move || {
+            let events = journal.pending();
             let file = &journal.inner.file;
             if let Err(error) = write(file, events) {
                 tracing::warn!(file = %file.display(), %error, "failed to save pending events; a restart would lose them");
@@ -209,7 +215,7 @@ impl Journal {
 /// Writes the file. A file that a crash truncates fails to parse, and is ignored.
 fn write(file: &Path, events: Vec<Event>) -> io::Result<()> {
     if !events.is_empty() {
-        return std::fs::write(file, NoteEvents { events }.to_bytes());
+        return std::fs::write(file, AppendEvents { events }.to_bytes());
     }
     match std::fs::remove_file(file) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
@@ -219,7 +225,7 @@ fn write(file: &Path, events: Vec<Event>) -> io::Result<()> {
 
 fn read(file: &Path) -> Vec<Event> {
     let read = match std::fs::read(file) {
-        Ok(bytes) => NoteEvents::from_bytes(&bytes),
+        Ok(bytes) => AppendEvents::from_bytes(&bytes),
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Vec::new(),
         Err(error) => Err(error.to_string()),
     };
@@ -239,15 +245,15 @@ mod tests {
     use super::*;
 
     fn texts(journal: &Journal) -> Vec<String> {
-        journal.untold().into_iter().map(|event| event.text).collect()
+        journal.pending().into_iter().map(|event| event.text).collect()
     }
 
     fn note(journal: &Journal, text: &str) {
-        journal.note(EventKind::NodeStarted, Subject::Group(GroupId(1)), text);
+        journal.record(EventKind::NodeStarted, Subject::Group(GroupId(1)), text);
     }
 
     #[tokio::test]
-    async fn what_was_not_told_is_there_after_a_restart_in_its_order() {
+    async fn pending_events_survive_a_restart_in_order() {
         let dir = tempfile::tempdir().unwrap();
         let open = || Journal::open(dir.path(), NodeId([1; 16]));
         let first = open();
@@ -256,17 +262,17 @@ mod tests {
         first.save(&mut None).await;
         let second = open();
         assert_eq!(texts(&second), ["one", "two"]);
-        second.forget(1);
+        second.remove_sent(1);
         second.save(&mut None).await;
         assert_eq!(texts(&open()), ["two"]);
-        second.forget(1);
+        second.remove_sent(1);
         second.save(&mut None).await;
-        second.told().await;
+        second.flushed().await;
         assert!(!dir.path().join(FILE).exists() && texts(&open()).is_empty());
     }
 
     #[test]
-    fn a_file_that_was_cut_short_is_as_good_as_none() {
+    fn truncated_pending_file_is_ignored() {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join(FILE);
         std::fs::write(&file, [1, 0x81, 0x82]).unwrap();
@@ -274,7 +280,7 @@ mod tests {
     }
 
     #[test]
-    fn without_room_the_first_events_stay() {
+    fn full_queue_keeps_the_oldest_events() {
         let dir = tempfile::tempdir().unwrap();
         let journal = Journal::open(dir.path(), NodeId([1; 16]));
         (0..EVENTS_WAITING_MAX + 5).for_each(|number| note(&journal, &number.to_string()));

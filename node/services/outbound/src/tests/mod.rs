@@ -13,9 +13,9 @@ use mailstore::limits::{CLAIM_MS, DELAY_TOLD_AFTER_MS, NOTICE_RETRY_MS, OUTBOUND
 use mailstore::record::DsnTarget;
 use mailstore::testing::{Fault, N1, N2, ONE, TWO, mailbox, message, outgoing};
 
-use self::world::{PLACES, World, inbox};
+use self::world::{RECIPIENT_PERMITS, World, inbox};
 use super::limits::{CLAIM_USED_FOR, STALLED_AFTER_MS, TAKEN_OVER_AFTER_MS};
-use super::parcel::NotTried;
+use super::message::NotTried;
 
 fn mail() -> Outgoing {
     outgoing(&["x@a.org"])
@@ -23,7 +23,7 @@ fn mail() -> Outgoing {
 
 fn mail_with(notices_to: DsnTarget) -> Outgoing {
     let mut mail = mail();
-    mail.envelope.notices_to = notices_to;
+    mail.envelope.dsn_target = notices_to;
     mail
 }
 
@@ -31,15 +31,15 @@ fn mail_with(notices_to: DsnTarget) -> Outgoing {
 async fn a_message_leaves_at_once_in_three_entries_and_an_idle_node_proposes_nothing() {
     let mut world = World::new().await;
     let _nodes = (world.sender(N1), world.sender(N2));
-    world.pass(100).await;
+    world.advance_clocks(100).await;
     world.send(mail()).await;
     let call = world.call().await;
     assert_eq!(call.node, N1);
     assert_eq!(call.content().await, [mail().envelope.prefix, message(1)].concat());
-    assert_eq!(call.parcel.bytes, call.content().await.len() as u64);
+    assert_eq!(call.message.bytes, call.content().await.len() as u64);
     call.reply("250 2.0.0 queued as 7");
     assert_eq!(world.queued().await, []);
-    world.pass(100).await;
+    world.advance_clocks(100).await;
     assert_eq!(world.cluster.groups.counts(TWO).proposals, 3);
     let found = world.delivery_log.search(Query::new("x@a.org", 9)).await.unwrap();
     let logged = LoggedOutcome::Attempted {
@@ -66,7 +66,7 @@ async fn a_deep_queue_takes_bounded_memory_and_few_entries() {
     let mut sent = 0;
     while sent < many.len() {
         let calls = world.calls().await;
-        assert!((1..=PLACES).contains(&calls.len()), "{}", calls.len());
+        assert!((1..=RECIPIENT_PERMITS).contains(&calls.len()), "{}", calls.len());
         sent += calls.len();
         calls.into_iter().for_each(|call| call.reply("250 ok"));
     }
@@ -83,9 +83,9 @@ async fn retries_stay_with_their_node_until_it_is_gone() {
     world.call().await.answer.send(Err(NotTried { retry_after })).unwrap();
     assert_eq!(world.queued().await[0].row.attempts, 0);
     for wait_s in [retry_after.as_secs(), OUTBOUND_RETRY_MS_MIN / 1_000] {
-        world.pass(wait_s - 1).await;
+        world.advance_clocks(wait_s - 1).await;
         assert!(world.calls().await.is_empty());
-        world.pass(3).await;
+        world.advance_clocks(3).await;
         let call = world.call().await;
         assert_eq!(call.node, N1);
         call.reply("451 greylisted");
@@ -93,57 +93,57 @@ async fn retries_stay_with_their_node_until_it_is_gone() {
     }
     drop(first);
     world
-        .pass((2 * OUTBOUND_RETRY_MS_MIN + TAKEN_OVER_AFTER_MS) / 1_000)
+        .advance_clocks((2 * OUTBOUND_RETRY_MS_MIN + TAKEN_OVER_AFTER_MS) / 1_000)
         .await;
     assert!(world.calls().await.is_empty(), "it seems well");
     world.well.lock().unwrap().remove(&N1);
-    world.pass(2).await;
+    world.advance_clocks(2).await;
     assert_eq!(world.call().await.node, N2);
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_node_that_cannot_send_hands_its_mail_on_and_without_any_sender_the_queue_says_why() {
+async fn mail_moves_to_a_sender_node_or_the_queue_shows_that_none_exists() {
     let mut world = World::new().await;
     let _front = world.node(N1, false);
     world.send(mail()).await;
     let row = world.queued().await.remove(0).row;
     assert_eq!((row.node, row.attempts), (None, 0));
-    world.pass(STALLED_AFTER_MS / 1_000 + 2).await;
-    let last = world.queued().await.remove(0).row.recipients.remove(0).last;
+    world.advance_clocks(STALLED_AFTER_MS / 1_000 + 2).await;
+    let last = world.queued().await.remove(0).row.recipients.remove(0).last_outcome;
     assert!(last.unwrap().text.starts_with("no node can send"));
     let _sender = world.sender(N2);
-    world.pass(OUTBOUND_RETRY_MS_MIN / 1_000 + 2).await;
+    world.advance_clocks(OUTBOUND_RETRY_MS_MIN / 1_000 + 2).await;
     world.call().await.reply("451 greylisted");
     assert_eq!(world.queued().await[0].row.node, Some(N2));
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_claim_lasts_as_long_as_its_holder_works_and_another_node_sends_after_a_kill() {
+async fn claim_is_renewed_while_its_holder_lives_and_taken_over_after_a_kill() {
     let mut world = World::new().await;
     let (first, _second) = (world.sender(N1), world.sender(N2));
     world.send(mail()).await;
     let slow = world.call().await;
-    world.pass(600).await;
+    world.advance_clocks(600).await;
     assert!(slow.may_finish() && world.calls().await.is_empty());
     drop(first);
-    world.pass(CLAIM_MS / 1_000 + 1).await;
+    world.advance_clocks(CLAIM_MS / 1_000 + 1).await;
     assert_eq!(world.call().await.node, N2);
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_holder_counts_from_before_it_asked_and_stops_when_it_is_cut_off() {
+async fn claim_expiry_counts_from_the_request_and_stops_an_isolated_holder() {
     let mut world = World::new().await;
     world.send(mail()).await;
     world.cluster.groups.set(TWO, Fault::Held);
     let _node = world.sender(N1);
     assert!(world.calls().await.is_empty());
-    world.pass(7).await;
+    world.advance_clocks(7).await;
     world.cluster.groups.set(TWO, Fault::NoLeader);
     world.cluster.groups.release_one();
     let call = world.call().await;
-    world.pass(CLAIM_USED_FOR.as_secs() - 8).await;
+    world.advance_clocks(CLAIM_USED_FOR.as_secs() - 8).await;
     assert!(call.may_finish());
-    world.pass(1).await;
+    world.advance_clocks(1).await;
     assert!(!call.may_finish());
 }
 
@@ -158,10 +158,10 @@ async fn what_was_sent_during_an_outage_of_its_group_is_not_sent_again() {
         world.cluster.groups.set(TWO, Fault::NoLeader);
         tokio::time::sleep(Duration::from_millis(phase_ms)).await;
         call.reply("250 ok");
-        world.pass(100).await;
+        world.advance_clocks(100).await;
         assert!(world.calls().await.is_empty());
         world.cluster.groups.heal();
-        world.pass(10).await;
+        world.advance_clocks(10).await;
         assert!(world.calls().await.is_empty() && world.queued().await.is_empty());
     }
 }
@@ -184,7 +184,7 @@ async fn a_node_gives_its_claims_back_when_it_stops_or_starts_again() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_holder_stops_for_an_administrator_and_the_sender_hears_of_a_bounce() {
+async fn administrator_action_stops_the_claim_holder_and_sends_a_bounce() {
     let mut world = World::new().await;
     let _node = world.sender(N1);
     world.send(mail()).await;
@@ -193,14 +193,14 @@ async fn a_holder_stops_for_an_administrator_and_the_sender_hears_of_a_bounce() 
         .change(OutboundChange::Bounce, &[world.queued().await[0].name])
         .await
         .unwrap();
-    world.pass(26).await;
+    world.advance_clocks(26).await;
     assert!(!call.may_finish());
     call.answer
         .send(Err(NotTried {
             retry_after: Duration::ZERO,
         }))
         .unwrap();
-    world.pass(NOTICE_RETRY_MS / 1_000 + 2).await;
+    world.advance_clocks(NOTICE_RETRY_MS / 1_000 + 2).await;
     let [notice] = inbox(&world.ann).await.try_into().unwrap();
     assert!(
         notice.contains("Status: 5.0.0") && notice.contains("an administrator"),
@@ -209,7 +209,7 @@ async fn a_holder_stops_for_an_administrator_and_the_sender_hears_of_a_bounce() 
 }
 
 #[tokio::test(start_paused = true)]
-async fn d17_a_row_leaves_only_after_its_notice_which_is_there_once() {
+async fn d17_row_is_removed_only_after_its_dsn_is_stored_once() {
     let mut world = World::new().await;
     let _node = world.sender(N1);
     world.send(mail()).await;
@@ -220,7 +220,7 @@ async fn d17_a_row_leaves_only_after_its_notice_which_is_there_once() {
     world.call().await.reply("550 5.1.1 no such user");
     for placed in [0, 1] {
         assert_eq!((world.queued().await.len(), inbox(&world.ann).await.len()), (1, placed));
-        world.pass(NOTICE_RETRY_MS / 1_000 + 2).await;
+        world.advance_clocks(NOTICE_RETRY_MS / 1_000 + 2).await;
     }
     assert_eq!(world.queued().await, []);
     let [notice] = inbox(&world.ann).await.try_into().unwrap();
@@ -236,7 +236,7 @@ async fn d17_a_row_leaves_only_after_its_notice_which_is_there_once() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_sender_hears_of_relay_delay_and_the_end_of_attempts() {
+async fn sender_gets_dsns_for_relay_delay_and_expiry() {
     let mut world = World::new().await;
     let _node = world.sender(N1);
     let mut asked = mail();
@@ -261,12 +261,12 @@ async fn a_sender_hears_of_relay_delay_and_the_end_of_attempts() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn no_notice_leaves_for_a_stranger_or_about_a_notice() {
+async fn no_outbound_dsn_for_an_unauthenticated_sender_or_for_a_dsn() {
     let mut world = World::new().await;
     let _node = world.sender(N1);
     let (carl, ann) = (mailbox("carl@c.org"), mailbox("ann@test.example"));
     for sender in [&carl, &carl, &ann, &ann] {
-        world.send(mail_with(DsnTarget::Unproven(sender.clone()))).await;
+        world.send(mail_with(DsnTarget::Unverified(sender.clone()))).await;
         world.call().await.reply("550 no");
     }
     assert_eq!(world.queued().await, []);
@@ -276,12 +276,12 @@ async fn no_notice_leaves_for_a_stranger_or_about_a_notice() {
         "one a day"
     );
 
-    world.send(mail_with(DsnTarget::Known(carl.clone()))).await;
+    world.send(mail_with(DsnTarget::Trusted(carl.clone()))).await;
     world.call().await.reply("550 no");
     world.queued().await;
     let notice = world.call().await;
     assert_eq!(
-        (&notice.parcel.sender, &notice.parcel.recipients[0].0),
+        (&notice.message.sender, &notice.message.recipients[0].0),
         (&ReversePath::Null, &carl)
     );
     notice.reply("550 no");

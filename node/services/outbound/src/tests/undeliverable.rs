@@ -7,17 +7,17 @@ use super::*;
 
 fn from(notices_to: DsnTarget) -> Outgoing {
     let mut mail = forwarded(&["x@a.org"]);
-    mail.envelope.notices_to = notices_to;
+    mail.envelope.dsn_target = notices_to;
     mail
 }
 
 /// The messages that are kept, once the queue is empty.
-async fn kept(world: &World) -> Vec<Vec<u8>> {
+async fn retained(world: &World) -> Vec<Vec<u8>> {
     assert_eq!(world.queued().await, []);
     let (queue, mut texts) = (world.cluster.mailstore().outbound(TWO), Vec::new());
     for entry in queue.undeliverable(None).await.unwrap() {
         let reader = queue.read(bytes::Bytes::new(), entry.message.body).await.unwrap();
-        texts.push(reader.beginning(usize::MAX).await.unwrap());
+        texts.push(reader.read_head(usize::MAX).await.unwrap());
     }
     texts.sort();
     texts
@@ -26,25 +26,25 @@ async fn kept(world: &World) -> Vec<Vec<u8>> {
 #[tokio::test(start_paused = true)]
 async fn m16_a_refused_message_is_kept_unless_it_is_bounced_or_in_a_mailbox() {
     let (ann, carl) = (mailbox("ann@test.example"), mailbox("carl@c.org"));
-    let mut never = from(DsnTarget::Known(ann.clone()));
+    let mut never = from(DsnTarget::Trusted(ann.clone()));
     never.recipients[0].dsn.notify = Some(Notify::default());
-    let mut with_copy = from(DsnTarget::Unproven(carl.clone()));
+    let mut with_copy = from(DsnTarget::Unverified(carl.clone()));
     with_copy.recipients[0].forwarded.as_mut().unwrap().copy = LocalCopy::InMailbox;
     // Whether the message is retained, and the DSNs of Ann and of the postmaster.
     for (mail, expected) in [
-        (from(DsnTarget::Unproven(carl)), (true, 0, 1)),
-        (from(DsnTarget::Unproven(ann.clone())), (true, 1, 0)),
+        (from(DsnTarget::Unverified(carl)), (true, 0, 1)),
+        (from(DsnTarget::Unverified(ann.clone())), (true, 1, 0)),
         (from(DsnTarget::Nobody), (true, 0, 0)),
-        (from(DsnTarget::Known(mailbox("gone@test.example"))), (true, 0, 1)),
+        (from(DsnTarget::Trusted(mailbox("gone@test.example"))), (true, 0, 1)),
         (never, (true, 0, 0)),
-        (from(DsnTarget::Known(ann)), (false, 1, 0)),
+        (from(DsnTarget::Trusted(ann)), (false, 1, 0)),
         (with_copy, (false, 0, 1)),
     ] {
         let (mut world, case) = (World::new().await, format!("{mail:?}"));
         let _node = world.sender(N1);
         world.send(mail).await;
         world.call().await.reply("550 5.7.26 no");
-        let is_kept = kept(&world).await == [message(1)];
+        let is_kept = retained(&world).await == [message(1)];
         let (of_ann, of_postmaster) = (inbox(&world.ann).await, inbox(&world.postmaster).await);
         assert_eq!((is_kept, of_ann.len(), of_postmaster.len()), expected, "{case}");
         assert!(
@@ -61,11 +61,11 @@ async fn m16_a_message_is_kept_if_its_bounce_is_refused_too() {
     for (reply, expected) in [("250 ok", vec![]), ("550 no", vec![message(1)])] {
         let mut world = World::new().await;
         let _node = world.sender(N1);
-        world.send(from(DsnTarget::Known(mailbox("carl@c.org")))).await;
+        world.send(from(DsnTarget::Trusted(mailbox("carl@c.org")))).await;
         world.call().await.reply("550 no");
         world.queued().await;
         world.call().await.reply(reply);
-        assert_eq!(kept(&world).await, expected);
+        assert_eq!(retained(&world).await, expected);
         assert_eq!(world.cluster.live_blobs(TWO), expected.len());
     }
 }
@@ -75,7 +75,7 @@ async fn m16_a_message_is_kept_if_an_administrator_gives_up_its_bounce() {
     for change in [OutboundChange::Remove, OutboundChange::Bounce] {
         let mut world = World::new().await;
         let _node = world.sender(N1);
-        world.send(from(DsnTarget::Known(mailbox("carl@c.org")))).await;
+        world.send(from(DsnTarget::Trusted(mailbox("carl@c.org")))).await;
         world.call().await.reply("550 no");
         world.queued().await;
         world.call().await.reply("451 busy");
@@ -83,13 +83,13 @@ async fn m16_a_message_is_kept_if_an_administrator_gives_up_its_bounce() {
         let queue = world.cluster.mailstore().outbound(TWO);
         let [bounce] = queue.page(None).await.unwrap().try_into().unwrap();
         assert_eq!(queue.change(change, &[bounce.name]).await.unwrap(), [true]);
-        assert_eq!(kept(&world).await, [message(1)], "{change:?}");
+        assert_eq!(retained(&world).await, [message(1)], "{change:?}");
         assert_eq!(world.cluster.live_blobs(TWO), 1);
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn m16_an_expired_message_is_kept_once_although_its_notice_is_repeated() {
+async fn m16_expired_message_is_retained_once_although_its_dsn_is_retried() {
     let mut world = World::new().await;
     let _node = world.sender(N1);
     world.send(forwarded(&["x@a.org"])).await;
@@ -101,6 +101,6 @@ async fn m16_an_expired_message_is_kept_once_although_its_notice_is_repeated() {
     world.cluster.groups.plan(ONE, [Some(Fault::NotDone)]);
     world.call().await.reply("451 busy");
     assert_eq!(world.queued().await.len(), 1);
-    world.pass(NOTICE_RETRY_MS / 1_000 + 2).await;
-    assert_eq!(kept(&world).await, [message(1)]);
+    world.advance_clocks(NOTICE_RETRY_MS / 1_000 + 2).await;
+    assert_eq!(retained(&world).await, [message(1)]);
 }

@@ -1,14 +1,13 @@
 //! Nodes with real workers over in-memory groups. The clock is paused, and the test acts as the SMTP client.
 
-use crate::context::OutboundContext;
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use auth::testing::founding;
+use auth::testing::bootstrap_command;
 use cluster_config::{DkimConfig, Networks, OutboundConfig};
 use cluster_directory::testing::{address, empty_group, mark};
-use cluster_directory::{ActivateAccount, AddAccount, AddDomain, Credential, Directory, Found};
+use cluster_directory::{ActivateAccount, AddAccount, AddDomain, BootstrapCluster, Credential, Directory};
 use delivery::log::DeliveryLog;
 use delivery::{Notifier, RelayPolicy};
 use futures::TryStreamExt;
@@ -24,30 +23,31 @@ use tokio::task::JoinHandle;
 use tokio::time::sleep;
 use tokio_util::task::TaskTracker;
 
+use crate::context::OutboundContext;
 use crate::dispatcher::Dispatcher;
+use crate::env::OutboundEnv;
 use crate::limits::{GATHER_FOR, SLEEP_MAX};
-use crate::parcel::{Attempt, ClaimedMessage, Form, NotTried, Protection, Remote, Verdict};
-use crate::post::OutboundEnv;
-use crate::roster::Roster;
+use crate::message::{Attempt, ClaimedMessage, Form, NotTried, Protection, Remote, Verdict};
+use crate::sender_view::SenderView;
 
 /// Recipients that each node works on at a time.
-pub(super) const PLACES: usize = 600;
+pub(super) const RECIPIENT_PERMITS: usize = 600;
 
 /// A node's request to its SMTP client to send a message.
 pub(super) struct Call {
     pub(super) node: NodeId,
-    pub(super) parcel: ClaimedMessage,
+    pub(super) message: ClaimedMessage,
     pub(super) answer: oneshot::Sender<Result<Vec<Attempt>, NotTried>>,
 }
 
 impl Call {
     /// Gives this reply of the remote server to all recipients.
-    pub(super) fn reply(self, words: &str) {
-        let (class, verdict) = match &words[..1] {
+    pub(super) fn reply(self, text: &str) {
+        let (class, verdict) = match &text[..1] {
             "2" => (
                 2,
                 Verdict::Sent {
-                    far_side_notifies: false,
+                    remote_sends_dsn: false,
                 },
             ),
             "4" => (4, Verdict::Deferred),
@@ -56,7 +56,7 @@ impl Call {
         let attempt = Attempt {
             verdict,
             status: StatusCode(class, 1, 1),
-            words: words.to_owned(),
+            text: text.to_owned(),
             is_reply: true,
             remote: Some(Remote {
                 name: "mx.a.org".to_owned(),
@@ -65,17 +65,17 @@ impl Call {
             }),
         };
         self.answer
-            .send(Ok(vec![attempt; self.parcel.recipients.len()]))
+            .send(Ok(vec![attempt; self.message.recipients.len()]))
             .unwrap();
     }
 
     pub(super) async fn content(&self) -> Vec<u8> {
-        let pieces: Vec<_> = self.parcel.content.open(Form::default()).try_collect().await.unwrap();
+        let pieces: Vec<_> = self.message.content.open(Form::default()).try_collect().await.unwrap();
         pieces.concat()
     }
 
     pub(super) fn may_finish(&self) -> bool {
-        tokio::time::Instant::now() < *self.parcel.claim.borrow()
+        tokio::time::Instant::now() < *self.message.claim.borrow()
     }
 }
 
@@ -88,23 +88,23 @@ struct Scripted {
 }
 
 impl OutboundEnv for Scripted {
-    async fn send(&self, parcel: ClaimedMessage) -> Result<Vec<Attempt>, NotTried> {
+    async fn send(&self, message: ClaimedMessage) -> Result<Vec<Attempt>, NotTried> {
         let (node, (answer, answered)) = (self.own, oneshot::channel());
-        self.calls.send(Call { node, parcel, answer }).ok().unwrap();
+        self.calls.send(Call { node, message, answer }).ok().unwrap();
         match answered.await {
             Ok(answer) => answer,
             Err(_) => std::future::pending().await,
         }
     }
 
-    fn reaches(&self, _: &Host) -> bool {
+    fn can_reach(&self, _: &Host) -> bool {
         self.is_sender
     }
 
-    async fn roster(&self) -> Option<Roster> {
-        Some(Roster {
-            own: self.own,
-            well: self.well.lock().unwrap().clone(),
+    async fn sender_view(&self) -> Option<SenderView> {
+        Some(SenderView {
+            node: self.own,
+            healthy: self.well.lock().unwrap().clone(),
             reaches_all: self.is_sender,
         })
     }
@@ -145,7 +145,13 @@ impl World {
     pub(super) async fn new() -> Self {
         let (cluster, directory) = (Cluster::new(&[ONE, TWO]), Directory::new(empty_group()));
         let level = mark(Level::MAIL_OUT.0);
-        directory.change(Found { level, ..founding() }).await.unwrap();
+        directory
+            .change(BootstrapCluster {
+                level,
+                ..bootstrap_command()
+            })
+            .await
+            .unwrap();
         let domain = Domain::new("test.example").unwrap();
         directory.change(AddDomain { domain }).await.unwrap();
         let add = async |name| {
@@ -196,8 +202,8 @@ impl World {
             smarthosts: Vec::new(),
             dkim: DkimConfig::default(),
         };
-        let office = OutboundContext {
-            post: Scripted {
+        let context = OutboundContext {
+            env: Scripted {
                 own,
                 is_sender,
                 well: self.well.clone(),
@@ -208,17 +214,17 @@ impl World {
                 dkim: dkim::Dkim::default(),
                 store: self.cluster.other_node(),
                 directory: self.directory.clone(),
-                way_out: RelayPolicy::new(Some(config), Networks::default(), own, is_sender),
+                relay_policy: RelayPolicy::new(Some(config), Networks::default(), own, is_sender),
             },
             delivery_log: self.delivery_log.clone(),
             settings: settings(),
             zone: ClusterZone::default(),
             stopping,
-            places: Arc::new(Semaphore::new(PLACES)),
-            desks: Semaphore::new(1),
+            recipient_permits: Arc::new(Semaphore::new(RECIPIENT_PERMITS)),
+            dsn_permits: Semaphore::new(1),
         };
         let task = spawn(Dispatcher {
-            office: Arc::new(office),
+            context: Arc::new(context),
             _session: TaskTracker::new().token(),
         });
         Node { task, stop }
@@ -245,7 +251,7 @@ impl World {
     }
 
     /// Log time and the clocks of the nodes go on together.
-    pub(super) async fn pass(&self, seconds: u64) {
+    pub(super) async fn advance_clocks(&self, seconds: u64) {
         for _ in 0..seconds {
             self.pass_log_time(Duration::from_secs(1));
             sleep(Duration::from_secs(1)).await;
@@ -260,8 +266,8 @@ impl World {
     }
 
     fn pass_log_time(&self, time: Duration) {
-        self.cluster.pass(ONE, time);
-        self.cluster.pass(TWO, time);
+        self.cluster.advance_time(ONE, time);
+        self.cluster.advance_time(TWO, time);
     }
 
     /// What is in the queue once the nodes have settled what they know.
@@ -277,7 +283,7 @@ pub(super) async fn inbox(account: &Account) -> Vec<String> {
     let uids: Vec<_> = (1..=inbox.messages).map(uid).collect();
     let mut texts = Vec::new();
     for details in account.details(inbox.id, &uids, false).await.unwrap().0 {
-        let bytes = account.read(&details, 0..u64::MAX).beginning(usize::MAX).await;
+        let bytes = account.read(&details, 0..u64::MAX).read_head(usize::MAX).await;
         texts.push(String::from_utf8(bytes.unwrap()).unwrap());
     }
     texts

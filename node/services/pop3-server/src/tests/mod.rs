@@ -1,6 +1,5 @@
 //! POP3 over a stream in memory, against a node in memory.
 
-use net::peer::Peer;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -10,6 +9,7 @@ use mailstore::command::StoreMode;
 use mailstore::front::{Freshness, NewMessage};
 use mailstore::limits::MAILDROP_LEASE_MS;
 use mailstore::{Account, Rejection};
+use net::peer::Peer;
 use node_testing::faults::{Fault, faulty_node};
 use node_testing::transcript::{Client, TestTls, pair};
 use node_testing::{PASSWORD, TestNode, TestServices, node_with_accounts};
@@ -84,7 +84,7 @@ async fn inbox_of(account: &Account) -> MailboxId {
 }
 
 /// How many messages there are; the store's own check finds nothing wrong.
-async fn left(node: &TestNode) -> u64 {
+async fn remaining_messages(node: &TestNode) -> u64 {
     let account = account(&node.services).await;
     let report = account.check().await.expect("checks");
     assert!(report.findings.is_empty(), "{:?}", report.findings);
@@ -137,14 +137,14 @@ async fn a_whole_session() {
         S: +OK 1 messages deleted, goodbye
         S!";
     client.run(script).await;
-    assert_eq!(left(&node).await, 1);
+    assert_eq!(remaining_messages(&node).await, 1);
     // The ids are unchanged, and the lock was released before the final reply.
     let mut again = logged_in(&node.services, 1, 29).await;
     again.run("C: QUIT\nS: +OK goodbye\nS!").await;
 }
 
 #[tokio::test]
-async fn unique_ids_stay_when_other_messages_go() {
+async fn uidls_are_stable_when_other_messages_are_deleted() {
     let node = node_with(&[b"a: b\r\n\r\n", b"c: d\r\n\r\n"]).await;
     let mut client = logged_in(&node.services, 2, 16).await;
     let id = client.ask("UIDL 2").await;
@@ -154,7 +154,7 @@ async fn unique_ids_stay_when_other_messages_go() {
 }
 
 #[tokio::test]
-async fn what_list_counts_is_what_retr_sends() {
+async fn list_size_matches_the_bytes_of_retr() {
     let large = b"Subject: large\r\n\r\n"
         .iter()
         .copied()
@@ -190,7 +190,7 @@ async fn what_list_counts_is_what_retr_sends() {
 }
 
 #[tokio::test]
-async fn top_reads_on_where_the_lines_asked_for_lie_beyond_its_first_bytes() {
+async fn top_reads_beyond_its_first_bytes_if_needed() {
     let line = format!("{}\r\n", "x".repeat(78));
     let body = line.repeat(8_000);
     let message = format!("Subject: long\r\n\r\n{body}");
@@ -207,7 +207,7 @@ async fn top_reads_on_where_the_lines_asked_for_lie_beyond_its_first_bytes() {
 }
 
 #[tokio::test]
-async fn a_second_session_of_an_account_is_told_that_it_is_in_use() {
+async fn second_session_of_an_account_gets_in_use() {
     let node = node_with(&[b"a: b\r\n\r\n"]).await;
     let mut first = logged_in(&node.services, 1, 8).await;
     let mut second = connect(&node.services);
@@ -256,7 +256,7 @@ async fn a_connection_that_drops_deletes_nothing_and_gives_the_lock_back() {
     client.run(&script).await;
     drop(client);
     session.await.expect("the session ends in order");
-    assert_eq!(left(&node).await, 1);
+    assert_eq!(remaining_messages(&node).await, 1);
     logged_in(&node.services, 1, 8).await;
 }
 
@@ -267,11 +267,11 @@ async fn a_node_that_stops_ends_sessions_without_deleting() {
     client.run("C: DELE 1\nS: +OK …").await;
     node.stop.send_replace(true);
     client.run("S!").await;
-    assert_eq!(left(&node).await, 1);
+    assert_eq!(remaining_messages(&node).await, 1);
 }
 
 #[tokio::test]
-async fn a_message_that_another_session_expunged_is_still_there_and_its_deletion_no_error() {
+async fn message_expunged_elsewhere_can_still_be_read_and_deleted() {
     let node = node_with(&[b"a: b\r\n\r\n", b"c: d\r\n\r\n"]).await;
     let mut client = logged_in(&node.services, 2, 16).await;
     let account = account(&node.services).await;
@@ -299,11 +299,11 @@ async fn a_message_that_another_session_expunged_is_still_there_and_its_deletion
         S: +OK 2 messages deleted, goodbye
         S!";
     client.run(script).await;
-    assert_eq!(left(&node).await, 0);
+    assert_eq!(remaining_messages(&node).await, 0);
 }
 
 #[tokio::test]
-async fn a_wrong_password_is_said_and_three_of_them_end_the_connection() {
+async fn wrong_password_is_refused_and_three_close_the_connection() {
     let node = node_with(&[]).await;
     let mut client = connect(&node.services);
     client.run("S: +OK …").await;
@@ -316,7 +316,7 @@ async fn a_wrong_password_is_said_and_three_of_them_end_the_connection() {
 }
 
 #[tokio::test]
-async fn i32_no_password_is_taken_in_clear_from_elsewhere() {
+async fn i32_cleartext_password_from_a_remote_client_is_refused() {
     let node = node_with(&[b"a: b\r\n\r\n"]).await;
     let tls = TestTls::new();
     let (mut client, connection) = pair(ELSEWHERE, Some(&tls));
@@ -358,7 +358,7 @@ async fn i32_no_password_is_taken_in_clear_from_elsewhere() {
 }
 
 #[tokio::test]
-async fn without_knowing_whether_messages_were_deleted_nothing_is_said() {
+async fn uncertain_deletion_closes_the_connection_without_a_reply() {
     let node = faulty_node(1).await;
     append(&node.node.services, b"a: b\r\n\r\n").await;
     let mut client = logged_in(&node.services, 1, 8).await;
@@ -366,11 +366,15 @@ async fn without_knowing_whether_messages_were_deleted_nothing_is_said() {
     node.groups
         .set(account(&node.services).await.group(), Fault::LostAnswer);
     client.run("C: QUIT\nS!").await;
-    assert_eq!(left(&node.node).await, 0, "the answer was lost, not the command");
+    assert_eq!(
+        remaining_messages(&node.node).await,
+        0,
+        "the answer was lost, not the command"
+    );
 }
 
 #[tokio::test]
-async fn p3_a_damaged_message_is_refused_whichever_piece_it_is_and_the_session_goes_on() {
+async fn p3_message_with_any_damaged_piece_is_refused_and_the_session_continues() {
     const DAMAGED: &str = "-ERR [SYS/PERM] the message is damaged and cannot be read";
     let lines = |count| format!("a: b\r\n\r\n{}", format!("{}\r\n", "x".repeat(1_022)).repeat(count));
     let (node, large) = (faulty_node(1).await, lines(1_400));
@@ -389,11 +393,11 @@ async fn p3_a_damaged_message_is_refused_whichever_piece_it_is_and_the_session_g
         assert!(client.message().await == lines(count).as_bytes(), "{count}");
     }
     client.run("C: DELE 1\nS: +OK …\nC: QUIT\nS: +OK …").await;
-    assert_eq!(left(&node.node).await, 1);
+    assert_eq!(remaining_messages(&node.node).await, 1);
 }
 
 #[tokio::test]
-async fn what_was_surely_not_deleted_is_said() {
+async fn definite_deletion_failure_is_reported() {
     let node = faulty_node(1).await;
     append(&node.node.services, b"a: b\r\n\r\n").await;
     let mut client = logged_in(&node.services, 1, 8).await;
@@ -402,7 +406,7 @@ async fn what_was_surely_not_deleted_is_said() {
     client
         .run("C: QUIT\nS: -ERR [SYS/TEMP] no message was deleted, try later\nS!")
         .await;
-    assert_eq!(left(&node.node).await, 1);
+    assert_eq!(remaining_messages(&node.node).await, 1);
 }
 
 #[tokio::test]
@@ -448,7 +452,7 @@ async fn a_client_that_is_locked_out_deletes_nothing() {
         .change(EnableAccount { account })
         .await
         .expect("enables");
-    assert_eq!(left(&node).await, 1);
+    assert_eq!(remaining_messages(&node).await, 1);
 }
 
 fn context(services: &TestServices) -> Arc<Pop3Context> {

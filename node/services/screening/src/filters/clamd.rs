@@ -14,9 +14,9 @@ pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Conte
     let chunks = piece(envelope.trace_fields())
         .chain(content.chunks(0))
         .map_ok(|chunk| framed(&chunk));
-    let question = piece("zINSTREAM\0").chain(chunks).chain(piece(framed(b"")));
-    let answer = exchange(host, question).await?;
-    said(&answer).ok_or_else(|| protocol_error(&answer))
+    let request = piece("zINSTREAM\0").chain(chunks).chain(piece(framed(b"")));
+    let answer = exchange(host, request).await?;
+    parse_response(&answer).ok_or_else(|| protocol_error(&answer))
 }
 
 pub(super) async fn ping(host: &FilterHost) -> anyhow::Result<()> {
@@ -31,15 +31,19 @@ fn framed(chunk: &[u8]) -> Bytes {
     [&length.to_be_bytes(), chunk].concat().into()
 }
 
-pub(super) fn said(answer: &str) -> Option<FilterResponse> {
+pub(super) fn parse_response(answer: &str) -> Option<FilterResponse> {
     let (line, _) = answer.split_once('\0')?;
     if line.starts_with("INSTREAM size limit exceeded") {
         return Some(FilterResponse::TooLarge);
     }
-    let (action, words) = match line.strip_prefix("stream: ")? {
+    let (action, details) = match line.strip_prefix("stream: ")? {
         "OK" => (Action::Pass, "no virus".to_owned()),
         other => (Action::Refuse, format!("virus {}", other.strip_suffix(" FOUND")?)),
     };
     let ground = Ground::Virus;
-    Some(FilterResponse::Opinion(Opinion { action, ground, words }))
+    Some(FilterResponse::Opinion(Opinion {
+        action,
+        ground,
+        details,
+    }))
 }

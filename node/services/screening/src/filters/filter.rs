@@ -24,24 +24,24 @@ use crate::{Content, Envelope};
 pub(super) struct Filter {
     pub(super) config: FilterConfig,
     pub(super) hosts: Vec<Host>,
-    places: Semaphore,
+    permits: Semaphore,
 }
 
 /// One of its hosts.
 pub(super) struct Host {
     pub(super) address: FilterHost,
-    trouble: Mutex<Option<String>>,
+    last_error: Mutex<Option<String>>,
 }
 
 impl Host {
     /// The error of the last request to this host, if it failed.
-    pub(super) fn trouble(&self) -> Option<String> {
-        self.trouble.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    pub(super) fn last_error(&self) -> Option<String> {
+        self.last_error.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    pub(super) fn note<T>(&self, answer: &anyhow::Result<T>) {
-        let trouble = answer.as_ref().err().map(|error| format!("{error:#}"));
-        *self.trouble.lock().unwrap_or_else(PoisonError::into_inner) = trouble;
+    pub(super) fn record_result<T>(&self, answer: &anyhow::Result<T>) {
+        let last_error = answer.as_ref().err().map(|error| format!("{error:#}"));
+        *self.last_error.lock().unwrap_or_else(PoisonError::into_inner) = last_error;
     }
 }
 
@@ -49,11 +49,11 @@ impl Filter {
     pub(super) fn new(config: FilterConfig) -> Self {
         let host = |address: &FilterHost| Host {
             address: address.clone(),
-            trouble: Mutex::default(),
+            last_error: Mutex::default(),
         };
         Self {
             hosts: config.hosts.iter().map(host).collect(),
-            places: Semaphore::new(FILTERED_AT_ONCE),
+            permits: Semaphore::new(FILTERED_AT_ONCE),
             config,
         }
     }
@@ -66,9 +66,9 @@ impl Filter {
     /// slow host may still answer.
     pub(super) async fn ask(&self, envelope: &Envelope, content: &Content) -> Option<FilterResponse> {
         let end = Instant::now() + self.config.timeout;
-        let _place = timeout_at(end, self.places.acquire()).await.ok()?;
-        let (well, troubled): (Vec<_>, Vec<_>) = self.hosts.iter().partition(|host| host.trouble().is_none());
-        let order = [well, troubled].concat();
+        let _permit = timeout_at(end, self.permits.acquire()).await.ok()?;
+        let (healthy, failing): (Vec<_>, Vec<_>) = self.hosts.iter().partition(|host| host.last_error().is_none());
+        let order = [healthy, failing].concat();
         let share = self.config.timeout / u32::try_from(order.len()).unwrap_or(u32::MAX);
         let scan = |at: usize| {
             let host = order[at];
@@ -83,7 +83,7 @@ impl Filter {
             }
             match timeout_at(end.min(Instant::now() + share), scans.next()).await {
                 Ok(Some((at, answer))) => {
-                    order[at].note(&answer);
+                    order[at].record_result(&answer);
                     // A host that was asked after the one with the verdict has had less time.
                     silent.retain(|other| *other < at || *other > at && answer.is_err());
                     verdict = answer.ok();
@@ -93,7 +93,7 @@ impl Filter {
             }
         }
         for at in silent {
-            order[at].note::<()>(&Err(anyhow!(LATE)));
+            order[at].record_result::<()>(&Err(anyhow!(TIMED_OUT)));
         }
         verdict
     }
@@ -122,8 +122,8 @@ impl Filter {
     /// Trains each of `learn_hosts`, and returns the errors.
     pub(super) async fn learn(&self, content: &Content, is_spam: bool, address: &Address) -> Vec<String> {
         let config = &self.config;
-        let lessons = config.learn_hosts.iter().map(|host| async move {
-            let lesson = async {
+        let requests = config.learn_hosts.iter().map(|host| async move {
+            let request = async {
                 match config.kind {
                     FilterKind::Rspamd => {
                         rspamd::learn(host, config.password_file.clone(), content, is_spam, address).await
@@ -132,16 +132,19 @@ impl Filter {
                     FilterKind::Clamd => Ok(()),
                 }
             };
-            let error = within(config.timeout, lesson).await.err()?;
+            let error = with_timeout(config.timeout, request).await.err()?;
             Some(format!("{} at {host}: {error:#}", config.name))
         });
-        join_all(lessons).await.into_iter().flatten().collect()
+        join_all(requests).await.into_iter().flatten().collect()
     }
 }
 
-const LATE: &str = "no answer in time";
+const TIMED_OUT: &str = "no answer in time";
 
 /// The answer of a host, unless it takes longer than `time`.
-pub(super) async fn within<T>(time: Duration, answer: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
-    timeout(time, answer).await.map_err(|_| anyhow!(LATE))?
+pub(super) async fn with_timeout<T>(
+    time: Duration,
+    answer: impl Future<Output = anyhow::Result<T>>,
+) -> anyhow::Result<T> {
+    timeout(time, answer).await.map_err(|_| anyhow!(TIMED_OUT))?
 }

@@ -31,10 +31,10 @@ pub(super) fn piece(bytes: impl Into<Bytes>) -> impl Stream<Item = io::Result<By
 /// Sends a request, and returns everything that the host sends before it closes the connection.
 pub(super) async fn exchange(
     host: &FilterHost,
-    mut question: impl Stream<Item = io::Result<Bytes>> + Unpin,
+    mut request: impl Stream<Item = io::Result<Bytes>> + Unpin,
 ) -> anyhow::Result<String> {
     let mut link = connect(host).await?;
-    while let Some(bytes) = question.next().await {
+    while let Some(bytes) = request.next().await {
         // A host that rejects the request sends the reason and closes the connection early.
         if link.write_all(&bytes.context("read the message")?).await.is_err() {
             break;

@@ -34,7 +34,7 @@ struct Opinion {
     action: Action,
     ground: Ground,
     /// Its score and rules, or the name of the virus.
-    words: String,
+    details: String,
 }
 
 /// The response of a filter.
@@ -72,15 +72,15 @@ impl Filters {
     /// Which hosts have not learned it, and why. The others have.
     pub async fn learn(&self, content: &Content, is_spam: bool, address: &Address) -> Result<(), String> {
         let takes = |filter: &&Filter| filter.is_for(address) && content.size() <= filter.config.message_bytes_max;
-        let lessons = self
+        let requests = self
             .0
             .iter()
             .filter(takes)
             .map(|filter| filter.learn(content, is_spam, address));
-        let troubles = join_all(lessons).await.concat();
-        match troubles.is_empty() {
+        let errors = join_all(requests).await.concat();
+        match errors.is_empty() {
             true => Ok(()),
-            false => Err(troubles.join("; ")),
+            false => Err(errors.join("; ")),
         }
     }
 
@@ -93,7 +93,7 @@ impl Filters {
                 is_scanner: filter.config.kind == FilterKind::Clamd,
                 defers: filter.config.when_absent == WhenAbsent::Defer,
                 host: host.address.to_string(),
-                trouble: host.trouble(),
+                trouble: host.last_error(),
             })
         });
         rows.collect()
@@ -103,17 +103,24 @@ impl Filters {
 /// `None` if the filter is for none of the recipients.
 async fn judge(filter: &Filter, envelope: &Envelope, content: &Content) -> Option<Finding> {
     let config = &filter.config;
-    let places = envelope.recipients.iter().enumerate();
-    let places = places.filter_map(|(at, recipient)| filter.is_for(&recipient.address).then_some(at));
-    let places: BTreeSet<usize> = places.collect();
-    if places.is_empty() {
+    let indexes = envelope.recipients.iter().enumerate();
+    let indexes = indexes.filter_map(|(at, recipient)| filter.is_for(&recipient.address).then_some(at));
+    let indexes: BTreeSet<usize> = indexes.collect();
+    if indexes.is_empty() {
         return None;
     }
-    let said = match content.size() > config.message_bytes_max {
+    let response = match content.size() > config.message_bytes_max {
         true => Some(FilterResponse::TooLarge),
         false => filter.ask(envelope, content).await,
     };
-    let (result, Opinion { action, ground, words }) = by_policy(config, said);
+    let (
+        result,
+        Opinion {
+            action,
+            ground,
+            details,
+        },
+    ) = by_policy(config, response);
     if !envelope.is_trial {
         let name = config.name.to_string();
         metrics::counter!("holdfast_filtered_total", "filter" => name, "result" => result).increment(1);
@@ -122,23 +129,23 @@ async fn judge(filter: &Filter, envelope: &Envelope, content: &Content) -> Optio
         step: config.name.to_string(),
         action,
         ground,
-        fields: field("X-Holdfast-Filter", &format!("{}; {result}; {words}", config.name)),
-        reason: words,
-        scope: Scope::Only(places),
+        fields: field("X-Holdfast-Filter", &format!("{}; {result}; {details}", config.name)),
+        reason: details,
+        scope: Scope::Only(indexes),
     })
 }
 
 /// Returns a label for the filter's result, and the action that the cluster file maps it to.
-fn by_policy(config: &FilterConfig, said: Option<FilterResponse>) -> (&'static str, Opinion) {
-    let without = |action, words: &str| Opinion {
+fn by_policy(config: &FilterConfig, response: Option<FilterResponse>) -> (&'static str, Opinion) {
+    let without = |action, details: &str| Opinion {
         action,
         ground: match config.kind {
             FilterKind::Clamd => Ground::Virus,
             FilterKind::Rspamd | FilterKind::Spamd => Ground::Spam,
         },
-        words: words.to_owned(),
+        details: details.to_owned(),
     };
-    let opinion = match (said, config.when_absent) {
+    let opinion = match (response, config.when_absent) {
         (Some(FilterResponse::Opinion(opinion)), _) => opinion,
         (Some(FilterResponse::TooLarge), _) => {
             return ("too-large", without(Action::Pass, "not checked, it is too large"));

@@ -62,7 +62,7 @@ pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Conte
         request.header(name, value)
     });
     let (status, answer) = send(host, request, content).await?;
-    let said = said(&answer).filter(|_| status == StatusCode::OK);
+    let said = parse_response(&answer).filter(|_| status == StatusCode::OK);
     said.ok_or_else(|| protocol_error(&format!("{} {answer}", status.as_u16())))
 }
 
@@ -107,9 +107,9 @@ async fn send(host: &FilterHost, request: Builder, content: &Content) -> anyhow:
     tokio::join!(answer, connection).0
 }
 
-pub(super) fn said(answer: &str) -> Option<FilterResponse> {
+pub(super) fn parse_response(answer: &str) -> Option<FilterResponse> {
     let report: Report = serde_json::from_str(answer).ok()?;
-    let mut words = format!("score {:.1}", report.score);
+    let mut details = format!("score {:.1}", report.score);
     let action = match report.action.as_str() {
         // "greylist" is advice. Rspamd's own greylisting says "soft reject".
         "no action" | "greylist" => Action::Pass,
@@ -120,7 +120,7 @@ pub(super) fn said(answer: &str) -> Option<FilterResponse> {
         "" => return None,
         // One that the site has defined in `actions.conf`.
         own => {
-            words = format!("action {own}, {words}");
+            details = format!("action {own}, {details}");
             Action::Junk
         }
     };
@@ -133,6 +133,6 @@ pub(super) fn said(answer: &str) -> Option<FilterResponse> {
     Some(FilterResponse::Opinion(Opinion {
         action,
         ground: if is_virus { Ground::Virus } else { Ground::Spam },
-        words: words + &String::from_iter(symbols),
+        details: details + &String::from_iter(symbols),
     }))
 }

@@ -15,7 +15,7 @@ pub(super) async fn scan(
     refuse_score: Option<u32>,
 ) -> anyhow::Result<FilterResponse> {
     let answer = send(host, "SYMBOLS SPAMC/1.5\r\n", &envelope.trace_fields(), content).await?;
-    said(&answer, refuse_score).ok_or_else(|| protocol_error(&answer))
+    parse_response(&answer, refuse_score).ok_or_else(|| protocol_error(&answer))
 }
 
 pub(super) async fn learn(host: &FilterHost, content: &Content, is_spam: bool) -> anyhow::Result<()> {
@@ -42,7 +42,7 @@ fn after_success(answer: &str) -> Option<&str> {
     (status.split(' ').nth(1)? == "0").then_some(rest)
 }
 
-pub(super) fn said(answer: &str, refuse_score: Option<u32>) -> Option<FilterResponse> {
+pub(super) fn parse_response(answer: &str, refuse_score: Option<u32>) -> Option<FilterResponse> {
     let (fields, rules) = after_success(answer)?.split_once("\r\n\r\n")?;
     // Spam: True ; 15.0 / 5.0
     let line = fields.lines().find_map(|line| line.strip_prefix("Spam: "))?;
@@ -56,10 +56,10 @@ pub(super) fn said(answer: &str, refuse_score: Option<u32>) -> Option<FilterResp
         "False" | "No" => Action::Pass,
         _ => return None,
     };
-    let words = format!("score {score:.1} of {required:.1} {}", rules.replace(',', " "));
+    let details = format!("score {score:.1} of {required:.1} {}", rules.replace(',', " "));
     Some(FilterResponse::Opinion(Opinion {
         action,
         ground: Ground::Spam,
-        words: words.trim_end().to_owned(),
+        details: details.trim_end().to_owned(),
     }))
 }

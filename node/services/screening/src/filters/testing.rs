@@ -10,31 +10,31 @@ use tokio::net::{TcpListener, TcpStream};
 
 /// How the fake behaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mood {
-    Well,
+pub enum Behavior {
+    Healthy,
     /// It closes each connection at once.
     Dead,
     Hung,
     /// It answers pings as it should, and nothing else.
-    Raving,
+    Garbled,
 }
 
 /// A fake spamd server.
 #[derive(Clone)]
 pub struct FakeSpamd {
     port: u16,
-    pub(crate) mood: Arc<Mutex<Mood>>,
+    pub(crate) behavior: Arc<Mutex<Behavior>>,
     /// Every request, with its message.
-    pub asked: Arc<Mutex<Vec<String>>>,
+    pub requests: Arc<Mutex<Vec<String>>>,
 }
 
 impl FakeSpamd {
-    pub async fn start(mood: Mood) -> Self {
+    pub async fn start(behavior: Behavior) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
         let fake = Self {
             port: listener.local_addr().expect("is bound").port(),
-            mood: Arc::new(mood.into()),
-            asked: Arc::default(),
+            behavior: Arc::new(behavior.into()),
+            requests: Arc::default(),
         };
         let server = fake.clone();
         tokio::spawn(async move {
@@ -46,24 +46,24 @@ impl FakeSpamd {
     }
 
     async fn serve(self, mut stream: BufReader<TcpStream>) -> std::io::Result<()> {
-        let mut question = String::new();
-        while !question.ends_with("\r\n\r\n") && stream.read_line(&mut question).await? > 0 {}
-        let length = question
+        let mut request = String::new();
+        while !request.ends_with("\r\n\r\n") && stream.read_line(&mut request).await? > 0 {}
+        let length = request
             .lines()
             .find_map(|line| line.strip_prefix("Content-length: ")?.parse().ok());
         (&mut stream)
             .take(length.unwrap_or(0))
-            .read_to_string(&mut question)
+            .read_to_string(&mut request)
             .await?;
-        self.asked.lock().expect("locks").push(question.clone());
-        let mood = *self.mood.lock().expect("locks");
-        let verdict = match mood {
-            Mood::Dead => return Ok(()),
-            Mood::Hung => std::future::pending().await,
-            Mood::Raving => "Perhaps",
-            Mood::Well if question.contains("WORST") => "True ; 20 / 5",
-            Mood::Well if question.contains("\nSPAM") => "True ; 7 / 5",
-            Mood::Well => "False ; 0 / 5",
+        self.requests.lock().expect("locks").push(request.clone());
+        let behavior = *self.behavior.lock().expect("locks");
+        let verdict = match behavior {
+            Behavior::Dead => return Ok(()),
+            Behavior::Hung => std::future::pending().await,
+            Behavior::Garbled => "Perhaps",
+            Behavior::Healthy if request.contains("WORST") => "True ; 20 / 5",
+            Behavior::Healthy if request.contains("\nSPAM") => "True ; 7 / 5",
+            Behavior::Healthy => "False ; 0 / 5",
         };
         let answer = format!("SPAMD/1.1 0 EX_OK\r\nSpam: {verdict}\r\n\r\nA_RULE");
         stream.write_all(answer.as_bytes()).await

@@ -7,32 +7,39 @@ use mail_model::{Domain, ReversePath};
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpListener;
 
-use super::testing::{FakeSpamd, Mood, inbound_with};
+use super::testing::{Behavior, FakeSpamd, inbound_with};
 use super::*;
 use crate::Recipient;
 
-fn told(said: Option<FilterResponse>) -> String {
-    match said {
-        Some(FilterResponse::Opinion(Opinion { action, ground, words })) => format!("{action:?} {ground:?}: {words}"),
+fn describe(response: Option<FilterResponse>) -> String {
+    match response {
+        Some(FilterResponse::Opinion(Opinion {
+            action,
+            ground,
+            details: words,
+        })) => format!("{action:?} {ground:?}: {words}"),
         other => format!("{other:?}"),
     }
 }
 
 #[test]
-fn only_what_a_protocol_has_is_a_verdict() {
-    let spamd = |rest: &str| spamd::said(&format!("SPAMD/1.1 {rest}"), Some(15));
+fn only_valid_protocol_responses_are_verdicts() {
+    let spamd = |rest: &str| spamd::parse_response(&format!("SPAMD/1.1 {rest}"), Some(15));
     let rspamd = |action: &str, symbol: &str| {
         let symbols = format!(r#"{{"A": {{"score": 0.5}}, "{symbol}": {{"score": -2}}}}"#);
-        rspamd::said(&format!(
+        rspamd::parse_response(&format!(
             r#"{{"action": "{action}", "score": 7, "symbols": {symbols}}}"#
         ))
     };
     for (said, expected) in [
-        (clamd::said("stream: OK\0"), "Pass Virus: no virus"),
-        (clamd::said("stream: A.B FOUND\0"), "Refuse Virus: virus A.B"),
-        (clamd::said("INSTREAM size limit exceeded. ERROR\0"), "Some(TooLarge)"),
-        (clamd::said("stream: Can't allocate memory ERROR\0"), "None"),
-        (clamd::said("stream: OK"), "None"),
+        (clamd::parse_response("stream: OK\0"), "Pass Virus: no virus"),
+        (clamd::parse_response("stream: A.B FOUND\0"), "Refuse Virus: virus A.B"),
+        (
+            clamd::parse_response("INSTREAM size limit exceeded. ERROR\0"),
+            "Some(TooLarge)",
+        ),
+        (clamd::parse_response("stream: Can't allocate memory ERROR\0"), "None"),
+        (clamd::parse_response("stream: OK"), "None"),
         (
             spamd("0 EX_OK\r\nSpam: False ; -1 / 5\r\n\r\n"),
             "Pass Spam: score -1.0 of 5.0",
@@ -56,9 +63,9 @@ fn only_what_a_protocol_has_is_a_verdict() {
         ),
         (rspamd("hold", "B"), "Junk Spam: action hold, score 7.0 B(-2.0) A(0.5)"),
         (rspamd("", "B"), "None"),
-        (rspamd::said(r#"{"error": "no"}"#), "None"),
+        (rspamd::parse_response(r#"{"error": "no"}"#), "None"),
     ] {
-        assert_eq!(told(said), expected);
+        assert_eq!(describe(said), expected);
     }
 }
 
@@ -97,13 +104,13 @@ async fn judged(filters: &Filters, message: &'static str) -> Vec<Action> {
     findings.iter().map(|finding| finding.action).collect()
 }
 
-fn troubled(filters: &Filters) -> Vec<bool> {
+fn failing_hosts(filters: &Filters) -> Vec<bool> {
     filters.rows("n1").iter().map(|row| row.trouble.is_some()).collect()
 }
 
 #[tokio::test]
 async fn the_cluster_file_bounds_what_a_filter_sees_and_does() {
-    let host = FakeSpamd::start(Mood::Well).await;
+    let host = FakeSpamd::start(Behavior::Healthy).await;
     for (lines, expected) in [
         ("", &[Action::Refuse][..]),
         ("at_most = 'junk'", &[Action::Junk]),
@@ -117,34 +124,40 @@ async fn the_cluster_file_bounds_what_a_filter_sees_and_does() {
 }
 
 #[tokio::test]
-async fn a_host_that_fails_is_passed_over_until_it_gives_a_verdict_again() {
-    for mood in [Mood::Dead, Mood::Raving] {
-        let (first, second) = (FakeSpamd::start(mood).await, FakeSpamd::start(Mood::Well).await);
+async fn failing_host_is_skipped_until_it_gives_a_verdict_again() {
+    for mood in [Behavior::Dead, Behavior::Garbled] {
+        let (first, second) = (FakeSpamd::start(mood).await, FakeSpamd::start(Behavior::Healthy).await);
         let filters = filters(&[&first, &second], "");
         for _ in 0..2 {
             assert_eq!(judged(&filters, "SPAM").await, [Action::Junk]);
         }
-        assert_eq!(first.asked.lock().unwrap().len(), 1);
+        assert_eq!(first.requests.lock().unwrap().len(), 1);
         let filter = &filters.0[0];
         watch::probe(filter, &filter.hosts[0]).await.unwrap_err();
-        assert_eq!(troubled(&filters), [true, false]);
-        *first.mood.lock().unwrap() = Mood::Well;
+        assert_eq!(failing_hosts(&filters), [true, false]);
+        *first.behavior.lock().unwrap() = Behavior::Healthy;
         watch::probe(filter, &filter.hosts[0]).await.unwrap();
-        assert_eq!(troubled(&filters), [false, false]);
+        assert_eq!(failing_hosts(&filters), [false, false]);
     }
 }
 
 #[tokio::test]
 async fn hosts_that_hang_share_the_time_of_their_filter() {
-    let (first, second) = (FakeSpamd::start(Mood::Hung).await, FakeSpamd::start(Mood::Hung).await);
+    let (first, second) = (
+        FakeSpamd::start(Behavior::Hung).await,
+        FakeSpamd::start(Behavior::Hung).await,
+    );
     let filters = filters(&[&first, &second], "timeout_s = 1\nwhen_absent = 'defer'");
     assert_eq!(judged(&filters, "SPAM").await, [Action::Defer]);
-    assert_eq!(troubled(&filters), [true, true]);
+    assert_eq!(failing_hosts(&filters), [true, true]);
 }
 
 #[tokio::test]
-async fn every_host_that_learns_gets_the_lesson_and_one_that_fails_is_named() {
-    let (well, dead) = (FakeSpamd::start(Mood::Well).await, FakeSpamd::start(Mood::Dead).await);
+async fn training_reaches_every_learn_host_and_names_failures() {
+    let (well, dead) = (
+        FakeSpamd::start(Behavior::Healthy).await,
+        FakeSpamd::start(Behavior::Dead).await,
+    );
     assert!(!filters(&[&well], "").can_learn());
     let filters = filters(&[&well], &format!("learn_hosts = [{}, {}]", dead.host(), well.host()));
     let error = filters
@@ -156,13 +169,13 @@ async fn every_host_that_learns_gets_the_lesson_and_one_that_fails_is_named() {
         "{error}"
     );
     assert_eq!(
-        *well.asked.lock().unwrap(),
+        *well.requests.lock().unwrap(),
         ["TELL SPAMC/1.5\r\nMessage-class: ham\r\nSet: local\r\nContent-length: 4\r\n\r\ntext"]
     );
 }
 
 /// Returns the request that a filter of this kind receives for an inbound message, up to the end of the message.
-async fn question(kind: FilterKind) -> String {
+async fn captured_request(kind: FilterKind) -> String {
     const MESSAGE: &str = "X-Mailer: a\r\n\r\ntext\r\n";
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let host = FilterHost::Tcp(listener.local_addr().unwrap().to_string());
@@ -173,7 +186,7 @@ async fn question(kind: FilterKind) -> String {
         received: "Received: by us\r\n".to_owned(),
         ..envelope()
     };
-    let config = inbound_with(&[&FakeSpamd::start(Mood::Well).await], "")
+    let config = inbound_with(&[&FakeSpamd::start(Behavior::Healthy).await], "")
         .filters
         .remove(0);
     let (filter, content) = (
@@ -191,15 +204,15 @@ async fn question(kind: FilterKind) -> String {
 }
 
 #[tokio::test]
-async fn rspamd_is_told_the_confirmed_name_of_the_client() {
-    let question = question(FilterKind::Rspamd).await;
+async fn rspamd_gets_the_confirmed_client_name() {
+    let question = captured_request(FilterKind::Rspamd).await;
     assert!(question.contains("\r\nhostname: out.far.test\r\n"), "{question}");
 }
 
 #[tokio::test]
 async fn clamd_gets_our_trace_fields_before_the_message() {
     assert_eq!(
-        question(FilterKind::Clamd).await,
+        captured_request(FilterKind::Clamd).await,
         "zINSTREAM\0\0\0\0\x22Return-Path: <>\r\nReceived: by us\r\n\0\0\0\x15X-Mailer: a\r\n\r\ntext\r\n"
     );
 }

@@ -11,7 +11,7 @@ use node_base::events::{EventKind, Journal};
 use node_base::worker::Worker;
 use tokio::time::sleep;
 
-use super::filter::{Filter, Host, within};
+use super::filter::{Filter, Host, with_timeout};
 use crate::limits::{FILTER_PONG_WITHIN, FILTER_PROBED_EVERY};
 use crate::{Content, Envelope, Screening};
 
@@ -38,42 +38,42 @@ impl Worker for FilterWatch {
 
 impl FilterWatch {
     async fn watch(&self, filter: &Filter, host: &Host) {
-        let mut is_told = false;
+        let mut is_failure_reported = false;
         let mut probed = scan(filter, host).await;
         loop {
-            if probed.is_err() != is_told {
-                is_told = probed.is_err();
-                self.tell(filter, host, probed.err());
+            if probed.is_err() != is_failure_reported {
+                is_failure_reported = probed.is_err();
+                self.report(filter, host, probed.err());
             }
             sleep(FILTER_PROBED_EVERY).await;
             probed = probe(filter, host).await;
         }
     }
 
-    fn tell(&self, filter: &Filter, host: &Host, error: Option<anyhow::Error>) {
+    fn report(&self, filter: &Filter, host: &Host, error: Option<anyhow::Error>) {
         let what = format!("filter {} at {}", filter.config.name, host.address);
         let (name, node) = (&self.name, Subject::Node(self.node));
         let Some(error) = error else {
-            return (self.journal).note(EventKind::FilterBack, node, format!("{what} answers node {name} again"));
+            return (self.journal).record(EventKind::FilterBack, node, format!("{what} answers node {name} again"));
         };
         let then = match filter.config.when_absent {
-            _ if filter.hosts.iter().any(|host| host.trouble().is_none()) => "Another host is asked",
+            _ if filter.hosts.iter().any(|host| host.last_error().is_none()) => "Another host is asked",
             WhenAbsent::Deliver => "Mail is delivered unchecked",
             WhenAbsent::Defer => "Mail is deferred",
         };
         let text = format!("{what} fails node {name}: {error:#}. {then}");
-        self.journal.note(EventKind::FilterFailed, node, text);
+        self.journal.record(EventKind::FilterFailed, node, text);
     }
 }
 
 /// Pings a healthy host, or sends a test message to a failing one.
 pub(super) async fn probe(filter: &Filter, host: &Host) -> anyhow::Result<()> {
-    if host.trouble().is_some() {
+    if host.last_error().is_some() {
         return scan(filter, host).await;
     }
-    let pong = within(FILTER_PONG_WITHIN, filter.ping(&host.address)).await;
+    let pong = with_timeout(FILTER_PONG_WITHIN, filter.ping(&host.address)).await;
     if pong.is_err() {
-        host.note(&pong);
+        host.record_result(&pong);
     }
     pong
 }
@@ -91,7 +91,7 @@ async fn scan(filter: &Filter, host: &Host) -> anyhow::Result<()> {
         is_trial: true,
     };
     let content = Content::of(Bytes::from_static(PROBE));
-    let answer = within(filter.config.timeout, filter.scan(&host.address, &envelope, &content)).await;
-    host.note(&answer);
+    let answer = with_timeout(filter.config.timeout, filter.scan(&host.address, &envelope, &content)).await;
+    host.record_result(&answer);
     answer.map(drop)
 }

@@ -57,7 +57,7 @@ struct Move {
 
 impl Screening {
     /// Records that a user has moved or copied messages.
-    pub fn note_move(&self, account: &Account, from: MailboxId, to: MailboxId, steps: &[Copied]) {
+    pub fn record_move(&self, account: &Account, from: MailboxId, to: MailboxId, steps: &[Copied]) {
         if self.filters().can_learn() {
             self.0.moves.push(Move {
                 due: Instant::now() + LEARN_AFTER,
@@ -114,12 +114,12 @@ impl Moves {
 
 impl Move {
     /// Whether the move marks its messages as spam; `None` if it is irrelevant for training.
-    fn lesson(&self, list: &MailboxList) -> Option<bool> {
+    fn training_class(&self, list: &MailboxList) -> Option<bool> {
         let info = |id| list.mailboxes.iter().find(|info| info.id == id);
         let (from, to) = (info(self.from)?, info(self.to)?);
-        match [from, to].map(|mailbox| list.is_taken_for(mailbox, SpecialUse::Junk)) {
+        match [from, to].map(|mailbox| list.is_regarded_as(mailbox, SpecialUse::Junk)) {
             [false, true] => Some(true),
-            [true, false] if !list.is_taken_for(to, SpecialUse::Trash) => Some(false),
+            [true, false] if !list.is_regarded_as(to, SpecialUse::Trash) => Some(false),
             _ => None,
         }
     }
@@ -137,10 +137,10 @@ impl Move {
             return Ok(None);
         };
         let reader = self.account.read(&details, details.cold.prefix.len() as u64..u64::MAX);
-        if reader.left() > LESSON_BYTES_MAX as u64 {
+        if reader.remaining() > LESSON_BYTES_MAX as u64 {
             return Ok(None);
         }
-        Ok(Some(Content::of(reader.beginning(LESSON_BYTES_MAX).await?.into())))
+        Ok(Some(Content::of(reader.read_head(LESSON_BYTES_MAX).await?.into())))
     }
 }
 
@@ -148,18 +148,18 @@ impl Move {
 pub struct FilterTrainer(pub Screening, pub Directory);
 
 /// How many messages each account has trained with recently.
-type Given = HashMap<AccountId, usize>;
+type TrainingCounts = HashMap<AccountId, usize>;
 
 impl Worker for FilterTrainer {
     const NAME: &'static str = "learning";
 
     async fn work(&self) {
         loop {
-            let (mut given, end) = (Given::new(), Instant::now() + LESSONS_COUNTED_FOR);
+            let (mut counts, end) = (TrainingCounts::new(), Instant::now() + LESSONS_COUNTED_FOR);
             while Instant::now() < end {
                 let next = self.0.0.moves.waiting().moves.front().map(|oldest| oldest.due);
                 sleep_until(next.unwrap_or_else(|| Instant::now() + LEARN_AFTER)).await;
-                self.round(Instant::now(), &mut given).await;
+                self.round(Instant::now(), &mut counts).await;
             }
         }
     }
@@ -167,31 +167,31 @@ impl Worker for FilterTrainer {
 
 impl FilterTrainer {
     /// Works off what is due by `now`.
-    pub async fn round(&self, now: Instant, given: &mut Given) {
+    pub async fn round(&self, now: Instant, counts: &mut TrainingCounts) {
         while let Some(moved) = self.0.0.moves.pop(now) {
-            if let Err(error) = self.teach(&moved, given).await {
+            if let Err(error) = self.train(&moved, counts).await {
                 count("failed");
                 tracing::debug!(account = %moved.account.id(), "failed to train the filters with a moved message: {error:#}");
             }
         }
     }
 
-    async fn teach(&self, moved: &Move, given: &mut Given) -> anyhow::Result<()> {
+    async fn train(&self, moved: &Move, counts: &mut TrainingCounts) -> anyhow::Result<()> {
         let Self(screening, directory) = self;
-        let Some(is_spam) = moved.lesson(&moved.account.list(Freshness::Latest).await?) else {
+        let Some(is_spam) = moved.training_class(&moved.account.list(Freshness::Latest).await?) else {
             return Ok(());
         };
         let account = directory.account(moved.account.id(), Read::Local).await?;
         let address = account.as_ref().and_then(|account| account.primary());
         let address = address.context("the account is removed")?;
-        let given = given.entry(moved.account.id()).or_default();
+        let counts = counts.entry(moved.account.id()).or_default();
         for uids in &moved.uids {
-            if *given >= ACCOUNT_LESSONS_MAX {
+            if *counts >= ACCOUNT_LESSONS_MAX {
                 count("dropped");
                 break;
             }
             if let Some(content) = moved.message(*uids).await? {
-                *given += 1;
+                *counts += 1;
                 let taught = screening.filters().learn(&content, is_spam, address).await;
                 taught.map_err(anyhow::Error::msg)?;
                 count(if is_spam { "spam" } else { "ham" });

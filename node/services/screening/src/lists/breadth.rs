@@ -9,7 +9,7 @@ use super::Pattern;
 use super::limits::{LIST_IPV4_ADDRESSES_MAX, LIST_IPV6_SITES_MAX, RULE_LETTERS_MIN};
 
 /// Fields that most messages have, each with what it says in most of them.
-const ORDINARY: &[(&str, &str)] = &[
+const COMMON_FIELDS: &[(&str, &str)] = &[
     ("received", "from by with esmtps id for tls"),
     ("from", "@ .com .net .org"),
     ("to", "@ .com .net .org"),
@@ -40,7 +40,7 @@ pub(super) fn check_one(pattern: &Pattern, effect: RuleEffect, own: &[Domain]) -
         Pattern::Address(_) | Pattern::Network(_) => false,
         Pattern::Domain(domain) if effect == RuleEffect::Allow => is_registry(domain),
         Pattern::Domain(domain) => matches!(domain.as_str(), "com" | "net" | "org"),
-        Pattern::Field { name, text } => ORDINARY.iter().any(|(field, usual)| {
+        Pattern::Field { name, text } => COMMON_FIELDS.iter().any(|(field, usual)| {
             let letters = text
                 .bytes()
                 .filter(|byte| byte.is_ascii_alphanumeric() || !byte.is_ascii());

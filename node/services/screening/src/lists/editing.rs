@@ -1,7 +1,7 @@
 //! Sets a rule, if its list stays within its limits and does not match everybody.
 
 use cluster_directory::{
-    ChangeError, Directory, ListRule, Read, Rejection, RuleName, RuleTerms, SetListRule, Unavailable, WhichLists,
+    ChangeError, Directory, ListRule, ListSelector, Read, Rejection, RuleName, RuleTerms, SetListRule, Unavailable,
 };
 use mail_model::AccountId;
 
@@ -11,7 +11,7 @@ use super::limits::{ACCOUNT_RULES_MAX, FIELD_RULES_MAX, RULE_ATTEMPTS, SITE_RULE
 
 /// Why a rule is not set, or may not be.
 #[derive(Debug, thiserror::Error)]
-pub enum NotSet {
+pub enum SetRuleError {
     #[error(transparent)]
     TooBroad(#[from] TooBroad),
     #[error("the list has {0} {1} already: remove some")]
@@ -28,7 +28,7 @@ pub async fn set_rule(
     owner: Option<AccountId>,
     pattern: &Pattern,
     terms: RuleTerms,
-) -> Result<(), NotSet> {
+) -> Result<(), SetRuleError> {
     let own = match pattern {
         Pattern::Field { .. } => directory.domain_names(Read::Fresh).await?,
         _ => Vec::new(),
@@ -39,9 +39,9 @@ pub async fn set_rule(
         pattern: pattern.to_string(),
     };
     for _ in 0..RULE_ATTEMPTS {
-        let mut list = directory.list_rules(WhichLists::Of(owner), Read::Fresh).await?;
+        let mut list = directory.list_rules(ListSelector::Of(owner), Read::Fresh).await?;
         list.rules.retain(|(other, _)| *other != name);
-        check_beside(&list.rules, owner, pattern, &terms)?;
+        check_with_others(&list.rules, owner, pattern, &terms)?;
         let command = SetListRule {
             name: name.clone(),
             terms: terms.clone(),
@@ -56,21 +56,21 @@ pub async fn set_rule(
 }
 
 /// Checks a new rule together with the others of its list.
-fn check_beside(
+fn check_with_others(
     others: &[(RuleName, ListRule)],
     owner: Option<AccountId>,
     pattern: &Pattern,
     terms: &RuleTerms,
-) -> Result<(), NotSet> {
+) -> Result<(), SetRuleError> {
     let rules_max = owner.map_or(SITE_RULES_MAX, |_| ACCOUNT_RULES_MAX);
     if others.len() >= rules_max {
-        return Err(NotSet::Full(rules_max, "rules"));
+        return Err(SetRuleError::Full(rules_max, "rules"));
     }
     let read = |(name, rule): &(RuleName, ListRule)| Some((name.pattern.parse().ok()?, rule.terms.effect));
     let others: Vec<(Pattern, _)> = others.iter().filter_map(read).collect();
     let is_field = |pattern: &Pattern| matches!(pattern, Pattern::Field { .. });
     if is_field(pattern) && others.iter().filter(|(other, _)| is_field(other)).count() >= FIELD_RULES_MAX {
-        return Err(NotSet::Full(FIELD_RULES_MAX, "rules for header fields"));
+        return Err(SetRuleError::Full(FIELD_RULES_MAX, "rules for header fields"));
     }
     let alike = others.iter().filter(|(_, effect)| *effect == terms.effect);
     Ok(check_together(alike.map(|(other, _)| other).chain([pattern]))?)

@@ -29,7 +29,7 @@ use metrics::counter;
 use node_base::clock::now_ms;
 use node_base::worker::Worker;
 
-pub use self::editing::{NotSet, set_rule};
+pub use self::editing::{SetRuleError, set_rule};
 pub use self::pattern::Pattern;
 pub use self::rules::RuleFollower;
 use self::rules::{Rules, Tables};
@@ -68,7 +68,7 @@ impl Lists {
 
     /// Whether it is certain that no message matches anything.
     pub(super) fn is_idle(&self) -> bool {
-        self.subscribed.is_empty() && self.rules.are_none()
+        self.subscribed.is_empty() && self.rules.is_empty()
     }
 
     /// Returns at most one finding per recipient. Without an `identity` nothing was checked, and every sender is trusted.
@@ -79,7 +79,7 @@ impl Lists {
         header: &[u8],
         identity: Option<&Identity>,
     ) -> Vec<Finding> {
-        match self.rules.now(directory).await {
+        match self.rules.current(directory).await {
             Ok(tables) => self.judge_by(&tables, envelope, header, identity),
             Err(error) => vec![finding(Action::Defer, error.to_string(), Scope::All)],
         }
@@ -100,12 +100,12 @@ impl Lists {
             .chain(subscribed.map(|(list, entries)| (Source::Subscribed(list), &entries.table)))
             .collect();
         let names = BTreeSet::from_iter(lists.iter().flat_map(|(_, table)| table.field_names()));
-        let traits = traits(envelope, header, &Vec::from_iter(names), identity);
+        let input = match_input(envelope, header, &Vec::from_iter(names), identity);
         let (mut open, now_ms) = (BTreeSet::from_iter(0..envelope.recipients.len()), now_ms());
         let mut findings = Vec::new();
         let decisions = lists
             .iter()
-            .filter_map(|(source, table)| Some((*source, table.decide(&traits, now_ms)?)));
+            .filter_map(|(source, table)| Some((*source, table.decide(&input, now_ms)?)));
         let mut decisions = Vec::from_iter(decisions);
         // Personal lists come first. Forwarded mail passes several of them, and the strictest decides.
         decisions.sort_by_key(|(source, (_, effect))| match (source, effect) {
@@ -115,18 +115,18 @@ impl Lists {
             (Source::Own(None) | Source::Subscribed(_), _) => 3,
         });
         for (source, (pattern, effect)) in decisions {
-            let is_reached = |place: &usize| match source {
-                Source::Own(Some(owner)) => envelope.recipients[*place].owners().any(|own| own == owner),
+            let is_reached = |index: &usize| match source {
+                Source::Own(Some(owner)) => envelope.recipients[*index].owners().any(|own| own == owner),
                 Source::Own(None) | Source::Subscribed(_) => true,
             };
-            let places = BTreeSet::from_iter(open.extract_if(.., is_reached));
-            if places.is_empty() {
+            let indexes = BTreeSet::from_iter(open.extract_if(.., is_reached));
+            if indexes.is_empty() {
                 continue;
             }
             if !envelope.is_trial {
                 self.count(source, pattern, effect);
             }
-            findings.push(source.finding(pattern, effect, Scope::Only(places)));
+            findings.push(source.finding(pattern, effect, Scope::Only(indexes)));
         }
         findings
     }
@@ -146,9 +146,9 @@ impl Lists {
     }
 
     /// Returns the warnings of the subscribed lists, as sentences.
-    pub(super) fn troubles(&self, node: &str) -> impl Iterator<Item = String> {
-        let said = |row: SubscriptionRow| Some(format!("at {} the list {} {}", row.node, row.name, row.warning?));
-        self.subscriptions(node).into_iter().filter_map(said)
+    pub(super) fn problems(&self, node: &str) -> impl Iterator<Item = String> {
+        let warning = |row: SubscriptionRow| Some(format!("at {} the list {} {}", row.node, row.name, row.warning?));
+        self.subscriptions(node).into_iter().filter_map(warning)
     }
 }
 
@@ -183,25 +183,25 @@ fn finding(action: Action, reason: String, scope: Scope) -> Finding {
     }
 }
 
-fn traits(envelope: &Envelope, header: &[u8], names: &[&str], identity: Option<&Identity>) -> MatchInput {
-    let mut traits = MatchInput::default();
+fn match_input(envelope: &Envelope, header: &[u8], names: &[&str], identity: Option<&Identity>) -> MatchInput {
+    let mut input = MatchInput::default();
     if let ReversePath::Mailbox(sender) = &envelope.sender
         && let Some(sender) = sender.address()
     {
-        traits.add_sender(&sender, identity.is_none_or(|identity| identity.is_sender_confirmed));
+        input.add_sender(&sender, identity.is_none_or(|identity| identity.is_sender_confirmed));
     }
     for author in authors(header) {
         if let Author::Address(author) = author {
             let confirms =
                 |identity: &Identity| identity.is_author_confirmed && identity.author.as_ref() == Some(&author);
-            traits.add_sender(&author, identity.is_none_or(confirms));
+            input.add_sender(&author, identity.is_none_or(confirms));
         }
     }
     if let Some(client) = envelope.client.filter(|_| envelope.is_direct) {
-        traits.add_client(client);
+        input.add_client(client);
     }
-    traits.add_fields(header, names);
-    traits
+    input.add_fields(header, names);
+    input
 }
 
 /// Converts an effect to the type that administrators see.

@@ -5,7 +5,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use cluster_config::text::{lookalike, trimmed};
+use cluster_config::text::{describe_lookalike, trimmed};
 use cluster_config::{InvalidNetwork, Network};
 use mail_message::fold;
 use mail_model::{Address, Domain};
@@ -52,7 +52,7 @@ impl Pattern {
     /// Reads a word that names senders: no header field.
     pub(super) fn of_word(word: &str) -> Result<Self, InvalidPattern> {
         let other = || InvalidPattern::Other(word.to_owned());
-        if let Some(odd) = lookalike(word) {
+        if let Some(odd) = describe_lookalike(word) {
             return Err(InvalidPattern::Lookalike(word.to_owned(), odd));
         }
         if word.contains('*') && word.chars().all(|letter| matches!(letter, '*' | '@' | '.')) {
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn what_could_be_misread_is_refused() {
+    fn ambiguous_patterns_are_rejected() {
         for (text, why) in [
             ("*@*", "everybody"),
             ("192.0.2.7/24", "the network is 192.0.2.0/24"),

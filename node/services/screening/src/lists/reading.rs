@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_with_two_readings_is_left_out() {
+    fn ambiguous_line_is_skipped() {
         for line in [
             "good.example OK",
             "a.example, b.example",

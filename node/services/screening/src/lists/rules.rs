@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use cluster_directory::limits::LIST_HITS_AT_ONCE_MAX;
-use cluster_directory::{CountListHits, Directory, ListRules, Read, RuleName, Unavailable, WhichLists};
+use cluster_directory::{CountListHits, Directory, ListRules, ListSelector, Read, RuleName, Unavailable};
 use mail_model::{AccountId, GroupId, Level};
 use node_base::replicator::NodeReplicator;
 use node_base::worker::Worker;
@@ -32,7 +32,7 @@ pub struct Tables {
 #[derive(Default)]
 pub struct Rules {
     /// `None` before the first read.
-    copy: watch::Sender<Option<Arc<Tables>>>,
+    cache: watch::Sender<Option<Arc<Tables>>>,
     /// Only one task reads at a time, so that an older copy never replaces a newer one.
     reading: tokio::sync::Mutex<()>,
     /// The hits that are not reported yet.
@@ -41,17 +41,17 @@ pub struct Rules {
 
 impl Rules {
     /// Whether the copy says that there is no rule.
-    pub(super) fn are_none(&self) -> bool {
-        self.copy
+    pub(super) fn is_empty(&self) -> bool {
+        self.cache
             .borrow()
             .as_ref()
             .is_some_and(|tables| tables.by_owner.is_empty())
     }
 
     /// Returns the cached rules. The first message after startup may have to load them.
-    pub(super) async fn now(&self, directory: &Directory) -> Result<Arc<Tables>, Unavailable> {
-        let known = self.copy.borrow().clone();
-        match known {
+    pub(super) async fn current(&self, directory: &Directory) -> Result<Arc<Tables>, Unavailable> {
+        let cached = self.cache.borrow().clone();
+        match cached {
             Some(tables) => Ok(tables),
             None => self.refresh(directory).await,
         }
@@ -64,12 +64,12 @@ impl Rules {
             true => directory.list_changes(Read::Local).await?,
             false => 0,
         };
-        if let Some(known) = self.copy.borrow().clone().filter(|known| known.changes == changes) {
-            return Ok(known);
+        if let Some(cached) = self.cache.borrow().clone().filter(|cached| cached.changes == changes) {
+            return Ok(cached);
         }
         let all = match changes {
             0 => ListRules::default(),
-            _ => directory.list_rules(WhichLists::All, Read::Local).await?,
+            _ => directory.list_rules(ListSelector::All, Read::Local).await?,
         };
         let mut by_owner: HashMap<_, Table> = HashMap::new();
         for (name, rule) in all.rules {
@@ -86,7 +86,7 @@ impl Rules {
         }
         let changes = all.changes;
         let tables = Arc::new(Tables { changes, by_owner });
-        self.copy.send_replace(Some(tables.clone()));
+        self.cache.send_replace(Some(tables.clone()));
         Ok(tables)
     }
 
@@ -125,7 +125,7 @@ impl Worker for RuleFollower {
                 }
                 // A script that adds rule after rule gets half of a core at most.
                 sleep(began.elapsed()).await;
-                let _ = timeout(HITS_EVERY, replicator.applied_beyond(GroupId::SYSTEM, applied)).await;
+                let _ = timeout(HITS_EVERY, replicator.wait_applied_beyond(GroupId::SYSTEM, applied)).await;
             }
         };
         let report = async {

@@ -65,9 +65,9 @@ impl Subscribed {
             state: watch::Sender::default(),
             hits: AtomicU64::new(0),
         };
-        let looked = list.look();
+        let loaded = list.reload_file();
         if matches!(list.config.source, ListSource::File(_)) {
-            list.note(looked);
+            list.record_result(loaded);
         }
         list
     }
@@ -101,16 +101,16 @@ impl Subscribed {
         let list = self.clone();
         let outcome = async {
             let ListSource::Url { url, root } = &self.config.source else {
-                return spawn_blocking(move || list.look()).await?;
+                return spawn_blocking(move || list.reload_file()).await?;
             };
             let download = timeout(LIST_DOWNLOAD_WITHIN, download(url, root.clone())).await;
             let (bytes, changed) = download.context("the download takes too long")??;
-            spawn_blocking(move || list.keep(&bytes, changed)).await?
+            spawn_blocking(move || list.apply_and_save(&bytes, changed)).await?
         };
-        self.note(outcome.await);
+        self.record_result(outcome.await);
     }
 
-    fn note(&self, outcome: anyhow::Result<()>) {
+    fn record_result(&self, outcome: anyhow::Result<()>) {
         let failure = outcome
             .err()
             .map(|error| format!("{error:#}").replace(char::is_control, " "));
@@ -118,24 +118,24 @@ impl Subscribed {
     }
 
     /// Reads the file, unless it is unchanged since the last read. Blocks.
-    fn look(&self) -> anyhow::Result<()> {
+    fn reload_file(&self) -> anyhow::Result<()> {
         let at = || format!("read {}", self.file.display());
-        let facts = fs::metadata(&self.file).with_context(at)?;
-        ensure!(facts.is_file(), "{} is no file", self.file.display());
-        let seen = (facts.modified()?, facts.len());
+        let metadata = fs::metadata(&self.file).with_context(at)?;
+        ensure!(metadata.is_file(), "{} is no file", self.file.display());
+        let seen = (metadata.modified()?, metadata.len());
         if let Some((_, outcome)) = self.state.borrow().seen.clone().filter(|(before, _)| *before == seen) {
             return outcome.map_err(anyhow::Error::msg);
         }
         let mut bytes = Vec::new();
         let file = File::open(&self.file).with_context(at)?;
         file.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes).with_context(at)?;
-        let outcome = self.take(&bytes, seen.0).map_err(|error| error.to_string());
+        let outcome = self.apply(&bytes, seen.0).map_err(|error| error.to_string());
         self.state
             .send_modify(|state| state.seen = Some((seen, outcome.clone())));
         outcome.map_err(anyhow::Error::msg)
     }
 
-    fn take(&self, bytes: &[u8], changed: SystemTime) -> anyhow::Result<()> {
+    fn apply(&self, bytes: &[u8], changed: SystemTime) -> anyhow::Result<()> {
         let entries = Arc::new(reading::read(bytes, self.effect())?);
         self.state
             .send_modify(|state| (state.entries, state.changed) = (entries, Some(changed)));
@@ -143,8 +143,8 @@ impl Subscribed {
     }
 
     /// Uses a download, and saves it. The copy is not synced: each start downloads the list again. Blocks.
-    fn keep(&self, bytes: &[u8], changed: SystemTime) -> anyhow::Result<()> {
-        self.take(bytes, changed)?;
+    fn apply_and_save(&self, bytes: &[u8], changed: SystemTime) -> anyhow::Result<()> {
+        self.apply(bytes, changed)?;
         let save = || {
             let new = self.file.with_extension("new");
             self.file.parent().map_or(Ok(()), fs::create_dir_all)?;
@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn i28_a_list_that_is_missing_empty_or_stale_is_a_warning_on_every_day_of_a_week() {
+    async fn i28_missing_empty_or_stale_list_warns_every_day() {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("list");
         let list = open(ListSource::File(file.clone()), dir.path());
@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_last_good_download_outlasts_a_restart_and_its_server() {
+    async fn last_good_download_survives_a_restart_and_a_server_outage() {
         let (dir, server) = (
             tempfile::tempdir().unwrap(),
             TcpListener::bind("127.0.0.1:0").await.unwrap(),
@@ -262,8 +262,8 @@ mod tests {
             root: None,
         };
         let list = open(source("a"), dir.path());
-        list.keep(b"a.example", SystemTime::now() - 5 * DAY).unwrap();
-        list.keep(b"<html>", SystemTime::now()).unwrap_err();
+        list.apply_and_save(b"a.example", SystemTime::now() - 5 * DAY).unwrap();
+        list.apply_and_save(b"<html>", SystemTime::now()).unwrap_err();
         assert_eq!(shown(&open(source("b"), dir.path()), 0), "0 is missing");
         let list = open(source("a"), dir.path());
         assert_eq!(shown(&list, 0), "1 is stale, 5 d old");

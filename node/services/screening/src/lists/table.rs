@@ -55,7 +55,7 @@ impl MatchInput {
     }
 
     pub(super) fn add_client(&mut self, client: IpAddr) {
-        let networks = Network::all_around(client);
+        let networks = Network::all_containing(client);
         self.senders
             .extend(networks.map(|network| (Pattern::Network(network), true)));
     }
@@ -101,12 +101,12 @@ impl Table {
     }
 
     /// The rule that decides a message at this time, in milliseconds since 1970.
-    pub(super) fn decide(&self, traits: &MatchInput, now_ms: u64) -> Option<(&Pattern, RuleEffect)> {
-        let by_sender = traits.senders.iter().filter_map(|(pattern, is_certain)| {
+    pub(super) fn decide(&self, input: &MatchInput, now_ms: u64) -> Option<(&Pattern, RuleEffect)> {
+        let by_sender = input.senders.iter().filter_map(|(pattern, is_certain)| {
             let found = self.senders.get_key_value(pattern);
             found.filter(|(_, entry)| *is_certain || entry.effect != RuleEffect::Allow)
         });
-        let by_field = self.fields.iter().filter(|(pattern, _)| traits.has_field(pattern));
+        let by_field = self.fields.iter().filter(|(pattern, _)| input.has_field(pattern));
         by_sender
             .chain(by_field.map(|(pattern, entry)| (pattern, entry)))
             .filter(|(_, entry)| entry.expires_ms.is_none_or(|end_ms| now_ms < end_ms))
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn the_rule_that_says_most_decides() {
+    fn most_specific_rule_decides() {
         for (rules, decisive) in [
             (
                 "ample.org|bob@mail.example.org|ann@example.org|192.0.3.0/24|X-Body:|Subject: Berlin",
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sender_who_may_be_forged_opens_no_allow_rule() {
+    fn unconfirmed_sender_matches_no_allow_rule() {
         assert_eq!(
             decided("+ann@mail.example.org|+mail.example.org|example.org", false, 0),
             "example.org"

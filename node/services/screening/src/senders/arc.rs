@@ -11,7 +11,7 @@ use mail_model::Domain;
 
 use super::limits::{ARC_SETS_MAX, KEYS_AT_ONCE};
 use super::lookups::Lookups;
-use super::outcome::{Checked, Outcome};
+use super::outcome::{CheckResult, Outcome};
 use super::results::statements;
 use super::signature::{BodyClaim, BodyHashes, Signature};
 
@@ -22,7 +22,7 @@ const SEAL: &str = "ARC-Seal";
 /// The result of a chain.
 #[derive(Clone, Debug)]
 pub(super) struct Chain {
-    pub(super) checked: Checked,
+    pub(super) checked: CheckResult,
     /// The domain of the newest seal.
     pub(super) forwarder: Domain,
     /// Whether listed forwarders say that the author's domain has passed DMARC. It counts only if the chain passes.
@@ -30,8 +30,8 @@ pub(super) struct Chain {
 }
 
 /// A chain that is verified except for the body hash.
-pub(super) struct Begun {
-    claim: Result<BodyClaim, Checked>,
+pub(super) struct PendingChain {
+    claim: Result<BodyClaim, CheckResult>,
     forwarder: Domain,
     is_author_claimed: bool,
 }
@@ -43,24 +43,24 @@ pub(super) async fn begin(
     listed: &[Domain],
     author: Option<&Domain>,
     now_s: u64,
-) -> Option<Begun> {
+) -> Option<PendingChain> {
     let is_listed = |seal: &Signature<'_>| listed.contains(&seal.domain);
     let seals = header.iter().filter(|field| !listed.is_empty() && field.is(SEAL));
     let newest = seals.take(ARC_SETS_MAX + 1).max_by_key(|field| instance(field))?;
-    let forwarder = Signature::read(*newest).filter(is_listed)?.domain;
+    let forwarder = Signature::parse(*newest).filter(is_listed)?.domain;
     let sets = sets(header).unwrap_or_default();
     let newest_first = sets.iter().rev();
     let is_author_claimed = newest_first
-        .take_while(|[.., seal]| Signature::read(*seal).as_ref().is_some_and(is_listed))
+        .take_while(|[.., seal]| Signature::parse(*seal).as_ref().is_some_and(is_listed))
         .any(|[results, ..]| author.is_some_and(|author| has_passed_dmarc(results.value, author)));
-    Some(Begun {
+    Some(PendingChain {
         claim: verify(lookups, header, &sets, now_s).await,
         forwarder,
         is_author_claimed,
     })
 }
 
-impl Begun {
+impl PendingChain {
     /// The form in which it needs the hash of the body, if it still does.
     pub(super) fn form(&self) -> Option<Form> {
         Some(self.claim.as_ref().ok()?.form)
@@ -81,8 +81,8 @@ async fn verify(
     header: &[Field<'_>],
     sets: &[[Field<'_>; 3]],
     now_s: u64,
-) -> Result<BodyClaim, Checked> {
-    let signature = sets.last().and_then(|[_, signature, _]| Signature::read(*signature));
+) -> Result<BodyClaim, CheckResult> {
+    let signature = sets.last().and_then(|[_, signature, _]| Signature::parse(*signature));
     let signature = signature.ok_or(BROKEN)?;
     let claim = signature.verify_header(lookups, header, false, now_s).await?;
     let seals = Vec::from_iter((1..=sets.len()).map(|count| verify_seal(lookups, &sets[..count])));
@@ -91,9 +91,9 @@ async fn verify(
 }
 
 /// Verifies the seal of the last of `sets`.
-async fn verify_seal(lookups: Lookups<'_>, sets: &[[Field<'_>; 3]]) -> Result<(), Checked> {
+async fn verify_seal(lookups: Lookups<'_>, sets: &[[Field<'_>; 3]]) -> Result<(), CheckResult> {
     let (seal, sealed) = sets.as_flattened().split_last().ok_or(BROKEN)?;
-    let seal = Signature::read(*seal).ok_or(BROKEN)?;
+    let seal = Signature::parse(*seal).ok_or(BROKEN)?;
     let before = if sets.len() == 1 { "none" } else { "pass" };
     if seal.tag("h").is_some() || !seal.tag("cv").is_some_and(|cv| cv.eq_ignore_ascii_case(before)) {
         return Err(BROKEN);
@@ -101,7 +101,7 @@ async fn verify_seal(lookups: Lookups<'_>, sets: &[[Field<'_>; 3]]) -> Result<()
     seal.verify(&seal.key(lookups, false).await?, sealed, Form::Relaxed)
 }
 
-const BROKEN: Checked = Checked {
+const BROKEN: CheckResult = CheckResult {
     outcome: Outcome::Fail,
     reason: "the chain is broken or too long",
 };

@@ -18,7 +18,7 @@ use tokio::time::sleep;
 
 use super::Senders;
 use super::limits::{BLOCK_LIST_PROBE_INTERVAL, BLOCK_LIST_RETRY_INTERVAL, CLIENT_CHECKED_WITHIN};
-use super::lookups::{Lookups, Unknown};
+use super::lookups::{LookupFailed, Lookups};
 
 /// The test entries of section 5.
 const ALWAYS_LISTED: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
@@ -62,19 +62,19 @@ pub(super) async fn listing(lookups: Lookups<'_>, list: &BlockList, client: IpAd
     match self::codes(lookups, list, NEVER_LISTED.into()).await.as_deref() {
         Ok([]) => Listing::Hit(*hit),
         Ok(_) => Listing::Error(Some(*hit)),
-        Err(Unknown) => Listing::Error(None),
+        Err(LookupFailed) => Listing::Error(None),
     }
 }
 
 /// What the list answers for an address (sections 2.1 and 2.4).
-async fn codes(lookups: Lookups<'_>, list: &BlockList, address: IpAddr) -> Result<Vec<IpAddr>, Unknown> {
+async fn codes(lookups: Lookups<'_>, list: &BlockList, address: IpAddr) -> Result<Vec<IpAddr>, LookupFailed> {
     let reverse = text_of(&Name::from(address));
     let digits = reverse.trim_end_matches("in-addr.arpa").trim_end_matches("ip6.arpa");
     lookups.addresses(&format!("{digits}{}", list.zone), false).await
 }
 
 /// What is wrong with the test entries of a list, as the end of a sentence.
-async fn probe(lookups: Lookups<'_>, list: &BlockList) -> Result<Option<String>, Unknown> {
+async fn probe(lookups: Lookups<'_>, list: &BlockList) -> Result<Option<String>, LookupFailed> {
     if let Some(code) = codes(lookups, list, NEVER_LISTED.into()).await?.first() {
         return Ok(Some(format!(
             "answers {code} for {NEVER_LISTED}, which no list may have: its hits are ignored"
@@ -107,12 +107,12 @@ impl BlockListProbe {
         let site = &*self.0.0;
         loop {
             let probed = probe(Lookups::new(&*site.dns, CLIENT_CHECKED_WITHIN), &site.lists[at]).await;
-            let fault = probed.unwrap_or_else(|Unknown| Some("gives no answer for its test entries".to_owned()));
+            let fault = probed.unwrap_or_else(|LookupFailed| Some("gives no answer for its test entries".to_owned()));
             let pause = match fault {
                 Some(_) => BLOCK_LIST_RETRY_INTERVAL,
                 None => BLOCK_LIST_PROBE_INTERVAL,
             };
-            site.health.note_probe(at, fault);
+            site.health.record_probe(at, fault);
             sleep(pause).await;
         }
     }

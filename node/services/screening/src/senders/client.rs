@@ -9,15 +9,15 @@ use tokio::sync::oneshot;
 
 use super::block_list::{Listing, listing};
 use super::limits::PTR_NAMES_MAX;
-use super::lookups::{Lookups, Unknown};
-use super::outcome::{Checked, Outcome};
+use super::lookups::{LookupFailed, Lookups};
+use super::outcome::{CheckResult, Outcome};
 use super::spf;
 
 /// The results for one client and sender.
 #[derive(Clone, Debug)]
 pub(super) struct Client {
     pub(super) address: IpAddr,
-    pub(super) spf: Checked,
+    pub(super) spf: CheckResult,
     pub(super) spf_of: SpfIdentity,
     /// Whether a name in its PTR records leads back to it (RFC 8601 section 3).
     pub(super) ptr: Outcome,
@@ -74,7 +74,7 @@ impl Client {
         };
         let hello = async {
             match &hello_name {
-                Some(name) => outcome_of(lookups.leads_to(name.as_str(), address).await),
+                Some(name) => outcome_of(lookups.resolves_to(name.as_str(), address).await),
                 None => Outcome::Fail,
             }
         };
@@ -109,11 +109,11 @@ impl SpfIdentity {
     }
 }
 
-fn outcome_of(leads_back: Result<bool, Unknown>) -> Outcome {
+fn outcome_of(leads_back: Result<bool, LookupFailed>) -> Outcome {
     match leads_back {
         Ok(true) => Outcome::Pass,
         Ok(false) => Outcome::Fail,
-        Err(Unknown) => Outcome::TempError,
+        Err(LookupFailed) => Outcome::TempError,
     }
 }
 
@@ -125,7 +125,7 @@ async fn ptr(lookups: Lookups<'_>, address: IpAddr) -> (Outcome, Option<Domain>)
     // This is RFC 8601's result for an address without a PTR record.
     let mut outcome = Outcome::PermError;
     for name in names.iter().take(PTR_NAMES_MAX) {
-        match outcome_of(lookups.leads_to(name, address).await) {
+        match outcome_of(lookups.resolves_to(name, address).await) {
             Outcome::Pass => return (Outcome::Pass, Domain::new(name).ok()),
             other if outcome != Outcome::TempError => outcome = other,
             _ => {}

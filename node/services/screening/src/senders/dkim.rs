@@ -6,34 +6,34 @@ use mail_model::Domain;
 
 use super::limits::{KEYS_AT_ONCE, SIGNATURES_MAX};
 use super::lookups::{Lookups, is_within};
-use super::outcome::{Checked, Outcome};
+use super::outcome::{CheckResult, Outcome};
 use super::signature::{BodyClaim, BodyHashes, MALFORMED, Signature};
 
 /// The result of one signature.
 #[derive(Clone, Debug)]
-pub(super) struct Signed {
-    pub(super) checked: Checked,
+pub(super) struct SignatureResult {
+    pub(super) checked: CheckResult,
     /// Domain and selector; `None` if the field does not give them.
     pub(super) by: Option<(Domain, Domain)>,
 }
 
 /// A signature whose header is checked.
-pub(super) struct Begun {
-    claim: Result<BodyClaim, Checked>,
+pub(super) struct PendingSignature {
+    claim: Result<BodyClaim, CheckResult>,
     by: Option<(Domain, Domain)>,
 }
 
 /// Checks the header for the first [`SIGNATURES_MAX`] signatures.
-pub(super) async fn begin(lookups: Lookups<'_>, header: &[Field<'_>], now_s: u64) -> Vec<Begun> {
+pub(super) async fn begin(lookups: Lookups<'_>, header: &[Field<'_>], now_s: u64) -> Vec<PendingSignature> {
     let fields = header.iter().filter(|field| field.is("DKIM-Signature"));
-    let begin = |field| Begun::of(lookups, field, header, now_s);
+    let begin = |field| PendingSignature::of(lookups, field, header, now_s);
     let checks = Vec::from_iter(fields.take(SIGNATURES_MAX).copied().map(begin));
     stream::iter(checks).buffer_unordered(KEYS_AT_ONCE).collect().await
 }
 
-impl Begun {
+impl PendingSignature {
     async fn of(lookups: Lookups<'_>, field: Field<'_>, header: &[Field<'_>], now_s: u64) -> Self {
-        let Some(signature) = Signature::read(field) else {
+        let Some(signature) = Signature::parse(field) else {
             let claim = Err(MALFORMED);
             return Self { claim, by: None };
         };
@@ -50,13 +50,13 @@ impl Begun {
         Some(self.claim.as_ref().ok()?.form)
     }
 
-    pub(super) fn finish(self, hashes: &BodyHashes) -> Signed {
+    pub(super) fn finish(self, hashes: &BodyHashes) -> SignatureResult {
         let checked = self.claim.map_or_else(|flaw| flaw, |claim| claim.check(hashes));
-        Signed { checked, by: self.by }
+        SignatureResult { checked, by: self.by }
     }
 }
 
-impl Signed {
+impl SignatureResult {
     /// Its domain, if its result is `outcome`.
     pub(super) fn domain_if(&self, outcome: Outcome) -> Option<&Domain> {
         let (domain, _) = self.by.as_ref()?;
@@ -65,7 +65,7 @@ impl Signed {
 }
 
 /// Checks the tags `v=` and `i=`, which ARC does not have in this sense.
-fn is_of_subdomain(signature: &Signature<'_>) -> Result<bool, Checked> {
+fn is_of_subdomain(signature: &Signature<'_>) -> Result<bool, CheckResult> {
     if signature.tag("v").as_deref() != Some("1") {
         return Err(MALFORMED);
     }

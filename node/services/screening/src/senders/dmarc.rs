@@ -12,8 +12,8 @@ use hickory_proto::rr::RecordType;
 use mail_model::Domain;
 
 use super::limits::DMARC_LABELS_MAX;
-use super::lookups::{Lookups, Unknown, is_within};
-use super::outcome::{Checked, Outcome};
+use super::lookups::{LookupFailed, Lookups, is_within};
+use super::outcome::{CheckResult, Outcome};
 
 /// What a domain asks for mail that fails.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -27,7 +27,7 @@ pub(super) enum Policy {
 /// The result for a message.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Dmarc {
-    pub(super) checked: Checked,
+    pub(super) checked: CheckResult,
     /// [`Policy::None`] also if it is not known.
     pub(super) policy: Policy,
 }
@@ -47,8 +47,8 @@ pub(super) enum Method {
 }
 
 pub(super) async fn check(lookups: Lookups<'_>, author: &Domain, identifiers: &[Identifier<'_>]) -> Dmarc {
-    let known = BTreeMap::new();
-    let mut tree = Tree { lookups, known };
+    let cache = BTreeMap::new();
+    let mut tree = Tree { lookups, cache };
     let (checked, policy) = match tree.policy_for(author.as_str()).await {
         Ok(Some((record, policy))) => (tree.alignment(author, record, identifiers).await, policy),
         Ok(None) => (Outcome::None.into(), Policy::None),
@@ -93,7 +93,7 @@ struct Record {
 
 impl Record {
     /// `None` unless exactly one of the texts is a DMARC record.
-    fn among(texts: &[String]) -> Option<Self> {
+    fn parse(texts: &[String]) -> Option<Self> {
         let [text] = Vec::from_iter(texts.iter().filter(|text| is_dmarc(text)))[..] else {
             return None;
         };
@@ -122,34 +122,34 @@ impl Record {
 /// A cache of the DMARC records that one message has needed.
 struct Tree<'a> {
     lookups: Lookups<'a>,
-    known: BTreeMap<&'a str, Result<Option<Record>, Unknown>>,
+    cache: BTreeMap<&'a str, Result<Option<Record>, LookupFailed>>,
 }
 
 impl<'a> Tree<'a> {
-    async fn record(&mut self, name: &'a str) -> Result<Option<Record>, Unknown> {
-        if let Some(known) = self.known.get(name) {
-            return *known;
+    async fn record(&mut self, name: &'a str) -> Result<Option<Record>, LookupFailed> {
+        if let Some(cache) = self.cache.get(name) {
+            return *cache;
         }
         let texts = self.lookups.texts(&format!("_dmarc.{name}")).await;
-        let record = texts.map(|texts| Record::among(&texts));
-        self.known.insert(name, record);
+        let record = texts.map(|texts| Record::parse(&texts));
+        self.cache.insert(name, record);
         record
     }
 
     fn has_failed(&self, name: &str) -> bool {
-        matches!(self.known.get(name), Some(Err(Unknown)))
+        matches!(self.cache.get(name), Some(Err(LookupFailed)))
     }
 
     /// The last record that the walk from `domain` finds, with its name (section 4.10). A failure of the DNS above a record ends
     /// the walk there: a broken top-level domain must not switch off the policies below it.
-    async fn top(&mut self, domain: &'a str) -> Result<Option<(&'a str, Record)>, Unknown> {
+    async fn top(&mut self, domain: &'a str) -> Result<Option<(&'a str, Record)>, LookupFailed> {
         let mut top = None;
         for name in walk(domain) {
             let record = match self.record(name).await {
                 Ok(Some(record)) => record,
                 Ok(None) => continue,
                 Err(unknown) if top.is_none() => return Err(unknown),
-                Err(Unknown) => break,
+                Err(LookupFailed) => break,
             };
             top = Some((name, record));
             if record.is_public_suffix.is_some() {
@@ -160,7 +160,7 @@ impl<'a> Tree<'a> {
     }
 
     /// Section 4.10.2.
-    async fn organization(&mut self, domain: &'a str) -> Result<&'a str, Unknown> {
+    async fn organization(&mut self, domain: &'a str) -> Result<&'a str, LookupFailed> {
         Ok(match self.top(domain).await? {
             Some((suffix, record)) if record.is_public_suffix == Some(true) => {
                 let below = upwards(domain).take_while(|name| *name != suffix);
@@ -172,7 +172,7 @@ impl<'a> Tree<'a> {
     }
 
     /// The record of the author's domain, else that of its organization, else that of its public suffix (section 4.10.1).
-    async fn policy_for(&mut self, author: &'a str) -> Result<Option<(Record, Policy)>, Unknown> {
+    async fn policy_for(&mut self, author: &'a str) -> Result<Option<(Record, Policy)>, LookupFailed> {
         if let Some(record) = self.record(author).await? {
             return Ok(record.policies.map(|[own, ..]| (record, own)));
         }
@@ -193,7 +193,7 @@ impl<'a> Tree<'a> {
         Ok(Some((record, if is_absent { absent } else { below })))
     }
 
-    async fn alignment(&mut self, author: &'a Domain, record: Record, identifiers: &[Identifier<'a>]) -> Checked {
+    async fn alignment(&mut self, author: &'a Domain, record: Record, identifiers: &[Identifier<'a>]) -> CheckResult {
         // The usual case needs no walk.
         if identifiers.iter().any(|it| it.is_confirmed && it.domain == author) {
             return Outcome::Pass.into();
@@ -209,14 +209,14 @@ impl<'a> Tree<'a> {
                 .await
             {
                 Ok(true) if identifier.is_confirmed => return Outcome::Pass.into(),
-                Ok(true) | Err(Unknown) => checked = Unknown.into(),
+                Ok(true) | Err(LookupFailed) => checked = LookupFailed.into(),
                 Ok(false) => {}
             }
         }
         checked
     }
 
-    async fn is_aligned(&mut self, domain: &'a str, author: &'a str, is_strict: bool) -> Result<bool, Unknown> {
+    async fn is_aligned(&mut self, domain: &'a str, author: &'a str, is_strict: bool) -> Result<bool, LookupFailed> {
         if is_strict || domain == author {
             return Ok(domain == author);
         }
@@ -227,12 +227,16 @@ impl<'a> Tree<'a> {
             }
             // A failure may have ended the walk before it reached the author's organization.
             let is_cut = upwards(domain).any(|name| is_within(name, organization) && self.has_failed(name));
-            return if is_cut { Err(Unknown) } else { Ok(false) };
+            return if is_cut { Err(LookupFailed) } else { Ok(false) };
         }
         // A record that the walk could not get might join the two. One of a top-level domain would not.
         let is_open = upwards(organization).any(|name| name.contains('.') && self.has_failed(name));
         let is_related = upwards(organization).any(|name| name.contains('.') && is_within(domain, name));
-        if is_open && is_related { Err(Unknown) } else { Ok(false) }
+        if is_open && is_related {
+            Err(LookupFailed)
+        } else {
+            Ok(false)
+        }
     }
 }
 

@@ -9,11 +9,11 @@ use node_base::clock::now_ms;
 
 use super::arc::{self, Chain};
 use super::client::Client;
-use super::dkim::{self, Signed};
+use super::dkim::{self, SignatureResult};
 use super::dmarc::{self, Dmarc, Identifier, Method, Policy};
 use super::limits::RECORDS_FOUND_WITHIN;
 use super::lookups::{Dns, Lookups};
-use super::outcome::{Checked, Outcome};
+use super::outcome::{CheckResult, Outcome};
 use super::signature::{BodyHashes, SECOND_SUBJECT};
 use crate::Content;
 
@@ -24,7 +24,7 @@ pub(super) struct Evidence {
     pub(super) client: Option<Client>,
     pub(super) author: Author,
     /// Those that pass come first.
-    pub(super) signatures: Vec<Signed>,
+    pub(super) signatures: Vec<SignatureResult>,
     /// `None` unless a listed forwarder has sealed the message.
     pub(super) chain: Option<Chain>,
     pub(super) dmarc: Dmarc,
@@ -120,7 +120,7 @@ impl Evidence {
     }
 
     /// Returns the listed forwarder that attests a DMARC pass, if its chain has this result.
-    pub(super) fn voucher_if(&self, outcome: Outcome) -> Option<&Domain> {
+    pub(super) fn attesting_forwarder(&self, outcome: Outcome) -> Option<&Domain> {
         let chain = self.chain.as_ref()?;
         (chain.is_author_claimed && chain.checked.outcome == outcome).then_some(&chain.forwarder)
     }
@@ -132,7 +132,7 @@ async fn signatures(
     author: &Author,
     header: &[Field<'_>],
     content: &Content,
-) -> (Vec<Signed>, Option<Chain>) {
+) -> (Vec<SignatureResult>, Option<Chain>) {
     if content.is_header_cut() {
         return (Vec::new(), None);
     }
@@ -165,8 +165,8 @@ async fn body_hashes(content: &Content, forms: Vec<Form>) -> std::io::Result<Bod
     Ok(bodies.into_iter().map(|(form, body)| (form, body.finish())).collect())
 }
 
-async fn dmarc(dns: &dyn Dns, author: &Author, client: Option<&Client>, signatures: &[Signed]) -> Dmarc {
-    let without_policy = |checked: Checked| Dmarc {
+async fn dmarc(dns: &dyn Dns, author: &Author, client: Option<&Client>, signatures: &[SignatureResult]) -> Dmarc {
+    let without_policy = |checked: CheckResult| Dmarc {
         checked,
         policy: Policy::None,
     };

@@ -17,14 +17,14 @@ use super::results::{NAME, statements};
 /// A streaming filter that removes forged Authentication-Results fields.
 pub struct ForgedResultsFilter {
     our_name: Domain,
-    at: At,
+    state: FilterState,
     is_line_start: bool,
     /// The start of the current field, buffered until it is known whether to remove it.
-    held: Vec<u8>,
+    buffered: Vec<u8>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum At {
+enum FilterState {
     Undecided,
     Kept,
     Removed,
@@ -35,73 +35,81 @@ impl ForgedResultsFilter {
     pub(super) fn new(our_name: Domain) -> Self {
         Self {
             our_name,
-            at: At::Undecided,
+            state: FilterState::Undecided,
             is_line_start: true,
-            held: Vec::new(),
+            buffered: Vec::new(),
         }
     }
 
     /// Takes the next bytes, with CR and LF only as a pair, and gives those that are known to stay.
     pub fn push<'a>(&mut self, bytes: &'a [u8]) -> Cow<'a, [u8]> {
-        if self.at == At::Body {
+        if self.state == FilterState::Body {
             return Cow::Borrowed(bytes);
         }
-        let mut kept = Vec::with_capacity(bytes.len());
+        let mut output = Vec::with_capacity(bytes.len());
         let mut rest = bytes;
         while let Some(first) = rest.first() {
             if self.is_line_start && !is_blank(first) {
-                self.decide(&mut kept);
-                self.at = if CRLF.contains(first) { At::Body } else { At::Undecided };
+                self.decide(&mut output);
+                self.state = if CRLF.contains(first) {
+                    FilterState::Body
+                } else {
+                    FilterState::Undecided
+                };
             }
             let line_bytes = || {
                 rest.iter()
                     .position(|byte| *byte == b'\n')
                     .map_or(rest.len(), |end| end + 1)
             };
-            let (piece, later) = rest.split_at(match self.at {
-                At::Body => rest.len(),
-                At::Undecided => line_bytes().min(RESULTS_NAMED_WITHIN_BYTES - self.held.len()),
-                At::Kept | At::Removed => line_bytes(),
+            let (piece, later) = rest.split_at(match self.state {
+                FilterState::Body => rest.len(),
+                FilterState::Undecided => line_bytes().min(RESULTS_NAMED_WITHIN_BYTES - self.buffered.len()),
+                FilterState::Kept | FilterState::Removed => line_bytes(),
             });
-            match self.at {
-                At::Undecided => self.held.extend_from_slice(piece),
-                At::Kept | At::Body => kept.extend_from_slice(piece),
-                At::Removed => {}
+            match self.state {
+                FilterState::Undecided => self.buffered.extend_from_slice(piece),
+                FilterState::Kept | FilterState::Body => output.extend_from_slice(piece),
+                FilterState::Removed => {}
             }
-            if self.held.len() == RESULTS_NAMED_WITHIN_BYTES {
-                self.decide(&mut kept);
+            if self.buffered.len() == RESULTS_NAMED_WITHIN_BYTES {
+                self.decide(&mut output);
             }
             self.is_line_start = piece.ends_with(b"\n");
             rest = later;
         }
-        Cow::Owned(kept)
+        Cow::Owned(output)
     }
 
     /// Returns the retained part of the last field of a message without a body.
     pub fn finish(mut self) -> Vec<u8> {
-        let mut kept = Vec::new();
-        self.decide(&mut kept);
-        kept
+        let mut output = Vec::new();
+        self.decide(&mut output);
+        output
     }
 
-    fn decide(&mut self, kept: &mut Vec<u8>) {
-        if self.at != At::Undecided {
+    fn decide(&mut self, output: &mut Vec<u8>) {
+        if self.state != FilterState::Undecided {
             return;
         }
-        self.at = if self.is_forged() { At::Removed } else { At::Kept };
-        if self.at == At::Kept {
-            kept.extend_from_slice(&self.held);
+        self.state = if self.is_forged() {
+            FilterState::Removed
+        } else {
+            FilterState::Kept
+        };
+        if self.state == FilterState::Kept {
+            output.extend_from_slice(&self.buffered);
         }
-        self.held.clear();
+        self.buffered.clear();
     }
 
     fn is_forged(&self) -> bool {
-        let mut parts = self.held.splitn(2, |byte| *byte == b':');
+        let mut parts = self.buffered.splitn(2, |byte| *byte == b':');
         let (name, value) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
         if !name.trim_ascii().eq_ignore_ascii_case(NAME.as_bytes()) {
             return false;
         }
-        let is_cut = self.held.len() == RESULTS_NAMED_WITHIN_BYTES;
+        let is_cut = self.buffered.len() == RESULTS_NAMED_WITHIN_BYTES;
         // Some programs decode a field before they read it.
         [value, decode_text(value).as_bytes()].into_iter().any(|value| {
             let statements = statements(value);

@@ -49,7 +49,7 @@ impl Health {
         };
         let dmarc = evidence.dmarc.checked.outcome;
         count("dmarc", dmarc);
-        note(&self.resolver, dmarc == Outcome::TempError);
+        update_error_streak(&self.resolver, dmarc == Outcome::TempError);
         let best = evidence.signatures.first();
         count("dkim", best.map_or(Outcome::None, |signed| signed.checked.outcome));
         if let Some(chain) = &evidence.chain {
@@ -62,19 +62,19 @@ impl Health {
         for (ListHealth { name, errors, .. }, listing) in self.lists.iter().zip(&client.listings) {
             counter!("holdfast_block_list_answers_total", "list" => name.clone(), "answer" => listing.name())
                 .increment(1);
-            note(errors, matches!(listing, Listing::Error(_)));
+            update_error_streak(errors, matches!(listing, Listing::Error(_)));
         }
     }
 
     /// Records the fault that a probe found in the list at this index.
-    pub(super) fn note_probe(&self, at: usize, fault: Option<String>) {
+    pub(super) fn record_probe(&self, at: usize, fault: Option<String>) {
         let list = &self.lists[at];
         gauge!("holdfast_block_list_failing", "list" => list.name.clone()).set(u8::from(fault.is_some()));
         *list.fault.lock().unwrap_or_else(PoisonError::into_inner) = fault;
     }
 
     /// One line for each that has failed its probe, or has failed for the last [`ERRORS_IN_A_ROW_MAX`] messages.
-    pub(super) fn troubles(&self) -> Vec<String> {
+    pub(super) fn problems(&self) -> Vec<String> {
         let fails = |errors: &AtomicU32| errors.load(Relaxed) >= ERRORS_IN_A_ROW_MAX;
         let resolver = fails(&self.resolver).then(|| RESOLVER_FAILS.to_owned());
         let lists = self.lists.iter().filter_map(|list| {
@@ -86,7 +86,7 @@ impl Health {
     }
 }
 
-fn note(errors: &AtomicU32, is_error: bool) {
+fn update_error_streak(errors: &AtomicU32, is_error: bool) {
     errors.update(
         Relaxed,
         Relaxed,

@@ -32,7 +32,7 @@ pub(super) fn identity(evidence: &Evidence, sender: &ReversePath) -> Identity {
     Identity {
         author: evidence.author.address().cloned(),
         is_author_confirmed: evidence.dmarc.checked.outcome == Outcome::Pass
-            || evidence.voucher_if(Outcome::Pass).is_some()
+            || evidence.attesting_forwarder(Outcome::Pass).is_some()
             || evidence.author.domain().is_some_and(is_confirmed),
         is_sender_confirmed: sender.is_some_and(|domain| is_confirmed(domain) && !is_disowned(domain)),
     }
@@ -64,10 +64,10 @@ fn by_dmarc(evidence: &Evidence) -> (Action, String) {
     if outcome == Outcome::Pass || policy == Policy::None {
         return (Action::Pass, result);
     }
-    if let Some(forwarder) = evidence.voucher_if(Outcome::Pass) {
+    if let Some(forwarder) = evidence.attesting_forwarder(Outcome::Pass) {
         return (Action::Pass, format!("{result}, but it passed at {forwarder}"));
     }
-    if outcome == Outcome::TempError || evidence.voucher_if(Outcome::TempError).is_some() {
+    if outcome == Outcome::TempError || evidence.attesting_forwarder(Outcome::TempError).is_some() {
         return (
             Action::Defer,
             format!("the DNS gave no answer that could confirm {author}"),

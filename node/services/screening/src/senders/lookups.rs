@@ -8,23 +8,23 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use hickory_proto::rr::{Name, RData, RecordType};
-use net::resolver::{Answer, NoAnswer, Resolver, text_of};
+use net::resolver::{Answer, LookupError, Resolver, text_of};
 use tokio::time::{Instant, timeout_at};
 
 /// The source of DNS answers: the resolver, or a test zone.
 pub(super) trait Dns: Send + Sync {
-    fn answer<'a>(&'a self, name: &'a str, kind: RecordType) -> BoxFuture<'a, Result<Answer, NoAnswer>>;
+    fn answer<'a>(&'a self, name: &'a str, kind: RecordType) -> BoxFuture<'a, Result<Answer, LookupError>>;
 }
 
 impl Dns for Resolver {
-    fn answer<'a>(&'a self, name: &'a str, kind: RecordType) -> BoxFuture<'a, Result<Answer, NoAnswer>> {
-        Box::pin(self.ask(name, kind))
+    fn answer<'a>(&'a self, name: &'a str, kind: RecordType) -> BoxFuture<'a, Result<Answer, LookupError>> {
+        Box::pin(self.lookup(name, kind))
     }
 }
 
 /// The DNS query failed or timed out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Unknown;
+pub(super) struct LookupFailed;
 
 /// A DNS handle with the deadline of one check.
 #[derive(Clone, Copy)]
@@ -34,45 +34,45 @@ pub(super) struct Lookups<'a> {
 }
 
 impl<'a> Lookups<'a> {
-    pub(super) fn new(dns: &'a dyn Dns, within: Duration) -> Self {
-        let deadline = Instant::now() + within;
+    pub(super) fn new(dns: &'a dyn Dns, timeout: Duration) -> Self {
+        let deadline = Instant::now() + timeout;
         Self { dns, deadline }
     }
 
-    pub(super) async fn ask(self, name: &str, kind: RecordType) -> Result<Answer, Unknown> {
+    pub(super) async fn ask(self, name: &str, kind: RecordType) -> Result<Answer, LookupFailed> {
         if Instant::now() >= self.deadline {
-            return Err(Unknown);
+            return Err(LookupFailed);
         }
         let answer = timeout_at(self.deadline, self.dns.answer(name, kind)).await;
-        let answer = answer.map_err(|_| Unknown)?;
+        let answer = answer.map_err(|_| LookupFailed)?;
         answer.map_err(|error| {
             tracing::debug!(%error, "a DNS query for a sender check failed");
-            Unknown
+            LookupFailed
         })
     }
 
-    pub(super) async fn texts(self, name: &str) -> Result<Vec<String>, Unknown> {
+    pub(super) async fn texts(self, name: &str) -> Result<Vec<String>, LookupFailed> {
         Ok(self.ask(name, RecordType::TXT).await?.texts().collect())
     }
 
     /// The A records of `name`, or its AAAA records.
-    pub(super) async fn addresses(self, name: &str, is_ipv6: bool) -> Result<Vec<IpAddr>, Unknown> {
+    pub(super) async fn addresses(self, name: &str, is_ipv6: bool) -> Result<Vec<IpAddr>, LookupFailed> {
         let kind = if is_ipv6 { RecordType::AAAA } else { RecordType::A };
         Ok(self.ask(name, kind).await?.addresses().collect())
     }
 
     /// The hosts that the MX records of `name` give.
-    pub(super) async fn exchanges(self, name: &str) -> Result<Vec<String>, Unknown> {
+    pub(super) async fn exchanges(self, name: &str) -> Result<Vec<String>, LookupFailed> {
         Ok(hosts(&self.ask(name, RecordType::MX).await?))
     }
 
     /// Returns the names in the PTR records of `client`. The owner of an address can claim any name.
-    pub(super) async fn claimed_names(self, client: IpAddr) -> Result<Vec<String>, Unknown> {
+    pub(super) async fn claimed_names(self, client: IpAddr) -> Result<Vec<String>, LookupFailed> {
         Ok(hosts(&self.ask(&text_of(&Name::from(client)), RecordType::PTR).await?))
     }
 
     /// Whether `client` is among the addresses of `name`.
-    pub(super) async fn leads_to(self, name: &str, client: IpAddr) -> Result<bool, Unknown> {
+    pub(super) async fn resolves_to(self, name: &str, client: IpAddr) -> Result<bool, LookupFailed> {
         Ok(self.addresses(name, client.is_ipv6()).await?.contains(&client))
     }
 }

@@ -144,7 +144,7 @@ impl Senders {
     }
 
     /// Returns one line for each problem that needs an administrator.
-    pub fn troubles(&self) -> Vec<String> {
-        self.0.health.troubles()
+    pub fn problems(&self) -> Vec<String> {
+        self.0.health.problems()
     }
 }

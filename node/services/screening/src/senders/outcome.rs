@@ -1,6 +1,6 @@
 //! The result of one check, in the terms of RFC 8601 section 2.7.
 
-use super::lookups::Unknown;
+use super::lookups::LookupFailed;
 
 /// The result of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,7 +19,7 @@ pub(super) enum Outcome {
 
 /// A result, and its reason where the result does not say all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Checked {
+pub(super) struct CheckResult {
     pub(super) outcome: Outcome,
     /// Our own text, without quotes. May be empty.
     pub(super) reason: &'static str,
@@ -38,19 +38,19 @@ impl Outcome {
         }
     }
 
-    pub(super) fn because(self, reason: &'static str) -> Checked {
-        Checked { outcome: self, reason }
+    pub(super) fn because(self, reason: &'static str) -> CheckResult {
+        CheckResult { outcome: self, reason }
     }
 }
 
-impl From<Outcome> for Checked {
+impl From<Outcome> for CheckResult {
     fn from(outcome: Outcome) -> Self {
         outcome.because("")
     }
 }
 
-impl From<Unknown> for Checked {
-    fn from(Unknown: Unknown) -> Self {
+impl From<LookupFailed> for CheckResult {
+    fn from(LookupFailed: LookupFailed) -> Self {
         Outcome::TempError.because("the DNS gave no answer")
     }
 }

@@ -7,7 +7,7 @@ use mail_model::Domain;
 use super::client::SpfIdentity;
 use super::evidence::Evidence;
 use super::limits::RESULTS_BYTES_MAX;
-use super::outcome::{Checked, Outcome};
+use super::outcome::{CheckResult, Outcome};
 
 pub(super) const NAME: &str = "Authentication-Results";
 
@@ -54,7 +54,7 @@ pub(super) fn field(our_name: &Domain, evidence: &Evidence) -> String {
     field + "\r\n"
 }
 
-fn statement(method: &str, checked: Checked, properties: &str) -> String {
+fn statement(method: &str, checked: CheckResult, properties: &str) -> String {
     let outcome = checked.outcome.name();
     match checked.reason {
         "" => format!(";\r\n\t{method}={outcome}{properties}"),

@@ -14,7 +14,7 @@ use dkim::canonical::{CRLF, Field, Form};
 use mail_model::Domain;
 
 use super::lookups::Lookups;
-use super::outcome::{Checked, Outcome};
+use super::outcome::{CheckResult, Outcome};
 
 /// The SHA-256 of a body in each form that some signature needs.
 pub(super) type BodyHashes = BTreeMap<Form, Vec<u8>>;
@@ -35,7 +35,7 @@ pub(super) struct BodyClaim {
 
 impl<'a> Signature<'a> {
     /// Returns `None` if the field lacks a valid domain or selector.
-    pub(super) fn read(field: Field<'a>) -> Option<Self> {
+    pub(super) fn parse(field: Field<'a>) -> Option<Self> {
         let tags = str::from_utf8(field.value).ok()?;
         let name = |of| Domain::new(&tag(tags, of)?).ok();
         Some(Self {
@@ -57,7 +57,7 @@ impl<'a> Signature<'a> {
         header: &[Field<'_>],
         is_of_subdomain: bool,
         now_s: u64,
-    ) -> Result<BodyClaim, Checked> {
+    ) -> Result<BodyClaim, CheckResult> {
         let names = self.tag("h").ok_or(MALFORMED)?.to_ascii_lowercase();
         if !names.split(':').any(|name| name == "from") {
             return Err(Outcome::PermError.because("From is not signed"));
@@ -78,7 +78,7 @@ impl<'a> Signature<'a> {
     }
 
     /// Verifies a signature of `fields`, followed by its own field.
-    pub(super) fn verify(&self, key: &Key, fields: &[Field<'_>], form: Form) -> Result<(), Checked> {
+    pub(super) fn verify(&self, key: &Key, fields: &[Field<'_>], form: Form) -> Result<(), CheckResult> {
         let signature = base64_of(self.tag("b")).ok_or(MALFORMED)?;
         let value = self.without_signature();
         let own = Field {
@@ -107,7 +107,7 @@ impl<'a> Signature<'a> {
     }
 
     /// Looks up its key (RFC 6376 section 6.1.2).
-    pub(super) async fn key(&self, lookups: Lookups<'_>, is_of_subdomain: bool) -> Result<Key, Checked> {
+    pub(super) async fn key(&self, lookups: Lookups<'_>, is_of_subdomain: bool) -> Result<Key, CheckResult> {
         let flaw = |reason| Outcome::PermError.because(reason);
         let algorithm = match self.tag("a").ok_or(MALFORMED)?.to_ascii_lowercase().as_str() {
             "rsa-sha256" => Algorithm::Rsa,
@@ -145,7 +145,7 @@ pub(super) struct Key {
 }
 
 impl BodyClaim {
-    pub(super) fn check(&self, hashes: &BodyHashes) -> Checked {
+    pub(super) fn check(&self, hashes: &BodyHashes) -> CheckResult {
         match hashes.get(&self.form) {
             Some(hash) if *hash == self.hash => Outcome::Pass.into(),
             Some(_) => Outcome::Fail.because("the signature does not match the body"),
@@ -154,13 +154,13 @@ impl BodyClaim {
     }
 }
 
-pub(super) const MALFORMED: Checked = Checked {
+pub(super) const MALFORMED: CheckResult = CheckResult {
     outcome: Outcome::PermError,
     reason: "the signature is malformed",
 };
 
 /// A second Subject stands above the one that is signed.
-pub(super) const SECOND_SUBJECT: Checked = Checked {
+pub(super) const SECOND_SUBJECT: CheckResult = CheckResult {
     outcome: Outcome::PermError,
     reason: "a second Subject is not signed",
 };
@@ -169,7 +169,7 @@ pub(super) const SECOND_SUBJECT: Checked = Checked {
 const DISPLAYED: [&str; 7] = ["subject", "from", "to", "cc", "reply-to", "date", "content-type"];
 
 /// A signature covers the lowest fields of a name, and mail clients show the topmost (RFC 6376 section 8.15).
-fn check_repeated_fields(header: &[Field<'_>], names: &str) -> Result<(), Checked> {
+fn check_repeated_fields(header: &[Field<'_>], names: &str) -> Result<(), CheckResult> {
     let is_repeated = |name: &&str| {
         let signed = names.split(':').filter(|signed| signed == name).count();
         signed > 0 && header.iter().filter(|field| field.is(name)).count() > signed

@@ -4,12 +4,12 @@ use std::net::IpAddr;
 
 use spf::{Error, Qualifier, Sender};
 
-use super::lookups::{Lookups, Unknown};
-use super::outcome::{Checked, Outcome};
+use super::lookups::{LookupFailed, Lookups};
+use super::outcome::{CheckResult, Outcome};
 
-pub(super) async fn check(lookups: Lookups<'_>, sender: Sender<'_>) -> Checked {
+pub(super) async fn check(lookups: Lookups<'_>, sender: Sender<'_>) -> CheckResult {
     match spf::check(&lookups, sender).await {
-        Ok(decision) => Checked::from(match decision.map(|decision| decision.qualifier) {
+        Ok(decision) => CheckResult::from(match decision.map(|decision| decision.qualifier) {
             None => Outcome::None,
             Some(Qualifier::Pass) => Outcome::Pass,
             Some(Qualifier::Fail) => Outcome::Fail,
@@ -22,21 +22,21 @@ pub(super) async fn check(lookups: Lookups<'_>, sender: Sender<'_>) -> Checked {
 }
 
 impl spf::Dns for Lookups<'_> {
-    type Error = Unknown;
+    type Error = LookupFailed;
 
-    async fn texts(&self, name: &str) -> Result<Vec<String>, Unknown> {
+    async fn txt_records(&self, name: &str) -> Result<Vec<String>, LookupFailed> {
         Lookups::texts(*self, name).await
     }
 
-    async fn addresses(&self, name: &str, is_ipv6: bool) -> Result<Vec<IpAddr>, Unknown> {
+    async fn addresses(&self, name: &str, is_ipv6: bool) -> Result<Vec<IpAddr>, LookupFailed> {
         Lookups::addresses(*self, name, is_ipv6).await
     }
 
-    async fn exchanges(&self, name: &str) -> Result<Vec<String>, Unknown> {
+    async fn mx_hosts(&self, name: &str) -> Result<Vec<String>, LookupFailed> {
         Lookups::exchanges(*self, name).await
     }
 
-    async fn names(&self, address: IpAddr) -> Result<Vec<String>, Unknown> {
+    async fn ptr_names(&self, address: IpAddr) -> Result<Vec<String>, LookupFailed> {
         self.claimed_names(address).await
     }
 }

@@ -10,7 +10,7 @@ use futures::future::BoxFuture;
 use hickory_proto::rr::rdata::{MX, PTR, TXT};
 use hickory_proto::rr::{Name, RData, RecordType};
 use mail_model::Domain;
-use net::resolver::{Answer, NoAnswer};
+use net::resolver::{Answer, LookupError};
 
 use super::Senders;
 use super::lookups::{Dns, is_within};
@@ -27,26 +27,26 @@ impl Senders {
 #[derive(Clone)]
 pub(super) struct Zone {
     lines: String,
-    questions: Arc<AtomicUsize>,
+    queries: Arc<AtomicUsize>,
 }
 
 impl Zone {
     pub(super) fn new(lines: &str) -> Self {
         Self {
             lines: lines.to_owned(),
-            questions: Arc::default(),
+            queries: Arc::default(),
         }
     }
 
     #[cfg(test)]
-    pub(super) fn questions(&self) -> usize {
-        self.questions.load(Ordering::Relaxed)
+    pub(super) fn queries(&self) -> usize {
+        self.queries.load(Ordering::Relaxed)
     }
 }
 
 impl Dns for Zone {
-    fn answer<'a>(&'a self, name: &'a str, kind: RecordType) -> BoxFuture<'a, Result<Answer, NoAnswer>> {
-        self.questions.fetch_add(1, Ordering::Relaxed);
+    fn answer<'a>(&'a self, name: &'a str, kind: RecordType) -> BoxFuture<'a, Result<Answer, LookupError>> {
+        self.queries.fetch_add(1, Ordering::Relaxed);
         Box::pin(async move {
             let (mut records, mut name_exists) = (Vec::new(), false);
             for (owner, rest) in self.lines.lines().filter_map(|line| line.trim().split_once(' ')) {
@@ -56,7 +56,7 @@ impl Dns for Zone {
                     _ if owner != name => continue,
                     "FAIL" => {
                         let name = name.to_owned();
-                        return Err(NoAnswer::Bogus { name, kind });
+                        return Err(LookupError::Bogus { name, kind });
                     }
                     "HANG" => std::future::pending().await,
                     "SLOW" => {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use net::budget::limits::{REFUSED_PAUSE_MAX, SENT_BYTES_MAX};
-use net::budget::{self, Reached};
+use net::budget::{self, ReachedLimit};
 use net::refusals::Refused;
 use node_testing::node_with_accounts;
 use smtp_wire::limits::MESSAGE_TIMEOUT;
@@ -14,8 +14,8 @@ use super::*;
 const ENVELOPE: &str = "C: MAIL FROM:<ann@example.org>\nS: 250 …\nC: RCPT TO:<user1@demo.test>\nS: 250 …";
 const BOTH: [&str; 2] = ["user1@demo.test", "user2@demo.test"];
 
-fn stranger() -> budget::Client {
-    budget::Client::Stranger(ELSEWHERE.into())
+fn unauthenticated_client() -> budget::Client {
+    budget::Client::Unauthenticated(ELSEWHERE.into())
 }
 
 fn large() -> String {
@@ -26,7 +26,11 @@ fn large() -> String {
 async fn without_memory_a_message_is_deferred_at_its_start_and_the_session_goes_on() {
     let node = node_with_accounts(2).await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
-    let memory = node.services.budgets.uploads.occupy(stranger(), 200 << 20, 0);
+    let memory = node
+        .services
+        .budgets
+        .uploads
+        .occupy(unauthenticated_client(), 200 << 20, 0);
     let script = format!(
         "{ENVELOPE}
         C: DATA
@@ -58,20 +62,20 @@ async fn a_message_is_charged_for_each_group_and_deferred_for_each_recipient() {
         .await;
     let chunk = format!("BDAT {}\r\n{}", large().len() + 2, large());
     assert!(client.ask(&chunk).await.starts_with("250 "));
-    assert_eq!(uploads.held().disk_bytes, 2 * (256 << 10));
-    assert!(uploads.held().memory_bytes > 300_000);
+    assert_eq!(uploads.total_charge().disk_bytes, 2 * (256 << 10));
+    assert!(uploads.total_charge().memory_bytes > 300_000);
     let disk = uploads.occupy(budget::Client::Trusted, 0, 32 << 30);
     client.ask(&chunk).await;
     drop(disk);
-    assert_eq!(uploads.held(), Default::default());
+    assert_eq!(uploads.total_charge(), Default::default());
     client.run("C: BDAT 0 LAST\nS: 452 4.3.1 …\nS: 452 4.3.1 …").await;
     assert!(deliver(&mut client, &BOTH, &large()).await.starts_with("250 "));
     assert_eq!(inbox(&node.services, "user1").await.len(), 1);
-    assert_eq!(uploads.held(), Default::default());
+    assert_eq!(uploads.total_charge(), Default::default());
 }
 
 #[tokio::test]
-async fn chunks_keep_a_message_open_only_while_they_keep_the_least_rate() {
+async fn chunks_below_the_minimum_rate_time_out() {
     let node = node_with_accounts(1).await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
     client.run(ENVELOPE).await;
@@ -85,11 +89,11 @@ async fn chunks_keep_a_message_open_only_while_they_keep_the_least_rate() {
     }
     sleep(Duration::from_mins(2)).await;
     client.run("S: 421 4.4.2 …\nS!").await;
-    assert_eq!(node.services.budgets.uploads.held(), Default::default());
+    assert_eq!(node.services.budgets.uploads.total_charge(), Default::default());
 }
 
 #[tokio::test]
-async fn a_message_that_keeps_the_least_rate_has_six_hours_and_its_end_is_reported() {
+async fn upload_at_the_minimum_rate_times_out_after_six_hours_and_is_reported() {
     let node = node_with_accounts(1).await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
     client.run(ENVELOPE).await;
@@ -105,7 +109,7 @@ async fn a_message_that_keeps_the_least_rate_has_six_hours_and_its_end_is_report
     let again = node
         .services
         .refusals
-        .count(Refused::Limit(Reached::UploadTime), ELSEWHERE.into());
+        .count(Refused::Limit(ReachedLimit::UploadTime), ELSEWHERE.into());
     assert_eq!(again, None, "it was reported a moment ago");
 }
 
@@ -116,7 +120,7 @@ async fn a_network_that_has_sent_too_much_is_deferred_except_over_lmtp() {
     node.services
         .budgets
         .senders
-        .count_bytes(stranger(), 2 * SENT_BYTES_MAX);
+        .count_bytes(unauthenticated_client(), 2 * SENT_BYTES_MAX);
     client
         .run(&format!("{ENVELOPE}\nC: DATA\nS: 451 4.7.1 too much mail …"))
         .await;
@@ -130,7 +134,7 @@ async fn a_network_that_guesses_addresses_waits_after_each_refusal() {
     let mut client = greeted(&node.services, Profile::Smtp).await;
     client.run(ENVELOPE).await;
     tokio::time::pause();
-    while node.services.budgets.senders.count_refused(stranger()) < REFUSED_PAUSE_MAX {}
+    while node.services.budgets.senders.count_refused(unauthenticated_client()) < REFUSED_PAUSE_MAX {}
     let begun = Instant::now();
     // An address literal needs no directory, which would let the stopped clock jump.
     client.run("C: RCPT TO:<nobody@[192.0.2.1]>\nS: 550 …").await;

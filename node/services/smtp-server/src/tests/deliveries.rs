@@ -76,7 +76,7 @@ async fn one_recipient_is_named_in_the_trace() {
 }
 
 #[tokio::test]
-async fn a_null_sender_is_taken_and_kept() {
+async fn null_sender_is_accepted_and_stored() {
     let node = node_with_accounts(1).await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
     let script = "C: MAIL FROM:<>
@@ -99,7 +99,7 @@ async fn a_null_sender_is_taken_and_kept() {
 }
 
 #[tokio::test]
-async fn chunks_make_one_message_and_nothing_in_them_is_a_dot() {
+async fn bdat_chunks_form_one_message_without_dot_unstuffing() {
     let node = node_with_accounts(1).await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
     let script = "C: MAIL FROM:<ann@example.org> BODY=8BITMIME
@@ -143,7 +143,7 @@ async fn pipelined_transactions_are_answered_in_order() {
 }
 
 #[tokio::test]
-async fn a_transaction_that_is_given_up_leaves_nothing() {
+async fn aborted_transaction_stores_nothing() {
     let node = node_with_accounts(1).await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
     let script = "C: MAIL FROM:<ann@example.org>
@@ -171,7 +171,7 @@ async fn a_transaction_that_is_given_up_leaves_nothing() {
 }
 
 #[tokio::test]
-async fn a_message_that_is_refused_on_its_way_is_in_no_mailbox_and_in_the_log() {
+async fn message_refused_midway_is_logged_and_not_stored() {
     let node = node_with_accounts(1).await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
     let script = "C: MAIL FROM:<ann@example.org>

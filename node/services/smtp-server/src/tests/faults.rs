@@ -22,7 +22,7 @@ const BOTH: [&str; 2] = ["user1@demo.test", "user2@demo.test"];
 const MESSAGE: &str = "Message-ID: <one@example.org>\r\n\r\nx";
 
 #[tokio::test]
-async fn m13_a_message_that_one_group_does_not_take_is_queued_and_comes_once() {
+async fn m13_message_for_a_failing_group_is_queued_and_delivered_once() {
     let node = faulty_node(2).await;
     let group = two_groups(&node).await;
     let worker = node_base::testing::spawn(delivery::QueueWorker::new(&node.services.delivery));

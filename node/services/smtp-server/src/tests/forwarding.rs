@@ -2,17 +2,19 @@
 
 use cluster_directory::{AddAlias, RuleEffect, SetForwarding, SetQuota};
 use mailstore::record::LocalCopy;
-use node_testing::{TestNode, node_at_forwarding_level, node_with_way_out};
+use node_testing::{TestNode, node_at_forwarding_level, node_with_outbound};
 
 use super::lists::{counts, set};
-use super::other_sites::{all_queued, id, prefix, queued, recipients, reply_to_rcpt, send, stranger, with_forwards};
+use super::other_sites::{
+    all_queued, id, prefix, queued, recipients, reply_to_rcpt, send, unauthenticated_client, with_forwards,
+};
 use super::*;
 
 const ANN: &str = "user1@demo.test";
 const BOB: &str = "user2@demo.test";
 
-fn far(text: &str) -> Target {
-    Target::Elsewhere(address(text))
+fn remote(text: &str) -> Target {
+    Target::Remote(address(text))
 }
 
 async fn forward(node: &TestNode, target: Target, keeps_copy: bool) {
@@ -50,9 +52,9 @@ async fn node_with_rules() -> TestNode {
 #[tokio::test]
 async fn a_persons_list_decides_what_her_account_forwards() {
     let node = node_with_rules().await;
-    let mut client = stranger(&node).await;
+    let mut client = unauthenticated_client(&node).await;
     for (keeps_copy, to_junk) in [(true, "250 "), (false, "550 ")] {
-        forward(&node, far("one@far.example"), keeps_copy).await;
+        forward(&node, remote("one@far.example"), keeps_copy).await;
         let (before, subject) = (all_queued(&node).await.len(), format!("Subject: {keeps_copy}"));
         for (sender, expected) in [("<ads@pest.example>", "550 "), ("<more@pest.example>", to_junk)] {
             let reply = send(&mut client, sender, &["<user1@demo.test>"], &subject).await;
@@ -66,12 +68,12 @@ async fn a_persons_list_decides_what_her_account_forwards() {
 }
 
 #[tokio::test]
-async fn what_she_denies_and_cannot_be_refused_stays_in_her_junk() {
+async fn denied_mail_that_cannot_be_refused_stays_in_the_forwarders_junk() {
     let node = node_with_rules().await;
-    let mut client = stranger(&node).await;
+    let mut client = unauthenticated_client(&node).await;
     let ann = Target::Account(id(&node, ANN).await);
-    forward(&node, far("one@far.example"), false).await;
-    alias(&node, "team@demo.test", vec![ann, far("two@far.example")]).await;
+    forward(&node, remote("one@far.example"), false).await;
+    alias(&node, "team@demo.test", vec![ann, remote("two@far.example")]).await;
     let reply = send(&mut client, "<ads@pest.example>", &["<team@demo.test>"], "Subject: 1").await;
     let rows = queued(&node, &reply).await;
     assert_eq!(recipients(&rows), ["two@far.example"]);
@@ -96,33 +98,39 @@ async fn what_she_denies_and_cannot_be_refused_stays_in_her_junk() {
 }
 
 #[tokio::test]
-async fn her_full_junk_does_not_stop_the_other_members() {
+async fn forwarder_over_quota_does_not_block_other_members() {
     let node = node_with_rules().await;
     let (account, quota_bytes) = (id(&node, ANN).await, Some(5));
-    forward(&node, far("one@far.example"), false).await;
+    forward(&node, remote("one@far.example"), false).await;
     alias(
         &node,
         "team@demo.test",
-        vec![Target::Account(account), far("two@far.example")],
+        vec![Target::Account(account), remote("two@far.example")],
     )
     .await;
     let quota = SetQuota { account, quota_bytes };
     node.services.directory.change(quota).await.unwrap();
-    let mut client = stranger(&node).await;
+    let mut client = unauthenticated_client(&node).await;
     let reply = send(&mut client, "<ads@pest.example>", &["<team@demo.test>"], "Subject: 1").await;
     assert_eq!(recipients(&queued(&node, &reply).await), ["two@far.example"]);
 }
 
 #[tokio::test]
-async fn a_forwarded_recipient_has_the_address_written_to_and_knows_of_a_copy() {
+async fn forwarded_recipient_records_the_original_address_and_local_copy() {
     let new = with_forwards(node_at_forwarding_level(1).await).await;
-    let old = with_forwards(node_with_way_out(1).await).await;
+    let old = with_forwards(node_with_outbound(1).await).await;
     for (node, copies) in [
         (new, [Some(LocalCopy::Missing), Some(LocalCopy::InMailbox)]),
         (old, [None; 2]),
     ] {
         let to = ["<Team+x@demo.test>", "<user1@demo.test>"];
-        let reply = send(&mut stranger(&node).await, "<a@a.example>", &to, "Subject: x").await;
+        let reply = send(
+            &mut unauthenticated_client(&node).await,
+            "<a@a.example>",
+            &to,
+            "Subject: x",
+        )
+        .await;
         let [team, ann] = queued(&node, &reply).await.remove(0).row.recipients.try_into().unwrap();
         assert_eq!(team.dsn.original.as_deref(), Some("rfc822;Team+x@demo.test"));
         assert_eq!(ann.dsn.original.as_deref(), Some("rfc822;user1@demo.test"));
@@ -133,7 +141,7 @@ async fn a_forwarded_recipient_has_the_address_written_to_and_knows_of_a_copy() 
 #[tokio::test]
 async fn a_full_member_does_not_stop_an_alias_for_its_members_elsewhere() {
     let node = with_forwards(node_at_forwarding_level(2).await).await;
-    let (store, mut client) = (&node.services.store, stranger(&node).await);
+    let (store, mut client) = (&node.services.store, unauthenticated_client(&node).await);
     alias(&node, "team@demo.test", vec![Target::Account(id(&node, BOB).await)]).await;
     for name in [ANN, BOB] {
         let (account, quota_bytes) = (id(&node, name).await, Some(5));
@@ -157,7 +165,7 @@ async fn a_full_member_does_not_stop_an_alias_for_its_members_elsewhere() {
     let bob = id(&node, BOB).await;
     let waiting = waiting
         .iter()
-        .map(|delivery| (delivery.row().account, delivery.row().heeds_quota));
+        .map(|delivery| (delivery.row().account, delivery.row().enforces_quota));
     assert_eq!(Vec::from_iter(waiting), [(bob, true); 2]);
     // Ann's own forwarding depends on her copy.
     let reply = send(&mut client, "<a@a.example>", &["<user1@demo.test>"], "Subject: 3").await;
@@ -173,8 +181,8 @@ async fn rewritten(node: &TestNode, client: &mut Client, sender: &str) -> String
 
 #[tokio::test]
 async fn an_srs_address_passes_sender_verification_and_takes_only_bounces() {
-    let node = with_forwards(node_with_way_out(2).await).await;
-    let mut client = stranger(&node).await;
+    let node = with_forwards(node_with_outbound(2).await).await;
+    let mut client = unauthenticated_client(&node).await;
     let address = rewritten(&node, &mut client, "ann@a.example").await;
     client
         .run(&format!(
@@ -208,7 +216,7 @@ async fn an_srs_address_passes_sender_verification_and_takes_only_bounces() {
 #[tokio::test]
 async fn an_srs_address_has_at_most_64_octets_and_still_leads_back() {
     let node = with_forwards(node_at_forwarding_level(1).await).await;
-    let mut client = stranger(&node).await;
+    let mut client = unauthenticated_client(&node).await;
     for (local, is_stored) in [("X".repeat(37), false), ("X".repeat(38), true), ("X".repeat(250), true)] {
         let sender = format!("{local}@a.example");
         let address = rewritten(&node, &mut client, &sender).await;

@@ -1,8 +1,8 @@
 //! The allow and deny lists, as senders and recipients meet them.
 
-use ::screening::lists::{NotSet, set_rule};
+use ::screening::lists::{SetRuleError, set_rule};
 use cluster_config::{InboundConfig, ListKind, ListSource, Subscription};
-use cluster_directory::{RuleEffect, RuleTerms, WhichLists};
+use cluster_directory::{ListSelector, RuleEffect, RuleTerms};
 use mailstore::front::Freshness;
 use mailstore::testing::name;
 use node_testing::{node_that_screens, node_with_lists};
@@ -16,7 +16,7 @@ pub(super) async fn set(
     owner: Option<&str>,
     effect: RuleEffect,
     pattern: &str,
-) -> Result<(), NotSet> {
+) -> Result<(), SetRuleError> {
     let directory = &services.directory;
     let owner = match owner {
         Some(owner) => directory.account_of(&address(owner), Read::Fresh).await?,
@@ -34,7 +34,7 @@ pub(super) async fn set(
 
 /// The hits of all rules in the directory.
 async fn hits(services: &TestServices) -> Vec<u64> {
-    let all = services.directory.list_rules(WhichLists::All, Read::Fresh).await;
+    let all = services.directory.list_rules(ListSelector::All, Read::Fresh).await;
     all.unwrap().rules.iter().map(|(_, rule)| rule.hits).collect()
 }
 
@@ -81,18 +81,21 @@ async fn a_persons_list_decides_before_the_sites_and_only_for_that_person() {
 }
 
 #[tokio::test]
-async fn i25_no_rule_lets_everybody_in_and_each_shows_what_it_has_let_in() {
+async fn i25_no_rule_allows_everybody_and_each_counts_its_hits() {
     let node = node_with_lists(2).await;
     let services = &node.services;
     let allow = |pattern| set(services, None, RuleEffect::Allow, pattern);
     for pattern in ["0.0.0.0/0", "128.0.0.0/1", "::/0", "From: @", "To: demo.test", ".org"] {
-        assert!(matches!(allow(pattern).await, Err(NotSet::TooBroad(_))), "{pattern}");
+        assert!(
+            matches!(allow(pattern).await, Err(SetRuleError::TooBroad(_))),
+            "{pattern}"
+        );
     }
     // Each of them passes alone, and two administrators set them at the same time.
     let (one, other) = tokio::join!(allow("32.0.0.0/3"), allow("64.0.0.0/3"));
     assert!(matches!(
         (one, other),
-        (Ok(()), Err(NotSet::TooBroad(_))) | (Err(NotSet::TooBroad(_)), Ok(()))
+        (Ok(()), Err(SetRuleError::TooBroad(_))) | (Err(SetRuleError::TooBroad(_)), Ok(()))
     ));
     allow("Subject: invoice").await.unwrap();
     let mut client = greeted(services, Profile::Smtp).await;
@@ -107,7 +110,7 @@ async fn i25_no_rule_lets_everybody_in_and_each_shows_what_it_has_let_in() {
 }
 
 #[tokio::test]
-async fn i28_an_empty_list_is_a_trouble_and_a_forged_sender_opens_no_allow_rule() {
+async fn i28_empty_list_is_reported_and_forged_sender_matches_no_allow_rule() {
     let dir = tempfile::tempdir().unwrap();
     let subscription = |name: &str, kind, text| {
         std::fs::write(dir.path().join(name), text).unwrap();
@@ -128,7 +131,7 @@ async fn i28_an_empty_list_is_a_trouble_and_a_forged_sender_opens_no_allow_rule(
     let node = node_that_screens(inbound, 1).await;
     let services = &node.services;
     assert_eq!(
-        services.screening.troubles("n1", None),
+        services.screening.problems("n1", None),
         ["at n1 the list friends is empty"]
     );
     set(services, None, RuleEffect::Allow, "ann@example.org").await.unwrap();

@@ -15,13 +15,13 @@ mod stream;
 mod submission;
 mod transport;
 
-use net::peer::Peer;
 use std::sync::Arc;
 
 use cluster_directory::{Read, Target};
 use delivery::log::{DeliveryRecord, Query};
 use mail_model::{Address, Secret};
 use mailstore::Account;
+use net::peer::Peer;
 use node_testing::transcript::{Client, TestTls, pair};
 use node_testing::{PASSWORD, TestServices};
 use smtp_wire::Profile;

@@ -5,13 +5,13 @@ use dkim::Dkim;
 use mail_model::{AccountId, Domain};
 use mailstore::query::OutboundEntry;
 use mailstore::record::{DsnTarget, Originator};
-use node_testing::{TestNode, node_that_signs, node_with_way_out};
+use node_testing::{TestNode, node_that_signs, node_with_outbound};
 
 use super::submission::plain;
 use super::*;
 
 const NOT_RELAYED: &str = "550 5.7.1 mail to other sites is not accepted here";
-const STRANGER: &str = "192.0.2.7";
+const UNAUTHENTICATED_IP: &str = "192.0.2.7";
 
 /// A client that has said its name, and what it was offered. For submission it has logged in as `user1`.
 async fn client(node: &TestNode, profile: Profile, from: &str) -> (Client, String) {
@@ -29,12 +29,12 @@ async fn client(node: &TestNode, profile: Profile, from: &str) -> (Client, Strin
     (client, offered)
 }
 
-pub(super) async fn person(node: &TestNode) -> Client {
+pub(super) async fn authenticated_client(node: &TestNode) -> Client {
     client(node, Profile::Submission, "127.0.0.1").await.0
 }
 
-pub(super) async fn stranger(node: &TestNode) -> Client {
-    client(node, Profile::Smtp, STRANGER).await.0
+pub(super) async fn unauthenticated_client(node: &TestNode) -> Client {
+    client(node, Profile::Smtp, UNAUTHENTICATED_IP).await.0
 }
 
 pub(super) async fn reply_to_rcpt(client: &mut Client, sender: &str, recipient: &str) -> String {
@@ -87,12 +87,12 @@ pub(super) async fn id(node: &TestNode, name: &str) -> AccountId {
 }
 
 async fn node_that_forwards() -> TestNode {
-    with_forwards(node_with_way_out(2).await).await
+    with_forwards(node_with_outbound(2).await).await
 }
 
 /// `user1` is forwarded to `one@far.example` with a copy, and `team` leads to `two@far.example`.
 pub(super) async fn with_forwards(node: TestNode) -> TestNode {
-    let far = |text| vec![Target::Elsewhere(address(text))];
+    let far = |text| vec![Target::Remote(address(text))];
     let forwarding = SetForwarding {
         account: id(&node, "user1@demo.test").await,
         targets: far("one@far.example"),
@@ -109,13 +109,13 @@ pub(super) async fn with_forwards(node: TestNode) -> TestNode {
 }
 
 #[tokio::test]
-async fn only_people_and_named_hosts_send_anywhere_and_are_offered_dsn() {
-    let node = node_with_way_out(1).await;
+async fn only_users_and_relay_hosts_may_relay_and_are_offered_dsn() {
+    let node = node_with_outbound(1).await;
     for (profile, from, may) in [
         (Profile::Submission, "127.0.0.1", true),
         (Profile::Smtp, "10.1.2.3", true),
         (Profile::Smtp, "::ffff:10.1.2.3", true),
-        (Profile::Smtp, STRANGER, false),
+        (Profile::Smtp, UNAUTHENTICATED_IP, false),
         (Profile::Smtp, "127.0.0.1", false),
         (Profile::Smtp, "::ffff:192.0.2.7", false),
         (Profile::Smtp, "::10.1.2.3", false),
@@ -137,9 +137,9 @@ async fn only_people_and_named_hosts_send_anywhere_and_are_offered_dsn() {
 }
 
 #[tokio::test]
-async fn no_local_part_leads_a_stranger_elsewhere() {
+async fn local_part_cannot_route_unauthenticated_mail_to_another_site() {
     let node = node_that_forwards().await;
-    let mut client = stranger(&node).await;
+    let mut client = unauthenticated_client(&node).await;
     for elsewhere in [
         "@demo.test:eve@far.example",
         "\"user1@demo.test\"@far.example",
@@ -176,9 +176,9 @@ async fn no_local_part_leads_a_stranger_elsewhere() {
 }
 
 #[tokio::test]
-async fn nobody_sends_into_our_own_network() {
-    let node = node_with_way_out(1).await;
-    let mut client = person(&node).await;
+async fn mail_to_our_own_network_is_refused() {
+    let node = node_with_outbound(1).await;
+    let mut client = authenticated_client(&node).await;
     for host in [
         "[127.0.0.1]",
         "[IPv6:::1]",
@@ -195,14 +195,14 @@ async fn nobody_sends_into_our_own_network() {
 
 #[tokio::test]
 async fn submitted_mail_leaves_with_its_sender_and_does_not_show_the_client() {
-    let node = node_with_way_out(2).await;
+    let node = node_with_outbound(2).await;
     let to = [
         "<Eve@Far.example> NOTIFY=SUCCESS",
         "<user2@demo.test>",
         "<joe@b.example>",
     ];
     let reply = send(
-        &mut person(&node).await,
+        &mut authenticated_client(&node).await,
         "<user1@demo.test> RET=FULL",
         &to,
         "Subject: x",
@@ -216,7 +216,7 @@ async fn submitted_mail_leaves_with_its_sender_and_does_not_show_the_client() {
         envelope.originator,
         Originator::Account(id(&node, "user1@demo.test").await)
     );
-    assert!(envelope.dsn.returned.is_some() && rows[0].row.recipients[0].dsn.wanted().success);
+    assert!(envelope.dsn.returned.is_some() && rows[0].row.recipients[0].dsn.effective_notify().success);
     assert!(prefix(&rows).starts_with("Received: by mail.demo.test with ESMTPA"));
     assert!(!prefix(&rows).contains("laptop") && !prefix(&rows).contains('@'));
     assert_eq!(inbox(&node.services, "user2").await.len(), 1);
@@ -224,13 +224,13 @@ async fn submitted_mail_leaves_with_its_sender_and_does_not_show_the_client() {
 }
 
 #[tokio::test]
-async fn forwarded_mail_gets_a_sender_of_ours_to_which_only_bounces_go_back() {
+async fn forwarded_mail_gets_an_srs_sender_that_accepts_only_bounces() {
     let node = node_that_forwards().await;
-    let mut client = stranger(&node).await;
+    let mut client = unauthenticated_client(&node).await;
     let reply = send(&mut client, "<Ann@a.example>", &["<user1@demo.test>"], "Subject: x").await;
     let rows = queued(&node, &reply).await;
     let envelope = &rows[0].message.envelope;
-    assert!(matches!(envelope.notices_to, DsnTarget::Unproven(_)));
+    assert!(matches!(envelope.dsn_target, DsnTarget::Unverified(_)));
     assert!(prefix(&rows).starts_with("Delivered-To: user1@demo.test\r\nReceived: from laptop.example"));
     assert_eq!(inbox(&node.services, "user1").await.len(), 1);
     assert_eq!(logged(&node.services, "one@far.example").await.len(), 1);
@@ -250,18 +250,24 @@ async fn forwarded_mail_gets_a_sender_of_ours_to_which_only_bounces_go_back() {
 
     // A forged sender of ours does not pass as such, and one recipient does not learn of the other.
     let both = ["<user1@demo.test>", "<team@demo.test>"];
-    let reply = send(&mut stranger(&node).await, "<user2@demo.test>", &both, "Subject: y").await;
+    let reply = send(
+        &mut unauthenticated_client(&node).await,
+        "<user2@demo.test>",
+        &both,
+        "Subject: y",
+    )
+    .await;
     let rows = queued(&node, &reply).await;
     assert!(rows[0].message.envelope.sender.to_string().starts_with("<SRS0="));
     assert!(!prefix(&rows).contains('@'));
 }
 
 #[tokio::test]
-async fn only_mail_for_which_the_site_answers_is_signed() {
+async fn only_mail_that_the_site_is_responsible_for_is_signed() {
     let node = node_that_signs(Dkim::signing_for(&["demo.test"]), 1).await;
     let (address, targets) = (
         address("team@demo.test"),
-        vec![Target::Elsewhere(address("two@far.example"))],
+        vec![Target::Remote(address("two@far.example"))],
     );
     node.services
         .directory
@@ -274,7 +280,7 @@ async fn only_mail_for_which_the_site_answers_is_signed() {
         (Profile::Smtp, "10.1.2.3", "<eve@far.example>", 2),
         // A gateway, which relays mail from unauthenticated clients.
         (Profile::Smtp, "10.1.2.3", "<team@demo.test>", 0),
-        (Profile::Smtp, STRANGER, "<team@demo.test>", 0),
+        (Profile::Smtp, UNAUTHENTICATED_IP, "<team@demo.test>", 0),
     ] {
         let (mut client, header) = (
             client(&node, profile, from).await.0,
@@ -290,10 +296,10 @@ async fn only_mail_for_which_the_site_answers_is_signed() {
 }
 
 #[tokio::test]
-async fn mail_that_was_forwarded_before_ends_here() {
+async fn forwarding_loop_is_refused() {
     let node = node_that_forwards().await;
     let passed = "Delivered-To: Team@demo.test\r\nDelivered-To: user2@demo.test";
-    let mut client = stranger(&node).await;
+    let mut client = unauthenticated_client(&node).await;
     let reply = send(&mut client, "<a@a.example>", &["<team+x@demo.test>"], passed).await;
     assert!(reply.starts_with("554 5.4.6 "), "{reply}");
     let reply = send(&mut client, "<a@a.example>", &["<user2@demo.test>"], passed).await;
@@ -311,13 +317,13 @@ async fn mail_that_was_forwarded_before_ends_here() {
 }
 
 #[tokio::test]
-async fn a_flood_for_a_person_is_held_and_leaves_their_own_allowance_alone() {
+async fn forwarded_flood_is_held_without_using_the_users_rate_limit() {
     let node = node_that_forwards().await;
     let is_held = async |client: &mut Client, sender: &str, to: &[&str], number: usize| {
         let reply = send(client, sender, to, &format!("Subject: {number}")).await;
         queued(&node, &reply).await[0].row.hold.is_some()
     };
-    let (mut stranger, mut person) = (stranger(&node).await, person(&node).await);
+    let (mut stranger, mut person) = (unauthenticated_client(&node).await, authenticated_client(&node).await);
     for number in 1..=6 {
         assert_eq!(
             is_held(&mut stranger, "<a@a.example>", &["<user1@demo.test>"], number).await,
@@ -349,7 +355,7 @@ async fn nothing_leaves_while_the_mailbox_that_keeps_a_copy_is_full() {
         .await
         .unwrap();
     let reply = send(
-        &mut stranger(&node).await,
+        &mut unauthenticated_client(&node).await,
         "<a@a.example>",
         &["<user1@demo.test>"],
         "Subject: x",
@@ -360,7 +366,7 @@ async fn nothing_leaves_while_the_mailbox_that_keeps_a_copy_is_full() {
 }
 
 #[tokio::test]
-async fn success_here_is_confirmed_if_asked_for() {
+async fn local_delivery_sends_a_success_dsn_on_request() {
     let node = node_that_forwards().await;
     let to = [
         "<user2@demo.test> NOTIFY=SUCCESS ORCPT=rfc822;User2@demo.test",
@@ -369,7 +375,7 @@ async fn success_here_is_confirmed_if_asked_for() {
     ];
     let (mut host, _) = client(&node, Profile::Smtp, "10.1.2.3").await;
     let reply = send(&mut host, "<user2@demo.test> ENVID=e1", &to, "Subject: x").await;
-    let wanted = queued(&node, &reply).await[0].row.recipients[0].dsn.wanted();
+    let wanted = queued(&node, &reply).await[0].row.recipients[0].dsn.effective_notify();
     assert!(wanted.failure && !wanted.success);
     let messages = inbox(&node.services, "user2").await;
     let [_, delivered, expanded] = &messages[..] else {
@@ -384,7 +390,7 @@ async fn success_here_is_confirmed_if_asked_for() {
 }
 
 #[tokio::test]
-async fn what_a_named_host_sends_elsewhere_is_completed_before_it_is_signed() {
+async fn relayed_mail_is_completed_before_it_is_signed() {
     let dkim = Dkim::signing_for(&["demo.test"]);
     let node = node_that_signs(dkim.clone(), 1).await;
     let header = format!(
@@ -414,11 +420,11 @@ async fn what_a_named_host_sends_elsewhere_is_completed_before_it_is_signed() {
 }
 
 #[tokio::test]
-async fn mail_for_a_mailbox_loses_its_old_return_path_and_that_of_a_named_host_its_bcc() {
-    let node = node_with_way_out(1).await;
+async fn old_return_path_is_removed_and_so_is_bcc_from_relay_hosts() {
+    let node = node_with_outbound(1).await;
     let header = "Return-Path:\r\n <old@a.example>\r\nBcc: user1@demo.test\r\nSubject: x\r\n\r\nReturn-Path: quoted";
     for (profile, from, kept) in [
-        (Profile::Smtp, STRANGER, "Bcc: user1@demo.test\r\n"),
+        (Profile::Smtp, UNAUTHENTICATED_IP, "Bcc: user1@demo.test\r\n"),
         (Profile::Lmtp, "127.0.0.1", "Bcc: user1@demo.test\r\n"),
         (Profile::Smtp, "10.1.2.3", ""),
     ] {

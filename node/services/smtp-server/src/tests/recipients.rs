@@ -59,7 +59,7 @@ async fn postmaster_is_taken_with_and_without_a_domain() {
 }
 
 #[tokio::test]
-async fn who_is_not_here_is_refused_for_good_and_logged() {
+async fn unknown_recipient_is_refused_permanently_and_logged() {
     let node = node_with_accounts(2).await;
     let services = &node.services;
     let Target::Account(account) = target(services, "user2@demo.test").await else {
@@ -105,7 +105,7 @@ async fn who_is_not_here_is_refused_for_good_and_logged() {
 }
 
 #[tokio::test]
-async fn a_full_mailbox_is_said_at_rcpt() {
+async fn full_mailbox_is_reported_at_rcpt() {
     let node = node_with_accounts(2).await;
     let services = &node.services;
     let Target::Account(account) = target(services, "user1@demo.test").await else {

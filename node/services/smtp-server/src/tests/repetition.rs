@@ -13,7 +13,7 @@ const MESSAGE: &str = "Message-ID: <same@example.org>\r\n\r\nthe same";
 const ONE: [&str; 1] = ["user1@demo.test"];
 
 #[tokio::test]
-async fn a_message_whose_reply_was_lost_is_not_doubled() {
+async fn retry_after_a_lost_reply_is_deduplicated() {
     let node = node_with_accounts(1).await;
     let services = &node.services;
     node_base::testing::spawn(delivery::CloseWorker::new(services.store.clone()));
@@ -50,7 +50,7 @@ async fn a_message_whose_reply_was_lost_is_not_doubled() {
 }
 
 #[tokio::test]
-async fn a_server_that_comes_again_by_another_way_is_known_by_its_message() {
+async fn retry_by_another_route_is_deduplicated() {
     let node = node_with_accounts(2).await;
     let services = &node.services;
     let cut = |from: &'static str, recipients: &'static [&'static str], message: &'static str| async move {
@@ -74,7 +74,7 @@ async fn a_server_that_comes_again_by_another_way_is_known_by_its_message() {
 }
 
 #[tokio::test]
-async fn a_printer_that_says_the_same_again_and_hangs_up_without_a_word_is_heard_each_time() {
+async fn identical_messages_without_message_id_are_not_deduplicated() {
     let node = node_with_accounts(1).await;
     let services = &node.services;
     node_base::testing::spawn(delivery::CloseWorker::new(services.store.clone()));
@@ -88,7 +88,7 @@ async fn a_printer_that_says_the_same_again_and_hangs_up_without_a_word_is_heard
 }
 
 #[tokio::test]
-async fn a_client_that_has_heard_the_reply_may_send_the_same_again() {
+async fn identical_message_after_a_seen_reply_is_delivered_again() {
     let node = node_with_accounts(1).await;
     let services = &node.services;
     node_base::testing::spawn(delivery::CloseWorker::new(services.store.clone()));
@@ -138,7 +138,7 @@ async fn before_the_end(
 }
 
 #[tokio::test]
-async fn a_client_that_reads_the_reply_and_hangs_up_has_heard_it() {
+async fn clean_close_after_reading_the_reply_counts_as_seen() {
     let node = node_with_accounts(1).await;
     let tls = TestTls::new();
     for (tls, end) in [(None, "."), (Some(&tls), "."), (None, ".\r\nQUIT"), (None, ".")] {
@@ -155,7 +155,7 @@ async fn a_client_that_reads_the_reply_and_hangs_up_has_heard_it() {
 }
 
 #[tokio::test]
-async fn a_proxy_that_takes_the_reply_after_its_client_has_left_has_not_heard_it() {
+async fn reply_taken_by_a_proxy_after_its_client_left_is_not_seen() {
     let node = node_with_accounts(1).await;
     for expected in ["delivered as", "delivered before as"] {
         let (mut proxy, socket, session) = before_the_end(&node.services, None).await;

@@ -1,6 +1,6 @@
 //! Verdicts of a filter, as senders and recipients meet them.
 
-use ::screening::filters::testing::{FakeSpamd, Mood, inbound_with};
+use ::screening::filters::testing::{Behavior, FakeSpamd, inbound_with};
 use cluster_directory::AddDomain;
 use mail_model::Domain;
 use node_testing::{TestNode, node_that_screens};
@@ -30,7 +30,7 @@ async fn node_with(spamd: &FakeSpamd, lines: &str) -> TestNode {
 
 #[tokio::test]
 async fn smtp_refuses_a_message_only_if_the_filters_of_all_recipients_do() {
-    let spamd = FakeSpamd::start(Mood::Well).await;
+    let spamd = FakeSpamd::start(Behavior::Healthy).await;
     let node = node_with(&spamd, "").await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
     let reply = deliver(&mut client, &BOTH[..1], "\r\nWORST").await;
@@ -41,7 +41,7 @@ async fn smtp_refuses_a_message_only_if_the_filters_of_all_recipients_do() {
     let found = "spamd: score 20.0 of 5.0 A_RULE";
     assert_eq!(screened, [format!("refused; {found}"), format!("junk; {found}")]);
     assert!(!inbox(&node.services, BOTH[1]).await[0].contains("spamd"));
-    let asked = &spamd.asked.lock().unwrap()[0];
+    let asked = &spamd.requests.lock().unwrap()[0];
     assert!(
         asked.contains("<ann@example.org>\r\nReceived: from client.example"),
         "{asked}"
@@ -50,7 +50,7 @@ async fn smtp_refuses_a_message_only_if_the_filters_of_all_recipients_do() {
 
 #[tokio::test]
 async fn lmtp_answers_for_each_recipient() {
-    let spamd = FakeSpamd::start(Mood::Well).await;
+    let spamd = FakeSpamd::start(Behavior::Healthy).await;
     let node = node_with(&spamd, "").await;
     let mut client = connect_from(&node.services, Profile::Lmtp, Peer::Local, None);
     client.run("S: 220 …\nC: LHLO client.example\nS# 7").await;
@@ -64,8 +64,8 @@ async fn lmtp_answers_for_each_recipient() {
 }
 
 #[tokio::test]
-async fn i18_without_its_filter_mail_is_marked_or_deferred_and_that_shows() {
-    let spamd = FakeSpamd::start(Mood::Dead).await;
+async fn i18_absent_filter_marks_or_defers_mail_and_is_reported() {
+    let spamd = FakeSpamd::start(Behavior::Dead).await;
     for (policy, reply, count) in [("deliver", "250 ", 1), ("defer", "451 4.7.1 ", 0)] {
         let node = node_with(&spamd, &format!("when_absent = '{policy}'")).await;
         let mut client = greeted(&node.services, Profile::Smtp).await;
@@ -74,13 +74,13 @@ async fn i18_without_its_filter_mail_is_marked_or_deferred_and_that_shows() {
         let marked = inbox(&node.services, BOTH[0]).await.concat();
         assert_eq!(marked.matches("\r\nX-Holdfast-Filter: spamd; absent; ").count(), count);
         let rows = node.services.screening.filters().rows("n1");
-        assert!(rows[0].is_absent(&rows));
+        assert!(rows[0].all_hosts_down(&rows));
     }
 }
 
 #[tokio::test]
 async fn a_filter_sees_the_end_of_a_large_message() {
-    let spamd = FakeSpamd::start(Mood::Well).await;
+    let spamd = FakeSpamd::start(Behavior::Healthy).await;
     let node = node_with(&spamd, "").await;
     let mut client = greeted(&node.services, Profile::Smtp).await;
     let message = format!("\r\n{}WORST", format!("{}\r\n", "a".repeat(900)).repeat(700));

@@ -3,7 +3,7 @@
 use mailstore::record::DsnTarget;
 use node_testing::{TestNode, node_that_checks_senders};
 
-use super::other_sites::{all_queued, prefix, queued, recipients, send, stranger, with_forwards};
+use super::other_sites::{all_queued, prefix, queued, recipients, send, unauthenticated_client, with_forwards};
 use super::*;
 
 const FORGED: &str = "From: a@bank.example";
@@ -16,9 +16,9 @@ async fn node() -> TestNode {
 }
 
 #[tokio::test]
-async fn junk_is_kept_or_refused_and_leaves_only_if_it_would_be_lost() {
+async fn junk_is_forwarded_only_if_it_cannot_be_stored_or_refused() {
     let node = node().await;
-    let mut client = stranger(&node).await;
+    let mut client = unauthenticated_client(&node).await;
     let mut reply = async |to| send(&mut client, "<a@far.example>", to, FORGED).await;
     assert!(reply(&["<user1@demo.test>"]).await.starts_with("250 2.0.0 delivered "));
     assert!(reply(&["<team@demo.test>"]).await.starts_with("550 5.7."));
@@ -27,18 +27,18 @@ async fn junk_is_kept_or_refused_and_leaves_only_if_it_would_be_lost() {
     let rows = queued(&node, &reply(&["<user1@demo.test>", "<team@demo.test>"]).await).await;
     assert_eq!(recipients(&rows), ["two@far.example"]);
     assert!(prefix(&rows).contains("X-Spam-Flag: YES\r\n"));
-    assert!(matches!(rows[0].message.envelope.notices_to, DsnTarget::Unproven(_)));
+    assert!(matches!(rows[0].message.envelope.dsn_target, DsnTarget::Unverified(_)));
 }
 
 #[tokio::test]
-async fn a_stranger_gets_notices_only_if_the_domain_is_confirmed() {
+async fn unauthenticated_sender_gets_dsns_only_if_its_domain_is_confirmed() {
     let node = node().await;
-    let mut client = stranger(&node).await;
+    let mut client = unauthenticated_client(&node).await;
     for (sender, is_known) in [("<a@far.example>", true), ("<a@other.example>", false)] {
         let reply = send(&mut client, sender, &["<user1@demo.test>"], "From: a@far.example").await;
         let rows = queued(&node, &reply).await;
         assert_eq!(
-            matches!(rows[0].message.envelope.notices_to, DsnTarget::Known(_)),
+            matches!(rows[0].message.envelope.dsn_target, DsnTarget::Trusted(_)),
             is_known
         );
         assert!(!prefix(&rows).contains("X-Spam-Flag"));
@@ -46,13 +46,16 @@ async fn a_stranger_gets_notices_only_if_the_domain_is_confirmed() {
 }
 
 #[tokio::test]
-async fn nobody_else_writes_our_results_not_even_a_person_of_the_site() {
+async fn forged_authentication_results_are_removed_even_from_submissions() {
     let node = node().await;
     let header = format!(
         "Authentication-Results: {}; dkim=pass",
         node.services.delivery.settings.host
     );
-    for mut client in [stranger(&node).await, super::other_sites::person(&node).await] {
+    for mut client in [
+        unauthenticated_client(&node).await,
+        super::other_sites::authenticated_client(&node).await,
+    ] {
         let reply = send(&mut client, "<user1@demo.test>", &["<user2@demo.test>"], &header).await;
         assert!(reply.starts_with("250 "), "{reply}");
     }
@@ -67,7 +70,7 @@ async fn nobody_else_writes_our_results_not_even_a_person_of_the_site() {
 #[tokio::test]
 async fn the_received_field_has_the_confirmed_name_of_the_client() {
     let node = node().await;
-    let mut client = stranger(&node).await;
+    let mut client = unauthenticated_client(&node).await;
     send(
         &mut client,
         "<a@far.example>",

@@ -70,7 +70,7 @@ async fn a_message_of_twenty_megabytes_streams_into_both_groups() {
 }
 
 #[tokio::test]
-async fn a_client_waits_when_the_groups_do() {
+async fn stalled_groups_apply_backpressure_to_the_client() {
     let node = faulty_node(2).await;
     let group = two_groups(&node).await;
     let mut client = greeted(&node.services, Profile::Smtp).await;

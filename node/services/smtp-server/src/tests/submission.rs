@@ -49,7 +49,7 @@ async fn mail_is_submitted_under_an_own_address_to_this_cluster_alone() {
 }
 
 #[tokio::test]
-async fn nobody_submits_without_a_password_or_with_a_wrong_one() {
+async fn submission_requires_the_correct_password() {
     let node = node_with_accounts(2).await;
     let mut client = connect_from(&node.services, Profile::Submission, LOCAL, None);
     let wrong = plain("", "user1@demo.test", "wrong");
@@ -135,7 +135,7 @@ async fn i31_a_sender_is_one_of_the_accounts_addresses() {
 }
 
 #[tokio::test]
-async fn i32_no_password_is_taken_in_clear_from_elsewhere() {
+async fn i32_cleartext_password_from_a_remote_client_is_refused() {
     let node = node_with_accounts(1).await;
     let right = plain("", "user1@demo.test", PASSWORD);
     let tls = TestTls::new();
@@ -170,7 +170,7 @@ async fn a_removed_account_submits_no_more_over_an_open_connection() {
 
 /// The test node is at level 0, where a foreign From field passes.
 #[tokio::test]
-async fn a_completed_message_is_there_once_after_a_lost_reply() {
+async fn completed_message_is_deduplicated_after_a_lost_reply() {
     let node = node_with_accounts(2).await;
     node_base::testing::spawn(delivery::CloseWorker::new(node.services.store.clone()));
     // Without its own id, each message counts: automated senders repeat identical messages.

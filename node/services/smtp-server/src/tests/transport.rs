@@ -6,7 +6,7 @@ use smtp_wire::Profile;
 use super::*;
 
 #[tokio::test]
-async fn after_starttls_the_client_begins_anew_and_nothing_in_clear_is_left() {
+async fn starttls_resets_the_session_and_discards_cleartext_input() {
     let node = node_with_accounts(1).await;
     let tls = TestTls::new();
     let mut client = connect_from(&node.services, Profile::Smtp, Peer::Ip(ELSEWHERE.into()), Some(&tls));
@@ -37,7 +37,7 @@ async fn after_starttls_the_client_begins_anew_and_nothing_in_clear_is_left() {
 }
 
 #[tokio::test]
-async fn a_client_that_leaves_within_a_message_leaves_nothing() {
+async fn disconnect_during_a_message_stores_nothing() {
     let node = node_with_accounts(1).await;
     let (mut client, connection) = pair(Peer::Ip(ELSEWHERE.into()), None);
     let session = tokio::spawn(serve(connection, super::context(&node.services), Profile::Smtp));
@@ -60,7 +60,7 @@ async fn a_client_that_leaves_within_a_message_leaves_nothing() {
 }
 
 #[tokio::test]
-async fn a_node_that_stops_says_good_bye_between_commands_and_finishes_messages() {
+async fn shutdown_closes_between_commands_and_finishes_messages() {
     let node = node_with_accounts(1).await;
     let mut idle = greeted(&node.services, Profile::Smtp).await;
     let mut busy = greeted(&node.services, Profile::Smtp).await;

@@ -2,9 +2,9 @@
 
 use std::net::IpAddr;
 
-use auth::{LoggedIn, MakeError};
+use auth::{CredentialError, LoggedIn};
 use axum::http::StatusCode;
-use cluster_config::{text, weakness};
+use cluster_config::{password_weakness, text};
 use cluster_directory::limits::{APP_PASSWORD_NAME_BYTES_MAX, APP_PASSWORDS_MAX};
 use cluster_directory::{
     Account, AddAppPassword, ChangeError, ChangePassword, DirectoryCommand, Read, Rejection, RemoveAppPasswords,
@@ -20,7 +20,7 @@ use crate::limits::{OWNERS_CHANGE_WITHIN, OWNERS_LIST_WITHIN};
 
 /// An authenticated account owner.
 pub(super) struct Owner {
-    pub(super) desk: AccountPageState,
+    pub(super) state: AccountPageState,
     pub(super) user: LoggedIn,
     /// As it was before the change.
     pub(super) account: Account,
@@ -38,11 +38,11 @@ impl Owner {
             Action::Make | Action::TakeBack if !self.has_app_passwords => Err(refused(
                 "App passwords come when your administrator runs holdfast upgrade finish.",
             )),
-            Action::Make => self.make(text::trimmed(&fields.name)).await,
-            Action::TakeBack => self.take_back(fields.id).await,
+            Action::Make => self.create_app_password(text::trimmed(&fields.name)).await,
+            Action::TakeBack => self.revoke_app_password(fields.id).await,
         };
         let notice = done.unwrap_or_else(|notice| notice);
-        let read = self.desk.context.directory.account(self.user.account, Read::Fresh);
+        let read = self.state.context.directory.account(self.user.account, Read::Fresh);
         let account = timeout(OWNERS_LIST_WITHIN, read)
             .await
             .ok()
@@ -55,21 +55,21 @@ impl Owner {
     fn page(&self, notice: Option<Notice>, account: Option<Account>) -> Page {
         let signed_in = account.map(|account| SignedIn {
             has_app_passwords: self.has_app_passwords,
-            rows: Vec::from_iter(account.app_passwords.into_iter().map(|app| self.desk.row(app))),
+            rows: Vec::from_iter(account.app_passwords.into_iter().map(|app| self.state.row(app))),
         });
-        self.desk.page(self.user.address.to_string(), notice, signed_in)
+        self.state.page(self.user.address.to_string(), notice, signed_in)
     }
 
     async fn change_password(&self, new: String, again: &str) -> Result<Notice, Notice> {
         if new != again {
             return Err(refused("The two new passwords differ."));
         }
-        let (auth, new) = (&self.desk.context.auth, Secret::new(new));
+        let (auth, new) = (&self.state.context.auth, Secret::new(new));
         let credentials = auth.make_credentials(&new).await?;
         let address = self.user.address.to_string();
-        let weak = spawn_blocking(move || weakness(new.expose(), &address)).await;
+        let weak = spawn_blocking(move || password_weakness(new.expose(), &address)).await;
         let advice = match weak.map_err(|_| busy())? {
-            Some(why) if self.desk.refuses_weak => {
+            Some(why) if self.state.refuses_weak => {
                 return Err(refused(&format!("The new password {why}. Try some unrelated words.")));
             }
             Some(why) => format!(" It {why}: some unrelated words would be safer."),
@@ -99,7 +99,7 @@ impl Owner {
         Ok(Notice::new(StatusCode::OK, text))
     }
 
-    async fn make(&self, name: &str) -> Result<Notice, Notice> {
+    async fn create_app_password(&self, name: &str) -> Result<Notice, Notice> {
         if name.is_empty() || name.contains(char::is_control) {
             return Err(refused(
                 "Give the app password a name in one line, such as that of its device.",
@@ -108,7 +108,7 @@ impl Owner {
         if name.len() > APP_PASSWORD_NAME_BYTES_MAX {
             return Err(refused("This name is too long."));
         }
-        let (password, credentials) = self.desk.context.auth.make_app_password(&self.account).await?;
+        let (password, credentials) = self.state.context.auth.make_app_password(&self.account).await?;
         let command = AddAppPassword {
             account: self.user.account,
             version: self.user.credential_version,
@@ -123,7 +123,7 @@ impl Owner {
         })
     }
 
-    async fn take_back(&self, id: u64) -> Result<Notice, Notice> {
+    async fn revoke_app_password(&self, id: u64) -> Result<Notice, Notice> {
         let app = self.account.app_passwords.iter().find(|app| app.id == id);
         let name = &app.ok_or_else(|| rejected(&Rejection::NoSuchAppPassword))?.name;
         let (account, id) = (self.user.account, Some(id));
@@ -139,7 +139,7 @@ impl Owner {
     /// Commits `command`, and logs `what` unless the change certainly had no effect. `name` is the name of the app password.
     async fn commit(&self, command: DirectoryCommand, what: &str, name: Option<&str>) -> Result<(), Notice> {
         let (account, client) = (&self.user.address, self.client);
-        match timeout(OWNERS_CHANGE_WITHIN, self.desk.context.directory.change(command)).await {
+        match timeout(OWNERS_CHANGE_WITHIN, self.state.context.directory.change(command)).await {
             Ok(Ok(_) | Err(ChangeError::Unreadable(_))) => {
                 tracing::info!(%account, %client, name, "{what}");
                 Ok(())
@@ -175,11 +175,11 @@ fn rejected(rejection: &Rejection) -> Notice {
     }
 }
 
-impl From<MakeError> for Notice {
-    fn from(error: MakeError) -> Self {
+impl From<CredentialError> for Notice {
+    fn from(error: CredentialError) -> Self {
         match error {
-            MakeError::Unfit(why) => refused(&format!("The new password does not do: {why}.")),
-            MakeError::Busy | MakeError::NoRandomness => busy(),
+            CredentialError::Invalid(why) => refused(&format!("The new password does not do: {why}.")),
+            CredentialError::Busy | CredentialError::NoRandomness => busy(),
         }
     }
 }

@@ -5,8 +5,7 @@ use axum::http::Request;
 use cluster_directory::DisableAccount;
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
-use node_testing::TestServices;
-use node_testing::{OtherNode, PASSWORD, node_with_lists, node_with_scram};
+use node_testing::{OtherNode, PASSWORD, TestServices, node_with_lists, node_with_scram};
 
 use super::*;
 
@@ -18,7 +17,7 @@ async fn post_from(site: &str, services: &TestServices, password: &str, fields: 
     let request = Request::post("/account")
         .header("content-type", "application/x-www-form-urlencoded")
         .header("sec-fetch-site", site)
-        .extension(Visitor(CLIENT))
+        .extension(ClientAddress(CLIENT))
         .body(Body::from(format!("address=user1&password={password}&{fields}")));
     let context = crate::WebContext {
         store: services.store.clone(),
@@ -41,7 +40,7 @@ async fn post(services: &TestServices, password: &str, fields: &str) -> (u16, St
 }
 
 #[track_caller]
-fn assert_says((status, text): &(u16, String), expected: u16, part: &str) {
+fn assert_response((status, text): &(u16, String), expected: u16, part: &str) {
     assert!(*status == expected && text.contains(part), "{status}: {text}");
 }
 
@@ -49,7 +48,7 @@ fn between<'t>(text: &'t str, before: &str, after: char) -> &'t str {
     text.rsplit_once(before).unwrap().1.split_once(after).unwrap().0
 }
 
-async fn lets_in(services: &TestServices, password: &str) -> bool {
+async fn can_log_in(services: &TestServices, password: &str) -> bool {
     let password = Secret::new(password.to_owned());
     services.auth.log_in("user1", &password, CLIENT).await.is_ok()
 }
@@ -59,18 +58,18 @@ fn change_to(new: &str, again: &str) -> String {
 }
 
 #[tokio::test]
-async fn an_app_password_is_shown_once_opens_no_page_and_is_taken_back_at_another_node() {
+async fn app_password_is_shown_once_cannot_sign_in_and_can_be_revoked() {
     let node = node_with_scram(1).await;
     let (services, other) = (&node.services, OtherNode::of(&node));
     let made = post(services, PASSWORD, "action=make&name=%3Cb%3E%22phone").await;
-    assert_says(&made, 200, "&#60;b&#62;&#34;phone");
+    assert_response(&made, 200, "&#60;b&#62;&#34;phone");
     assert!(!made.1.contains("<b>"));
     let (secret, id) = (
         between(&made.1, "\"secret\">", '<'),
         between(&made.1, "<option value=\"", '"'),
     );
-    assert_says(&post(services, secret, "").await, 403, "App passwords do not work");
-    assert!(lets_in(services, secret).await, "though it was wrong on the page");
+    assert_response(&post(services, secret, "").await, 403, "App passwords do not work");
+    assert!(can_log_in(services, secret).await, "though it was wrong on the page");
     let listed = post(&other.services, PASSWORD, "").await;
     assert!(listed.1.contains("phone") && !listed.1.contains(secret));
     for (name, why) in [
@@ -79,20 +78,20 @@ async fn an_app_password_is_shown_once_opens_no_page_and_is_taken_back_at_anothe
         ("a%0Ab", "a name in one line"),
         (&"x".repeat(101), "too long"),
     ] {
-        assert_says(
+        assert_response(
             &post(services, PASSWORD, &format!("action=make&name={name}")).await,
             422,
             why,
         );
     }
     let take_back = format!("action=take-back&id={id}");
-    assert_says(&post(&other.services, PASSWORD, &take_back).await, 200, "You have none");
-    assert!(!lets_in(services, secret).await);
-    assert_says(&post(services, PASSWORD, &take_back).await, 422, "gone already");
+    assert_response(&post(&other.services, PASSWORD, &take_back).await, 200, "You have none");
+    assert!(!can_log_in(services, secret).await);
+    assert_response(&post(services, PASSWORD, &take_back).await, 422, "gone already");
 }
 
 #[tokio::test]
-async fn a_new_password_has_to_be_good_and_takes_the_app_passwords_with_it() {
+async fn new_password_must_be_strong_and_revokes_app_passwords() {
     let node = node_with_scram(1).await;
     let services = &node.services;
     let made = post(services, PASSWORD, "action=make&name=phone").await;
@@ -101,33 +100,33 @@ async fn a_new_password_has_to_be_good_and_takes_the_app_passwords_with_it() {
         (change_to("", ""), "must not be empty"),
         (change_to("qwertyuiop", "qwertyuiop"), "easy to guess"),
     ] {
-        assert_says(&post(services, PASSWORD, &fields).await, 422, why);
+        assert_response(&post(services, PASSWORD, &fields).await, 422, why);
     }
     let change = change_to(GOOD, GOOD);
-    assert_says(&post(services, "wrong", &change).await, 403, "password is wrong");
+    assert_response(&post(services, "wrong", &change).await, 403, "password is wrong");
     for site in ["cross-site", "same-site"] {
-        assert_says(&post_from(site, services, PASSWORD, &change).await, 403, "another site");
+        assert_response(&post_from(site, services, PASSWORD, &change).await, 403, "another site");
     }
-    assert_says(&post(services, PASSWORD, "action=other").await, 422, "cannot be read");
-    assert!(lets_in(services, PASSWORD).await);
+    assert_response(&post(services, PASSWORD, "action=other").await, 422, "cannot be read");
+    assert!(can_log_in(services, PASSWORD).await);
     let changed = post(services, PASSWORD, &change).await;
-    assert_says(&changed, 200, "Your app passwords no longer work");
+    assert_response(&changed, 200, "Your app passwords no longer work");
     assert!(!changed.1.contains(GOOD));
-    assert!(lets_in(services, GOOD).await && !lets_in(services, PASSWORD).await);
-    assert!(!lets_in(services, between(&made.1, "\"secret\">", '<')).await);
+    assert!(can_log_in(services, GOOD).await && !can_log_in(services, PASSWORD).await);
+    assert!(!can_log_in(services, between(&made.1, "\"secret\">", '<')).await);
 }
 
 #[tokio::test]
-async fn below_the_level_of_app_passwords_owners_change_their_password_unless_they_are_disabled() {
+async fn enabled_owner_can_change_password_below_app_password_level() {
     let node = node_with_lists(1).await;
     let services = &node.services;
     assert!(!post(services, PASSWORD, "").await.1.contains("app password"));
-    assert_says(
+    assert_response(
         &post(services, PASSWORD, "action=make&name=a").await,
         422,
         "holdfast upgrade finish",
     );
-    assert_says(
+    assert_response(
         &post(services, PASSWORD, &change_to(GOOD, GOOD)).await,
         200,
         "is changed",
@@ -135,8 +134,8 @@ async fn below_the_level_of_app_passwords_owners_change_their_password_unless_th
     let record = services.directory.login_record("user1", Read::Fresh).await.unwrap();
     let account = record.unwrap().account;
     services.directory.change(DisableAccount { account }).await.unwrap();
-    assert_says(&post(services, GOOD, "").await, 403, "This account is disabled");
-    assert_says(&post(services, PASSWORD, "").await, 403, "password is wrong");
+    assert_response(&post(services, GOOD, "").await, 403, "This account is disabled");
+    assert_response(&post(services, PASSWORD, "").await, 403, "password is wrong");
 }
 
 #[test]

@@ -11,10 +11,10 @@ use base64::engine::general_purpose::STANDARD;
 use serde::Deserialize;
 
 use super::{Server, address, cms, ensure_served};
-use crate::{Refusal, Site, rendered};
+use crate::{ErrorPage, Site, rendered};
 
 #[derive(Deserialize)]
-pub(super) struct Asked {
+pub(super) struct ProfileQuery {
     #[serde(default)]
     emailaddress: String,
 }
@@ -47,17 +47,17 @@ impl Profile<'_> {
     }
 }
 
-pub(super) async fn answer(
+pub(super) async fn handle(
     State(site): State<Arc<Site>>,
-    Query(asked): Query<Asked>,
-) -> Result<impl IntoResponse, Refusal> {
-    let address = address(&asked.emailaddress)?;
+    Query(query): Query<ProfileQuery>,
+) -> Result<impl IntoResponse, ErrorPage> {
+    let address = address(&query.emailaddress)?;
     ensure_served(&site, address.domain()).await?;
     let [incoming, outgoing] = [false, true].map(|wanted| site.servers.iter().find(|one| one.is_outgoing() == wanted));
-    let lacking = "A profile needs servers for reading and for sending, and this service does not have both.";
+    let missing_servers = "A profile needs servers for reading and for sending, and this service does not have both.";
     let (incoming, outgoing) = incoming
         .zip(outgoing)
-        .ok_or_else(|| Refusal::new(StatusCode::NOT_FOUND, lacking))?;
+        .ok_or_else(|| ErrorPage::new(StatusCode::NOT_FOUND, missing_servers))?;
     let profile = rendered(&Profile {
         name: site.name().as_str(),
         address: address.to_string(),
@@ -68,7 +68,7 @@ pub(super) async fn answer(
             .map(|needed| STANDARD.encode(&needed.certificate)),
     });
     let signer = site.certificate.for_name(Some(site.name().as_str()));
-    let signed = cms::signed(profile.as_bytes(), &signer.certified);
+    let signed = cms::sign(profile.as_bytes(), &signer.certified);
     let headers = [
         (header::CONTENT_TYPE, "application/x-apple-aspen-config"),
         (

@@ -10,11 +10,11 @@ use mail_model::Domain;
 use serde::Deserialize;
 
 use super::{Server, XML, address, ensure_served};
-use crate::redirect::asked_name;
-use crate::{Refusal, Site, rendered};
+use crate::redirect::requested_host;
+use crate::{ErrorPage, Site, rendered};
 
 #[derive(Deserialize)]
-pub(super) struct Asked {
+pub(super) struct ConfigQuery {
     emailaddress: Option<String>,
 }
 
@@ -25,15 +25,15 @@ struct Answer<'a> {
     servers: &'a [Server],
 }
 
-pub(super) async fn answer(
+pub(super) async fn handle(
     State(site): State<Arc<Site>>,
-    Query(asked): Query<Asked>,
+    Query(query): Query<ConfigQuery>,
     uri: Uri,
     headers: HeaderMap,
-) -> Result<impl IntoResponse, Refusal> {
-    let domain = match asked.emailaddress {
+) -> Result<impl IntoResponse, ErrorPage> {
+    let domain = match query.emailaddress {
         Some(text) => address(&text)?.domain().clone(),
-        None => asked_name(&uri, &headers).map_or_else(|| site.name().clone(), without_label),
+        None => requested_host(&uri, &headers).map_or_else(|| site.name().clone(), without_label),
     };
     // A client that omits the address and was redirected from HTTP can only ask with the service's name.
     if !site.local.config.service.all_names().contains(&domain) {

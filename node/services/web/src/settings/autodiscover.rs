@@ -12,7 +12,7 @@ use quick_xml::escape::unescape;
 use quick_xml::events::Event;
 
 use super::{Server, XML, address, ensure_served};
-use crate::{Refusal, Site, rendered};
+use crate::{ErrorPage, Site, rendered};
 
 #[derive(Template)]
 #[template(path = "autodiscover.xml")]
@@ -23,7 +23,7 @@ struct Answer<'a> {
 }
 
 /// The protocol reports errors in the body, with status 200.
-pub(super) async fn answer(State(site): State<Arc<Site>>, body: Bytes) -> Response {
+pub(super) async fn handle(State(site): State<Arc<Site>>, body: Bytes) -> Response {
     let outcome = login(&site, &body).await.map_err(|refusal| match refusal.status {
         StatusCode::NOT_FOUND => (500, refusal.text),
         StatusCode::BAD_REQUEST => (600, refusal.text),
@@ -33,10 +33,13 @@ pub(super) async fn answer(State(site): State<Arc<Site>>, body: Bytes) -> Respon
     (XML, rendered(&Answer { outcome, servers })).into_response()
 }
 
-async fn login(site: &Site, body: &[u8]) -> Result<String, Refusal> {
+async fn login(site: &Site, body: &[u8]) -> Result<String, ErrorPage> {
     let request = String::from_utf8_lossy(body);
     if element(&request, "AcceptableResponseSchema").is_some_and(|schema| schema.contains("mobilesync")) {
-        return Err(Refusal::new(StatusCode::BAD_REQUEST, "This service has no ActiveSync."));
+        return Err(ErrorPage::new(
+            StatusCode::BAD_REQUEST,
+            "This service has no ActiveSync.",
+        ));
     }
     let address = address(&element(&request, "EMailAddress").unwrap_or_default())?;
     ensure_served(site, address.domain()).await?;
@@ -63,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_is_found_in_any_spelling_and_nothing_is_expanded() {
+    fn address_element_matches_any_spelling_without_entity_expansion() {
         let found = |xml: &str| element(xml, "EMailAddress");
         let request = "\u{feff}<A><!-- <EMailAddress> --><a:EmailAddress>r&amp;d@a.org</a:EmailAddress></A>";
         assert_eq!(found(request).as_deref(), Some("r&d@a.org"));

@@ -40,7 +40,7 @@ const SCHEMES: [(SignatureScheme, &digest::Algorithm, Oid, Oid); 3] = [
 ];
 
 /// The document with its signature and the chain, in DER. `None` for a key of another kind.
-pub(super) fn signed(document: &[u8], key: &CertifiedKey) -> Option<Vec<u8>> {
+pub(super) fn sign(document: &[u8], key: &CertifiedKey) -> Option<Vec<u8>> {
     let chosen = |scheme: &'static (SignatureScheme, _, _, _)| Some((key.key.choose_scheme(&[scheme.0])?, *scheme));
     let (signer, (_, hash, hash_name, signature_name)) = SCHEMES.iter().find_map(chosen)?;
     let (_, certificate) = parse_x509_certificate(key.cert.first()?).ok()?;
@@ -82,7 +82,7 @@ fn oid(numbers: Oid) -> ObjectIdentifier {
 }
 
 /// A sequence that begins with an object identifier.
-fn named(name: Oid, rest: impl FnOnce(&mut yasna::DERWriterSeq<'_>)) -> Vec<u8> {
+fn oid_sequence(name: Oid, rest: impl FnOnce(&mut yasna::DERWriterSeq<'_>)) -> Vec<u8> {
     construct_der(|out| {
         out.write_sequence(|parts| {
             parts.next().write_oid(&oid(name));
@@ -93,7 +93,7 @@ fn named(name: Oid, rest: impl FnOnce(&mut yasna::DERWriterSeq<'_>)) -> Vec<u8> 
 
 /// Only RSA has a parameter, which is null (RFC 5754).
 fn algorithm(name: Oid) -> Vec<u8> {
-    named(name, |parts| {
+    oid_sequence(name, |parts| {
         if name == RSA {
             parts.next().write_null();
         }
@@ -101,11 +101,11 @@ fn algorithm(name: Oid) -> Vec<u8> {
 }
 
 fn attribute(name: Oid, value: impl FnOnce(DERWriter<'_>)) -> Vec<u8> {
-    named(name, |parts| set(parts.next(), &[construct_der(value)]))
+    oid_sequence(name, |parts| set(parts.next(), &[construct_der(value)]))
 }
 
 fn content(kind: Oid, value: impl FnOnce(DERWriter<'_>)) -> Vec<u8> {
-    named(kind, |parts| parts.next().write_tagged(Tag::context(0), value))
+    oid_sequence(kind, |parts| parts.next().write_tagged(Tag::context(0), value))
 }
 
 fn set(out: DERWriter<'_>, members: &[impl AsRef<[u8]>]) {
@@ -123,7 +123,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn openssl_verifies_the_signature_of_each_kind_of_key_and_notices_a_change() {
+    fn openssl_verifies_each_key_type_and_detects_tampering() {
         let dir = tempfile::tempdir().unwrap();
         let openssl = |line: &str| {
             Command::new("openssl")
@@ -143,7 +143,7 @@ mod tests {
             ));
             let (chain, key) = CertificateFiles::named(dir.path(), "a").read().unwrap();
             let key = CertifiedKey::from_der(chain, key, &default_provider()).unwrap();
-            let mut signed = signed(b"document", &key).unwrap();
+            let mut signed = sign(b"document", &key).unwrap();
             assert_eq!(verified(&signed).as_deref(), Some(b"document".as_slice()), "{kind}");
             let at = signed.windows(8).position(|part| part == b"document").unwrap();
             signed[at] = b'D';

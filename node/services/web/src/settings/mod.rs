@@ -19,19 +19,19 @@ use cluster_directory::Read;
 use inspect::selftest::Service;
 use mail_model::{Address, Domain};
 
-use super::{Refusal, Site};
+use super::{ErrorPage, Site};
 
 const XML: [(axum::http::HeaderName, &str); 1] = [(axum::http::header::CONTENT_TYPE, "text/xml; charset=utf-8")];
 
 pub(super) fn routes() -> Router<Arc<Site>> {
-    let discover = get(autodiscover::answer).post(autodiscover::answer);
+    let discover = get(autodiscover::handle).post(autodiscover::handle);
     Router::new()
-        .route("/mail/config-v1.1.xml", get(autoconfig::answer))
-        .route("/.well-known/autoconfig/mail/config-v1.1.xml", get(autoconfig::answer))
+        .route("/mail/config-v1.1.xml", get(autoconfig::handle))
+        .route("/.well-known/autoconfig/mail/config-v1.1.xml", get(autoconfig::handle))
         .route("/autodiscover/autodiscover.xml", discover.clone())
         .route("/Autodiscover/Autodiscover.xml", discover.clone())
         .route("/AutoDiscover/AutoDiscover.xml", discover)
-        .route("/mail.mobileconfig", get(apple::answer))
+        .route("/mail.mobileconfig", get(apple::handle))
 }
 
 /// One endpoint of one service.
@@ -79,18 +79,18 @@ impl Server {
 }
 
 /// Parses an address that a user entered.
-fn address(text: &str) -> Result<Address, Refusal> {
+fn address(text: &str) -> Result<Address, ErrorPage> {
     // XML cannot represent these two characters.
     let is_text = !text.contains(['\u{fffe}', '\u{ffff}']);
     let address = Address::new(text.trim()).ok().filter(|_| is_text);
     let wrong = "This is no mail address. Type it in full, as in name@example.org.";
-    address.ok_or_else(|| Refusal::new(StatusCode::BAD_REQUEST, wrong))
+    address.ok_or_else(|| ErrorPage::new(StatusCode::BAD_REQUEST, wrong))
 }
 
 /// Rejects a domain that the cluster does not serve.
-async fn ensure_served(site: &Site, domain: &Domain) -> Result<(), Refusal> {
+async fn ensure_served(site: &Site, domain: &Domain) -> Result<(), ErrorPage> {
     let busy = |_| {
-        Refusal::new(
+        ErrorPage::new(
             StatusCode::SERVICE_UNAVAILABLE,
             "The settings cannot be read now. Try again later.",
         )
@@ -108,7 +108,7 @@ async fn ensure_served(site: &Site, domain: &Domain) -> Result<(), Refusal> {
             .filter(|last| page.more && last < domain);
         if after.is_none() {
             let text = format!("This service has no mailboxes for {domain}. Check the address for typing errors.");
-            return Err(Refusal::new(StatusCode::NOT_FOUND, text));
+            return Err(ErrorPage::new(StatusCode::NOT_FOUND, text));
         }
     }
 }
@@ -122,7 +122,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn i21_programs_get_the_names_of_the_roles_and_only_ports_that_are_on() {
+    fn i21_clients_get_role_host_names_and_only_enabled_ports() {
         let file = r#"
             cluster = { name = "c" }
             service = { names = ["mail.a.org"], smtp_names = ["smtp.a.org"] }

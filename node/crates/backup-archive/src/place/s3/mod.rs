@@ -25,8 +25,8 @@ use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 use self::transport::{Transport, is_unsupported};
-use super::address::is_word;
-use super::{Credential, Listing, Place, PlaceError, PlaceErrorKind, S3Address, Stored, Verb};
+use super::address::is_safe_name;
+use super::{Credential, FileMetadata, Listing, Operation, Place, PlaceError, PlaceErrorKind, S3Address};
 use crate::limits::{
     LINE_STEP_BYTES, PLACE_CALL_WITHIN, PLACE_CALLS_AT_ONCE, S3_AGAIN_AFTER, S3_AGAIN_WITHIN, S3_RETRIES,
 };
@@ -38,19 +38,19 @@ pub(super) struct S3 {
     /// The same bucket, for writes without a checksum.
     plain_store: AmazonS3,
     refuses_checksums: AtomicBool,
-    turns: Semaphore,
+    call_permits: Semaphore,
 }
 
 impl S3 {
     pub(super) fn new(address: &S3Address, credential: &Credential) -> Result<Self, PlaceError> {
-        let (store, plain_store) = stores(&address.bucket, credential)
-            .map_err(|cause| PlaceErrorKind::Other.because(format!("reach {address}: {cause}")))?;
+        let (store, plain_store) = build_stores(&address.bucket, credential)
+            .map_err(|cause| PlaceErrorKind::Other.with_cause(format!("reach {address}: {cause}")))?;
         Ok(Self {
             address: address.clone(),
             store,
             plain_store,
             refuses_checksums: AtomicBool::new(false),
-            turns: Semaphore::new(PLACE_CALLS_AT_ONCE),
+            call_permits: Semaphore::new(PLACE_CALLS_AT_ONCE),
         })
     }
 
@@ -61,23 +61,23 @@ impl S3 {
 
     async fn call<T>(
         &self,
-        (verb, name): (Verb, &str),
+        (verb, name): (Operation, &str),
         work: impl Future<Output = object_store::Result<T>>,
     ) -> Result<T, PlaceError> {
-        verb.expect_name(name)?;
-        let in_turn = async {
-            let _turn = self.turns.acquire().await;
+        verb.validate_name(name)?;
+        let with_permit = async {
+            let _permit = self.call_permits.acquire().await;
             work.await
         };
-        let (kind, cause) = match timeout(PLACE_CALL_WITHIN, in_turn).await {
+        let (kind, cause) = match timeout(PLACE_CALL_WITHIN, with_permit).await {
             Ok(Ok(done)) => return Ok(done),
             Ok(Err(error)) => match causes(&error).find_map(|cause| cause.downcast_ref::<PlaceError>()) {
-                Some(told) => (told.kind, told.text.clone()),
+                Some(place_error) => (place_error.kind, place_error.text.clone()),
                 None => (PlaceErrorKind::Other, error.to_string()),
             },
             Err(_) => (PlaceErrorKind::Other, "timed out".to_owned()),
         };
-        Err(kind.because(format!("{verb} {}/{name}: {cause}", self.address)))
+        Err(kind.with_cause(format!("{verb} {}/{name}: {cause}", self.address)))
     }
 }
 
@@ -88,7 +88,7 @@ fn causes<'e>(error: &'e (dyn Error + 'static)) -> impl Iterator<Item = &'e (dyn
 
 /// Builds one client that sends checksums and one that does not. Validates all settings first, because the library panics on text
 /// that is invalid in a URL or header.
-fn stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, AmazonS3), String> {
+fn build_stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, AmazonS3), String> {
     let (Some(key_id), Some(secret_key)) = (credential.s3_key_id.clone(), credential.s3_secret.clone()) else {
         return Err("the credential has no access key".to_owned());
     };
@@ -98,7 +98,7 @@ fn stores(bucket: &str, credential: &Credential) -> Result<(AmazonS3, AmazonS3),
         return Err("the access key is empty, or contains invalid characters".to_owned());
     }
     let region = credential.s3_region.as_deref().unwrap_or("us-east-1");
-    if !is_word(region) {
+    if !is_safe_name(region) {
         return Err("the region must be a name such as eu-central-1".to_owned());
     }
     let amazon = || format!("https://s3.{region}.amazonaws.com");
@@ -143,7 +143,7 @@ fn endpoint(text: &str) -> Option<Url> {
     let is_bare = url.as_str() == format!("{}/", url.origin().ascii_serialization());
     let is_host = url
         .host_str()
-        .is_some_and(|host| is_word(host) || host.starts_with('['));
+        .is_some_and(|host| is_safe_name(host) || host.starts_with('['));
     (is_bare && is_host && ["http", "https"].contains(&url.scheme())).then_some(url)
 }
 
@@ -158,7 +158,7 @@ impl Place for S3 {
         let path = self.path(name);
         let put = async |store: &AmazonS3| {
             let put = store.put_opts(&path, steps.clone(), PutMode::Create.into());
-            self.call((Verb::Write, name), put).await.map(drop)
+            self.call((Operation::Write, name), put).await.map(drop)
         };
         if self.refuses_checksums.load(Ordering::Relaxed) {
             return put(&self.plain_store).await;
@@ -182,7 +182,7 @@ impl Place for S3 {
             ..GetOptions::default()
         };
         let get = async { self.store.get_opts(&self.path(name), options).await?.bytes().await };
-        self.call((Verb::Read, name), get).await
+        self.call((Operation::Read, name), get).await
     }
 
     async fn list(&self, folder: &str) -> Result<Listing, PlaceError> {
@@ -200,7 +200,7 @@ impl Place for S3 {
                 let files = page.result.objects.into_iter().map(|file| {
                     let written_ms = u64::try_from(file.last_modified.timestamp_millis()).unwrap_or(0);
                     let bytes = file.size;
-                    (file.location, Some(Stored { bytes, written_ms }))
+                    (file.location, Some(FileMetadata { bytes, written_ms }))
                 });
                 let folders = page.result.common_prefixes.into_iter().map(|folder| (folder, None));
                 // Web consoles create an empty object with the name of the folder itself.
@@ -217,11 +217,11 @@ impl Place for S3 {
                 }
             }
         };
-        self.call((Verb::List, folder), pages).await
+        self.call((Operation::List, folder), pages).await
     }
 
     async fn delete(&self, name: &str) -> Result<(), PlaceError> {
         let path = self.path(name);
-        self.call((Verb::Delete, name), self.store.delete(&path)).await
+        self.call((Operation::Delete, name), self.store.delete(&path)).await
     }
 }

@@ -27,7 +27,7 @@ use tokio::sync::OnceCell;
 
 use super::causes;
 use crate::limits::{ARCHIVE_FILE_BYTES_MAX, LINE_SILENT_MAX, PLACE_OPENED_WITHIN};
-use crate::place::pulse::IdleTimer;
+use crate::place::idle_timer::IdleTimer;
 use crate::place::{PlaceError, PlaceErrorKind};
 
 type Pool = Client<HttpsConnector<connect::HttpConnector>, BoxBody<Bytes, HttpError>>;
@@ -56,31 +56,42 @@ impl Transport {
         })
     }
 
-    async fn exchange(&self, request: HttpRequest, pulse: &IdleTimer) -> Result<HttpResponse, HttpError> {
+    async fn exchange(&self, request: HttpRequest, idle_timer: &IdleTimer) -> Result<HttpResponse, HttpError> {
         let roots = self.roots.clone();
-        let make = || async { tokio::task::spawn_blocking(move || pool(roots)).await? };
+        let make = || async { tokio::task::spawn_blocking(move || build_pool(roots)).await? };
         let pool = self.pool.get_or_try_init(make).await;
-        let pool = pool.map_err(|error| permanent_error(PlaceErrorKind::Other.because(error.to_string())))?;
-        let beating = |pulse: IdleTimer| {
+        let pool = pool.map_err(|error| permanent_error(PlaceErrorKind::Other.with_cause(error.to_string())))?;
+        let track_progress = |idle_timer: IdleTimer| {
             move |frame: hyper::body::Frame<Bytes>| {
-                pulse.beat();
+                idle_timer.record_progress();
                 frame
             }
         };
         let is_conditional = request.headers().contains_key(IF_NONE_MATCH);
-        let response = pool.request(request.map(|body| body.map_frame(beating(pulse.clone())).boxed()));
-        let (head, body) = response.await.map_err(|error| broken(&error))?.into_parts();
-        let body = Limited::new(body.map_frame(beating(pulse.clone())), ARCHIVE_FILE_BYTES_MAX);
-        let body = body.collect().await.map_err(|error| broken(&*error))?.to_bytes();
+        let response = pool.request(request.map(|body| body.map_frame(track_progress(idle_timer.clone())).boxed()));
+        let (head, body) = response.await.map_err(|error| connection_error(&error))?.into_parts();
+        let body = Limited::new(
+            body.map_frame(track_progress(idle_timer.clone())),
+            ARCHIVE_FILE_BYTES_MAX,
+        );
+        let body = body
+            .collect()
+            .await
+            .map_err(|error| connection_error(&*error))?
+            .to_bytes();
         match head.status.is_success() {
             true => Ok(HttpResponse::from_parts(head, body.into())),
-            false => Err(refusal(head.status, &String::from_utf8_lossy(&body), is_conditional)),
+            false => Err(response_error(
+                head.status,
+                &String::from_utf8_lossy(&body),
+                is_conditional,
+            )),
         }
     }
 }
 
 /// Builds the connection pool. Blocks.
-fn pool(roots: Option<Arc<RootCertStore>>) -> io::Result<Pool> {
+fn build_pool(roots: Option<Arc<RootCertStore>>) -> io::Result<Pool> {
     let (builder, provider) = (HttpsConnectorBuilder::new(), Arc::new(default_provider()));
     let builder = match roots {
         Some(roots) => {
@@ -113,13 +124,13 @@ fn permanent_error(error: PlaceError) -> HttpError {
     HttpError::new(HttpErrorKind::Unknown, error)
 }
 
-fn broken(error: &(dyn std::error::Error + 'static)) -> HttpError {
+fn connection_error(error: &(dyn std::error::Error + 'static)) -> HttpError {
     let cause = causes(error).last().unwrap_or(error);
-    retryable_error(PlaceErrorKind::Other.because(format!("the connection to the server failed: {cause}")))
+    retryable_error(PlaceErrorKind::Other.with_cause(format!("the connection to the server failed: {cause}")))
 }
 
 /// Maps an HTTP status and an XML error body to an error.
-fn refusal(status: StatusCode, body: &str, is_conditional: bool) -> HttpError {
+fn response_error(status: StatusCode, body: &str, is_conditional: bool) -> HttpError {
     let field = |name: &str| Some(body.split_once(&format!("<{name}>"))?.1.split_once('<')?.0);
     let code = field("Code").unwrap_or_default();
     let kind = match status.as_u16() {
@@ -129,8 +140,8 @@ fn refusal(status: StatusCode, body: &str, is_conditional: bool) -> HttpError {
         401 | 403 => PlaceErrorKind::Denied,
         _ => PlaceErrorKind::Other,
     };
-    let said = [field("Code"), field("Message")].into_iter().flatten();
-    let said: String = said.flat_map(|part| [": ", part]).collect();
+    let details = [field("Code"), field("Message")].into_iter().flatten();
+    let details: String = details.flat_map(|part| [": ", part]).collect();
     let names = |header: &str| body.to_ascii_lowercase().contains(header);
     let advice = match status.as_u16() {
         301 => "; is the region right?",
@@ -139,7 +150,7 @@ fn refusal(status: StatusCode, body: &str, is_conditional: bool) -> HttpError {
         }
         _ => "",
     };
-    let error = kind.because(format!("the server answers {status}{said}{advice}"));
+    let error = kind.with_cause(format!("the server answers {status}{details}{advice}"));
     match matches!(status.as_u16(), 408 | 409 | 429 | 500 | 502..=504) || code == "RequestTimeout" {
         true => retryable_error(error),
         false => permanent_error(error),
@@ -157,11 +168,13 @@ pub(super) fn is_unsupported(error: &PlaceError) -> bool {
 #[async_trait]
 impl HttpService for Transport {
     async fn call(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
-        let pulse = IdleTimer::new();
-        let response = pulse.watch(LINE_SILENT_MAX, self.exchange(request, &pulse)).await;
+        let idle_timer = IdleTimer::new();
+        let response = idle_timer
+            .run_with_timeout(LINE_SILENT_MAX, self.exchange(request, &idle_timer))
+            .await;
         response.unwrap_or_else(|| {
             Err(permanent_error(
-                PlaceErrorKind::Other.because("the server does not answer"),
+                PlaceErrorKind::Other.with_cause("the server does not answer"),
             ))
         })
     }

@@ -20,7 +20,7 @@ use super::Link;
 use crate::limits::{PLACE_OPENED_WITHIN, SSH_SAID_BYTES_MAX};
 use crate::place::{Credential, SshAddress};
 
-const ALWAYS: [&str; 9] = [
+const COMMON_OPTIONS: [&str; 9] = [
     "BatchMode=yes",
     "StrictHostKeyChecking=yes",
     "ClearAllForwardings=yes",
@@ -32,12 +32,12 @@ const ALWAYS: [&str; 9] = [
     "ServerAliveInterval=15",
     "ServerAliveCountMax=4",
 ];
-const WITH_KEY: [&str; 3] = [
+const KEY_OPTIONS: [&str; 3] = [
     "IdentitiesOnly=yes",
     "IdentityAgent=none",
     "PreferredAuthentications=publickey",
 ];
-const WITH_HOST_KEYS: [&str; 4] = [
+const KNOWN_HOSTS_OPTIONS: [&str; 4] = [
     "GlobalKnownHostsFile=/dev/null",
     "UpdateHostKeys=no",
     "CheckHostIP=no",
@@ -68,15 +68,15 @@ pub(super) fn start(address: &SshAddress, credential: &Credential) -> io::Result
 
 fn command(address: &SshAddress, credential: &Credential, login: &Path) -> io::Result<Command> {
     let mut command = Command::new("ssh");
-    let mut options = Vec::from(ALWAYS.map(String::from));
+    let mut options = Vec::from(COMMON_OPTIONS.map(String::from));
     options.push(format!("ConnectTimeout={}", PLACE_OPENED_WITHIN.as_secs()));
     if let Some(key) = &credential.ssh_key {
         command.args(["-F", "/dev/null"]);
-        options.extend(WITH_KEY.map(String::from));
+        options.extend(KEY_OPTIONS.map(String::from));
         options.push(file_option("IdentityFile", login, key)?);
     }
     if let Some(lines) = &credential.ssh_known_hosts {
-        options.extend(WITH_HOST_KEYS.map(String::from));
+        options.extend(KNOWN_HOSTS_OPTIONS.map(String::from));
         options.push(file_option("UserKnownHostsFile", login, lines)?);
     }
     options.extend(address.user.iter().map(|user| format!("User={user}")));
@@ -103,15 +103,15 @@ fn file_option(option: &str, dir: &Path, text: &str) -> io::Result<String> {
 
 /// Returns the tail of the standard error of `ssh` and the remote command.
 async fn stderr_tail(mut child: Child) -> String {
-    let (mut said, mut step) = (Vec::new(), vec![0; SSH_SAID_BYTES_MAX]);
+    let (mut tail, mut step) = (Vec::new(), vec![0; SSH_SAID_BYTES_MAX]);
     while let Some(stderr) = &mut child.stderr
         && let Ok(len @ 1..) = stderr.read(&mut step).await
     {
-        said.extend_from_slice(&step[..len]);
-        said.drain(..said.len().saturating_sub(SSH_SAID_BYTES_MAX));
+        tail.extend_from_slice(&step[..len]);
+        tail.drain(..tail.len().saturating_sub(SSH_SAID_BYTES_MAX));
     }
     match child.wait().await {
-        Ok(status) if said.is_empty() && !status.success() => format!("ssh has ended with {status}"),
-        _ => String::from_utf8_lossy(&said).into_owned(),
+        Ok(status) if tail.is_empty() && !status.success() => format!("ssh has ended with {status}"),
+        _ => String::from_utf8_lossy(&tail).into_owned(),
     }
 }

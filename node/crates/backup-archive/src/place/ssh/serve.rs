@@ -13,7 +13,7 @@ use tokio::io::{AsyncRead, AsyncWrite, BufReader};
 
 use super::wire::{self, Frame, Op, Request, invalid};
 use crate::limits::PLACE_CALLS_AT_ONCE;
-use crate::place::pulse::IdleTimer;
+use crate::place::idle_timer::IdleTimer;
 use crate::place::{Dir, Place, PlaceError, PlaceErrorKind};
 
 /// Serves a directory until `from` ends.
@@ -26,25 +26,25 @@ pub async fn serve(
     from: impl AsyncRead + Send + Unpin,
     mut to: impl AsyncWrite + Unpin,
 ) -> io::Result<()> {
-    let (root, mut from, pulse) = (absolute(dir)?, BufReader::new(from), &IdleTimer::new());
+    let (root, mut from, idle_timer) = (absolute(dir)?, BufReader::new(from), &IdleTimer::new());
     wire::greet(&mut to).await?;
     wire::expect_greeting(&mut from).await?;
-    let Some(first) = Frame::read(&mut from, pulse).await? else {
+    let Some(first) = Frame::read(&mut from, idle_timer).await? else {
         return Ok(());
     };
     let open = first.request().filter(|request| request.op == Op::Open);
-    let meant = open.ok_or_else(|| invalid("the client has named no directory"))?.name;
+    let requested_dir = open.ok_or_else(|| invalid("the client has named no directory"))?.name;
     // A forced command overrides the client's directory. Without this check, two addresses would silently share one archive.
-    if absolute(meant).ok().as_ref() != Some(&root) {
+    if absolute(requested_dir).ok().as_ref() != Some(&root) {
         return Err(invalid(format!("this key reaches only {}", root.display())));
     }
     Frame::reply(first.number, Ok(Bytes::new()))
-        .write(&mut to, pulse)
+        .write(&mut to, idle_timer)
         .await?;
 
     let dir = &Dir::new(root);
     let requests = stream::try_unfold(from, |mut from| async move {
-        let frame = Frame::read(&mut from, pulse).await?;
+        let frame = Frame::read(&mut from, idle_timer).await?;
         io::Result::Ok(frame.map(|frame| (frame, from)))
     });
     let replies = requests.map_ok(|frame| async move {
@@ -53,23 +53,21 @@ pub async fn serve(
     });
     let mut replies = replies.try_buffer_unordered(PLACE_CALLS_AT_ONCE).boxed();
     while let Some(reply) = replies.try_next().await? {
-        reply.write(&mut to, pulse).await?;
+        reply.write(&mut to, idle_timer).await?;
     }
     Ok(())
 }
 
 async fn answer(dir: &Dir, is_append_only: bool, request: Option<Request>, body: Bytes) -> Result<Bytes, PlaceError> {
-    let unknown = || PlaceErrorKind::Other.because("holdfast on this host does not know this request: upgrade it");
+    let unknown = || PlaceErrorKind::Other.with_cause("holdfast on this host does not know this request: upgrade it");
     let Request { op, name, range } = request.ok_or_else(unknown)?;
     let done = |()| Bytes::new();
     match op {
         Op::Create => dir.create(&name, body).await.map(done),
         Op::Read => dir.read(&name, range.map(|(start, end)| start..end)).await,
-        Op::List => dir.list(&name).await.map(|listing| wire::body_of(&listing)),
-        Op::Delete | Op::Sweep if is_append_only => {
-            Err(PlaceErrorKind::Denied
-                .because("this key may only add files: deleting takes a key without --append-only"))
-        }
+        Op::List => dir.list(&name).await.map(|listing| wire::encode_listing(&listing)),
+        Op::Delete | Op::Sweep if is_append_only => Err(PlaceErrorKind::Denied
+            .with_cause("this key may only add files: deleting takes a key without --append-only")),
         Op::Delete => dir.delete(&name).await.map(done),
         Op::Sweep => dir.sweep(&name).await.map(done),
         Op::Open => Err(unknown()),

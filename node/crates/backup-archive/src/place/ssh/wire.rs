@@ -17,8 +17,8 @@ use minicbor::{Decode, Decoder, Encode};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
 use crate::limits::{ARCHIVE_FILE_BYTES_MAX, LINE_STEP_BYTES, SSH_HEAD_BYTES_MAX};
-use crate::place::pulse::IdleTimer;
-use crate::place::{Listing, PlaceError, PlaceErrorKind, Stored, Verb};
+use crate::place::idle_timer::IdleTimer;
+use crate::place::{FileMetadata, Listing, Operation, PlaceError, PlaceErrorKind};
 
 pub(in crate::place) const GREETING: &[u8; 16] = b"holdfast place\n\x01";
 
@@ -42,13 +42,13 @@ pub(in crate::place) enum Op {
 }
 
 impl Op {
-    pub(super) fn of(verb: Verb) -> Self {
+    pub(super) fn from_operation(verb: Operation) -> Self {
         match verb {
-            Verb::Write => Self::Create,
-            Verb::Read => Self::Read,
-            Verb::List => Self::List,
-            Verb::Delete => Self::Delete,
-            Verb::Sweep => Self::Sweep,
+            Operation::Write => Self::Create,
+            Operation::Read => Self::Read,
+            Operation::List => Self::List,
+            Operation::Delete => Self::Delete,
+            Operation::Sweep => Self::Sweep,
         }
     }
 }
@@ -136,8 +136,8 @@ impl Frame {
             Ok(Reply { error: None }) => Ok(self.body),
             Ok(Reply {
                 error: Some((kind, text)),
-            }) => Err(KINDS.get(usize::from(kind)).unwrap_or(&KINDS[0]).because(text)),
-            Err(_) => Err(PlaceErrorKind::Other.because("the reply cannot be read")),
+            }) => Err(KINDS.get(usize::from(kind)).unwrap_or(&KINDS[0]).with_cause(text)),
+            Err(_) => Err(PlaceErrorKind::Other.with_cause("the reply cannot be read")),
         }
     }
 
@@ -149,7 +149,7 @@ impl Frame {
     /// Reads the next frame; `None` if the stream ends before it. Memory grows only as bytes arrive. Not cancel safe.
     pub(in crate::place) async fn read(
         from: &mut (impl AsyncRead + Unpin),
-        pulse: &IdleTimer,
+        idle_timer: &IdleTimer,
     ) -> io::Result<Option<Self>> {
         let mut number = [0; 4];
         if from.read(&mut number[..1]).await? == 0 {
@@ -165,7 +165,7 @@ impl Frame {
             let start = bytes.len();
             bytes.resize(len.min(start + LINE_STEP_BYTES), 0);
             from.read_exact(&mut bytes[start..]).await?;
-            pulse.beat();
+            idle_timer.record_progress();
         }
         let (number, mut body) = (u32::from_be_bytes(number), Bytes::from(bytes));
         let head = body.split_to(head_len);
@@ -176,7 +176,7 @@ impl Frame {
     pub(in crate::place) async fn write(
         &self,
         to: &mut (impl AsyncWrite + Unpin),
-        pulse: &IdleTimer,
+        idle_timer: &IdleTimer,
     ) -> io::Result<()> {
         let mut front = self.number.to_be_bytes().to_vec();
         for part in [&self.head, &self.body] {
@@ -186,14 +186,14 @@ impl Frame {
         to.write_all(&front).await?;
         for step in self.body.chunks(LINE_STEP_BYTES) {
             to.write_all(step).await?;
-            pulse.beat();
+            idle_timer.record_progress();
         }
         to.flush().await
     }
 }
 
 /// Encodes a listing as the body of a frame.
-pub(super) fn body_of(listing: &Listing) -> Bytes {
+pub(super) fn encode_listing(listing: &Listing) -> Bytes {
     let files = listing.files.iter();
     let files = files.map(|(name, file)| (name, Some((file.bytes, file.written_ms))));
     let mut body = Vec::new();
@@ -205,11 +205,11 @@ pub(super) fn body_of(listing: &Listing) -> Bytes {
 }
 
 /// Decodes the output of [`encode_listing`].
-pub(super) fn listing_of(body: &[u8]) -> Option<Listing> {
+pub(super) fn decode_listing(body: &[u8]) -> Option<Listing> {
     let (mut decoder, mut listing) = (Decoder::new(body), Listing::default());
     while decoder.position() < body.len() {
         let (name, file): (_, Option<_>) = decoder.decode().ok()?;
-        let file = file.map(|(bytes, written_ms)| Stored { bytes, written_ms });
+        let file = file.map(|(bytes, written_ms)| FileMetadata { bytes, written_ms });
         listing.add(name, file).ok()?;
     }
     Some(listing)

@@ -56,7 +56,7 @@ async fn only_old_leftovers_are_swept() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_mount_that_hangs_blocks_few_threads_and_no_caller() {
+async fn hung_mount_blocks_a_bounded_number_of_threads_and_callers_time_out() {
     let (dir, place) = place();
     // Opening a pipe hangs until it has a writer.
     let pipe = dir.path().join("pipe");

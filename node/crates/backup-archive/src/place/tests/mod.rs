@@ -11,7 +11,7 @@ use futures::future::{join_all, try_join_all};
 use super::*;
 use crate::tests::noise;
 
-const NO_NAMES: [&str; 11] = [
+const INVALID_NAMES: [&str; 11] = [
     "..",
     "../out",
     "a/../../out",
@@ -70,7 +70,7 @@ async fn assert_conforms(place: &dyn Place) {
         None | Some(PlaceErrorKind::NotFound)
     ));
     place.sweep("a/b").await.unwrap();
-    let lengths = |files: Vec<(String, Stored)>| {
+    let lengths = |files: Vec<(String, FileMetadata)>| {
         assert!(files.iter().all(|(_, file)| file.written_ms > 1_700_000_000_000));
         BTreeMap::from_iter(files.into_iter().map(|(name, file)| (name, file.bytes)))
     };
@@ -86,7 +86,10 @@ async fn assert_conforms(place: &dyn Place) {
         ([(LABELS[0].to_owned(), 5)].into(), vec!["a".to_owned()])
     );
 
-    for name in NO_NAMES.into_iter().chain([&*"a".repeat(PLACE_NAME_BYTES_MAX + 1)]) {
+    for name in INVALID_NAMES
+        .into_iter()
+        .chain([&*"a".repeat(PLACE_NAME_BYTES_MAX + 1)])
+    {
         let outcomes = [
             place.create(name, Bytes::new()).await,
             place.read(name, None).await.map(drop),
@@ -103,8 +106,8 @@ async fn assert_conforms(place: &dyn Place) {
 }
 
 #[test]
-fn an_error_is_one_short_line_that_steers_no_terminal() {
-    let error = PlaceErrorKind::Other.because("a\u{1b}[2J\r\n\r\nbü\u{202e}\n");
+fn error_text_is_one_short_line_without_control_characters() {
+    let error = PlaceErrorKind::Other.with_cause("a\u{1b}[2J\r\n\r\nbü\u{202e}\n");
     assert_eq!(error.text, r"a\u{1b}[2J; bü\u{202e}");
-    assert!(PlaceErrorKind::Other.because("\0".repeat(9_999)).text.len() < 2 * PLACE_ERROR_BYTES_MAX);
+    assert!(PlaceErrorKind::Other.with_cause("\0".repeat(9_999)).text.len() < 2 * PLACE_ERROR_BYTES_MAX);
 }

@@ -145,7 +145,7 @@ fn at(address: &str, credential: &Credential) -> Result<Arc<dyn Place>, PlaceErr
 }
 
 #[tokio::test]
-async fn a_bucket_conforms_and_so_does_a_part_of_one() {
+async fn bucket_conforms_with_and_without_a_prefix() {
     let (credential, bucket) = server().await;
     assert_conforms(&*at("s3://bucket", &credential).unwrap()).await;
     let others = ["site/mail/", "site/mailx"].map(|key| (key.to_owned(), Bytes::new()));
@@ -154,14 +154,14 @@ async fn a_bucket_conforms_and_so_does_a_part_of_one() {
 }
 
 #[tokio::test]
-async fn a_bucket_with_object_lock_takes_every_write() {
+async fn bucket_with_object_lock_accepts_every_write() {
     let (credential, bucket) = server().await;
     bucket.lock().unwrap().has_lock = true;
     assert_conforms(&*at("s3://bucket", &credential).unwrap()).await;
 }
 
 #[tokio::test]
-async fn a_server_that_refuses_checksums_gets_writes_without() {
+async fn checksums_are_omitted_if_the_server_rejects_them() {
     let (credential, bucket) = server().await;
     bucket.lock().unwrap().refused_checksums = Some(0);
     assert_conforms(&*at("s3://bucket", &credential).unwrap()).await;
@@ -169,7 +169,7 @@ async fn a_server_that_refuses_checksums_gets_writes_without() {
 }
 
 #[tokio::test]
-async fn a_server_without_conditional_writes_is_found_out() {
+async fn missing_support_for_conditional_writes_is_detected() {
     let replaces_files = async |conditions| {
         let (credential, bucket) = server().await;
         bucket.lock().unwrap().conditions = conditions;
@@ -194,7 +194,7 @@ async fn a_server_without_conditional_writes_is_found_out() {
 }
 
 #[tokio::test]
-async fn a_refusal_is_told_as_what_it_is_and_a_passing_one_is_waited_out() {
+async fn error_responses_are_classified_and_temporary_ones_retried() {
     let (credential, bucket) = server().await;
     let place = at("s3://bucket", &credential).unwrap();
     let refuse = |status, code| bucket.lock().unwrap().refusals.push_back((status, code));
@@ -217,7 +217,7 @@ async fn a_refusal_is_told_as_what_it_is_and_a_passing_one_is_waited_out() {
 }
 
 #[tokio::test]
-async fn a_credential_that_cannot_be_used_is_refused_before_any_request() {
+async fn invalid_credential_is_rejected_before_any_request() {
     let (good, _) = server().await;
     let spoilers: [fn(&mut Credential); 6] = [
         |bad| (bad.s3_key_id, bad.s3_secret) = (None, None),

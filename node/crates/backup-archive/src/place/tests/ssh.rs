@@ -12,7 +12,7 @@ use tokio::time::{Instant, sleep};
 
 use super::*;
 use crate::limits::{LINE_SILENT_MAX, LINE_STEP_BYTES, SSH_AGAIN_AFTER};
-use crate::place::pulse::IdleTimer;
+use crate::place::idle_timer::IdleTimer;
 use crate::place::ssh::wire::{Frame, GREETING, Op, Request, expect_greeting};
 use crate::place::ssh::{Link, Ssh};
 
@@ -38,7 +38,7 @@ fn client<F: Future<Output = String> + Send + 'static>(
             stderr_tail: tokio::spawn(server(far)).map(Result::unwrap).boxed(),
         })
     };
-    (Ssh::over(&address, dial), count)
+    (Ssh::with_dialer(&address, dial), count)
 }
 
 fn served(meant: &Path, dir: &Path) -> (Ssh, Arc<AtomicUsize>) {
@@ -56,7 +56,7 @@ fn served(meant: &Path, dir: &Path) -> (Ssh, Arc<AtomicUsize>) {
 }
 
 #[tokio::test]
-async fn a_served_directory_conforms_over_one_connection_that_outlives_a_dropped_call() {
+async fn served_directory_conforms_and_connection_survives_a_cancelled_call() {
     let dir = TempDir::new().unwrap();
     let (place, connections) = served(dir.path(), dir.path());
     assert_conforms(&place).await;
@@ -70,7 +70,7 @@ async fn a_served_directory_conforms_over_one_connection_that_outlives_a_dropped
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_refusal_is_told_to_all_callers_and_is_not_tried_again_at_once() {
+async fn login_failure_reaches_all_callers_and_delays_the_retry() {
     let (place, connections) = served(Path::new("/other"), Path::new("/archive"));
     for outcome in join_all((0..40).map(|_| place.list(""))).await {
         assert_eq!(
@@ -95,7 +95,7 @@ async fn a_refusal_is_told_to_all_callers_and_is_not_tried_again_at_once() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_slow_line_may_take_its_time_and_a_silent_one_may_not() {
+async fn slow_connection_succeeds_and_idle_connection_times_out() {
     // The server reads one chunk of a request per pause, and then reports success.
     let with_pause = |pause: Duration| {
         client(Path::new("/a"), move |mut far| async move {
@@ -121,11 +121,11 @@ async fn a_slow_line_may_take_its_time_and_a_silent_one_may_not() {
         .unwrap();
     assert!(began.elapsed() > 3 * LINE_SILENT_MAX);
     let error = with_pause(2 * LINE_SILENT_MAX).0.create("a", bytes).await.unwrap_err();
-    assert!(error.text.ends_with("it has stopped answering"), "{error}");
+    assert!(error.text.ends_with("the server has stopped answering"), "{error}");
 }
 
 #[tokio::test]
-async fn no_request_leaves_the_directory_or_changes_what_an_append_only_server_has() {
+async fn requests_cannot_escape_the_directory_or_alter_append_only_files() {
     let top = TempDir::new().unwrap();
     let (root, outside) = (top.path().join("in"), top.path().join("out"));
     fs::create_dir(&root).unwrap();
@@ -141,7 +141,7 @@ async fn no_request_leaves_the_directory_or_changes_what_an_append_only_server_h
         beside.to_str().unwrap(),
     ];
     let mut requests = vec![(Op::Open, root.to_str().unwrap())];
-    for name in more.into_iter().chain(NO_NAMES) {
+    for name in more.into_iter().chain(INVALID_NAMES) {
         requests.extend([Op::Create, Op::Read, Op::List, Op::Delete, Op::Sweep, Op::Open].map(|op| (op, name)));
     }
     let (mut whole, pulse) = (GREETING.to_vec(), IdleTimer::new());

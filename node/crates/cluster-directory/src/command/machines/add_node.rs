@@ -6,11 +6,11 @@ use replication::{AppliedAt, StateTxn};
 
 use super::add_shelf::ensure_new;
 use super::remove::Removal;
-use super::{AddedShelf, ChangeReply, before, changed, ensure_at_most, existing, taken};
+use super::{AddedShelf, ChangeReply, already_exists, ensure_at_most, existing_node, load_topology, record_change};
 use crate::limits::{MACHINE_TEXT_BYTES_MAX, NAME_BYTES_MAX, NODES_EVER_MAX};
 use crate::query::Topology;
 use crate::record::{Node, NodeAddress};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Registers a node with its empty shelves.
@@ -34,9 +34,15 @@ pub struct AddNode {
 }
 
 impl AddNode {
-    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let topology = before(txn, at)?;
-        if existing(&topology, self.node).is_ok_and(|node| node.name == self.name) && self.replaces != Some(self.node) {
+    pub(in crate::command) fn apply(
+        &self,
+        txn: &mut StateTxn<'_>,
+        at: &AppliedAt,
+    ) -> Result<ChangeReply, CommandError> {
+        let topology = load_topology(txn, at)?;
+        if existing_node(&topology, self.node).is_ok_and(|node| node.name == self.name)
+            && self.replaces != Some(self.node)
+        {
             return Ok(ChangeReply::Done);
         }
         self.check(&topology)?;
@@ -51,7 +57,7 @@ impl AddNode {
         for shelf in &self.shelves {
             shelf.write(txn, self.node);
         }
-        Ok(changed(txn, &topology))
+        Ok(record_change(txn, &topology))
     }
 
     /// Checks the new node against the cluster.
@@ -64,27 +70,27 @@ impl AddNode {
                 name: removed.name.clone(),
             });
         }
-        if let Ok(other) = existing(topology, self.node) {
-            return Err(taken("this id", &other.name));
+        if let Ok(other) = existing_node(topology, self.node) {
+            return Err(already_exists("this id", &other.name));
         }
         let mut others = topology.nodes.iter().filter(|info| Some(info.id) != self.replaces);
         if others.any(|info| info.record.name == self.name) {
-            return Err(taken("this name", &self.name));
+            return Err(already_exists("this name", &self.name));
         }
         if self.shelves.is_empty() {
             return Err(Rejection::NoShelfLeft {
                 name: self.name.clone(),
             });
         }
-        let ever = topology.nodes.len() + topology.removed_nodes.len();
-        ensure_at_most("nodes that a cluster ever had", ever + 1, NODES_EVER_MAX)?;
+        let lifetime_count = topology.nodes.len() + topology.removed_nodes.len();
+        ensure_at_most("nodes that a cluster ever had", lifetime_count + 1, NODES_EVER_MAX)?;
         ensure_at_most("octets of a name", self.name.len(), NAME_BYTES_MAX)?;
         ensure_host(&self.address)?;
         let is_same =
             |other: &NodeAddress| other.host == self.address.host && other.node_port == self.address.node_port;
         let mut others = topology.nodes.iter().filter(|info| Some(info.id) != self.replaces);
         if let Some(other) = others.find(|info| info.record.address.as_ref().is_some_and(is_same)) {
-            return Err(taken("this address", &other.record.name));
+            return Err(already_exists("this address", &other.record.name));
         }
         ensure_new(topology, self.node, &self.shelves)
     }
@@ -102,16 +108,20 @@ pub struct SetAddress {
 }
 
 impl SetAddress {
-    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let topology = before(txn, at)?;
-        let mut record = existing(&topology, self.node)?.clone();
+    pub(in crate::command) fn apply(
+        &self,
+        txn: &mut StateTxn<'_>,
+        at: &AppliedAt,
+    ) -> Result<ChangeReply, CommandError> {
+        let topology = load_topology(txn, at)?;
+        let mut record = existing_node(&topology, self.node)?.clone();
         ensure_host(&self.address)?;
         if record.address.as_ref() == Some(&self.address) {
             return Ok(ChangeReply::Done);
         }
         record.address = Some(self.address.clone());
         rows::write(txn, key::node(self.node), &record);
-        Ok(changed(txn, &topology))
+        Ok(record_change(txn, &topology))
     }
 }
 

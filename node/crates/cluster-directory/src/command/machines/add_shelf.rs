@@ -5,11 +5,11 @@ use minicbor::{Decode, Encode};
 use placement::Labels;
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, before, changed, ensure_at_most, existing, shelves_of, taken};
+use super::{ChangeReply, already_exists, ensure_at_most, existing_node, load_topology, record_change, shelves_of};
 use crate::limits::{MACHINE_TEXT_BYTES_MAX, NAME_BYTES_MAX, SHELVES_EVER_MAX};
 use crate::query::Topology;
-use crate::record::{Shelf, ShelfTraits};
-use crate::rejection::{Refused, Rejection};
+use crate::record::{Shelf, ShelfAttributes};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// A shelf, as a command describes it.
@@ -23,7 +23,7 @@ pub struct AddedShelf {
     pub name: String,
     /// Its labels and weight.
     #[n(2)]
-    pub traits: ShelfTraits,
+    pub attributes: ShelfAttributes,
 }
 
 /// Registers a shelf. If the node has it already, only its attributes change.
@@ -38,17 +38,25 @@ pub struct AddShelf {
 }
 
 impl AddShelf {
-    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let topology = before(txn, at)?;
-        existing(&topology, self.node)?;
-        let AddedShelf { id, name, traits } = &self.shelf;
+    pub(in crate::command) fn apply(
+        &self,
+        txn: &mut StateTxn<'_>,
+        at: &AppliedAt,
+    ) -> Result<ChangeReply, CommandError> {
+        let topology = load_topology(txn, at)?;
+        existing_node(&topology, self.node)?;
+        let AddedShelf {
+            id,
+            name,
+            attributes: traits,
+        } = &self.shelf;
         match shelves_of(&topology, self.node).find(|info| info.id == *id && info.record.name == *name) {
-            Some(known) if known.record.traits.as_ref() == Some(traits) => return Ok(ChangeReply::Done),
-            Some(known) => {
+            Some(current) if current.record.attributes.as_ref() == Some(traits) => return Ok(ChangeReply::Done),
+            Some(current) => {
                 self.shelf.ensure_lengths()?;
                 let record = Shelf {
-                    traits: Some(traits.clone()),
-                    ..known.record.clone()
+                    attributes: Some(traits.clone()),
+                    ..current.record.clone()
                 };
                 rows::write(txn, key::shelf(*id), &record);
             }
@@ -57,13 +65,13 @@ impl AddShelf {
                 self.shelf.write(txn, self.node);
             }
         }
-        Ok(changed(txn, &topology))
+        Ok(record_change(txn, &topology))
     }
 }
 
 impl AddedShelf {
     fn ensure_lengths(&self) -> Result<(), Rejection> {
-        let Labels { rack, enclosure, link } = &self.traits.labels;
+        let Labels { rack, enclosure, link } = &self.attributes.labels;
         for label in [rack, enclosure, link].into_iter().flatten() {
             ensure_at_most("octets of a label", label.len(), MACHINE_TEXT_BYTES_MAX)?;
         }
@@ -76,7 +84,7 @@ impl AddedShelf {
             name: self.name.clone(),
             drained: false,
             accepts_risk: false,
-            traits: Some(self.traits.clone()),
+            attributes: Some(self.attributes.clone()),
         };
         rows::write(txn, key::shelf(self.id), &record);
     }
@@ -84,10 +92,10 @@ impl AddedShelf {
 
 /// Refuses shelves whose ids were ever used, or whose names `node` uses.
 pub(super) fn ensure_new(topology: &Topology, node: NodeId, shelves: &[AddedShelf]) -> Result<(), Rejection> {
-    let ever = topology.shelves.len() + topology.removed_shelves.len();
+    let lifetime_count = topology.shelves.len() + topology.removed_shelves.len();
     ensure_at_most(
         "shelves that a cluster ever had",
-        ever + shelves.len(),
+        lifetime_count + shelves.len(),
         SHELVES_EVER_MAX,
     )?;
     for (at, shelf) in shelves.iter().enumerate() {
@@ -103,10 +111,10 @@ pub(super) fn ensure_new(topology: &Topology, node: NodeId, shelves: &[AddedShel
             .map(|info| (info.id, info.record.node, &info.record.name));
         for (id, of, name) in known.chain(shelves[..at].iter().map(|other| (other.id, node, &other.name))) {
             if id == shelf.id {
-                return Err(taken("this disk", name));
+                return Err(already_exists("this disk", name));
             }
             if of == node && *name == shelf.name {
-                return Err(taken("this name", name));
+                return Err(already_exists("this name", name));
             }
         }
     }

@@ -4,9 +4,9 @@ use mail_model::NodeId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, before, existing, shelves_of};
+use super::{ChangeReply, existing_node, load_topology, shelves_of};
 use crate::command::DrainShelf;
-use crate::rejection::Refused;
+use crate::rejection::CommandError;
 
 /// A [`DrainShelf`] for each shelf of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -23,9 +23,13 @@ pub struct DrainNode {
 }
 
 impl DrainNode {
-    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let topology = before(txn, at)?;
-        existing(&topology, self.node)?;
+    pub(in crate::command) fn apply(
+        &self,
+        txn: &mut StateTxn<'_>,
+        at: &AppliedAt,
+    ) -> Result<ChangeReply, CommandError> {
+        let topology = load_topology(txn, at)?;
+        existing_node(&topology, self.node)?;
         for info in shelves_of(&topology, self.node) {
             let drain = DrainShelf {
                 shelf: info.id,

@@ -19,29 +19,29 @@ use replication::{AppliedAt, StateTxn};
 pub use self::add_node::{AddNode, SetAddress};
 pub use self::add_shelf::{AddShelf, AddedShelf};
 pub use self::drain_node::DrainNode;
-pub use self::public::{PassTurn, SetPublic};
+pub use self::public::{SetFloatingHolder, SetPublicEndpoints};
 pub use self::remove::{RemoveNode, RemoveShelf};
 pub use self::set_node_key::SetNodeKey;
-use super::{ChangeReply, ensure_growth};
+use super::{ChangeReply, ensure_growth_level};
 use crate::query::{self, ShelfInfo, Topology};
 use crate::record::Node;
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// The cluster before a command. Refuses below [`mail_model::Level::GROWTH`], where older programs cannot read the command.
-fn before(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Topology, Refused> {
-    ensure_growth(at)?;
-    Ok(query::topology(txn)?.ok_or(Rejection::NotFounded)?)
+fn load_topology(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Topology, CommandError> {
+    ensure_growth_level(at)?;
+    Ok(query::topology(txn)?.ok_or(Rejection::NotBootstrapped)?)
 }
 
 /// Increments the change counter, by which a node identifies the newer of two replies.
-fn changed(txn: &mut StateTxn<'_>, before: &Topology) -> ChangeReply {
+fn record_change(txn: &mut StateTxn<'_>, before: &Topology) -> ChangeReply {
     let changes = before.machine_changes.unwrap_or(0) + 1;
     rows::write(txn, key::MACHINE_CHANGES.to_vec(), &changes);
     ChangeReply::Done
 }
 
-fn existing(topology: &Topology, node: NodeId) -> Result<&Node, Rejection> {
+fn existing_node(topology: &Topology, node: NodeId) -> Result<&Node, Rejection> {
     let found = topology.nodes.iter().find(|info| info.id == node);
     found.map(|info| &info.record).ok_or(Rejection::NoSuchNode { node })
 }
@@ -50,7 +50,7 @@ fn shelves_of(topology: &Topology, node: NodeId) -> impl Iterator<Item = &ShelfI
     topology.shelves.iter().filter(move |info| info.record.node == node)
 }
 
-fn taken(what: &str, by: &str) -> Rejection {
+fn already_exists(what: &str, by: &str) -> Rejection {
     let (what, by) = (what.to_owned(), by.to_owned());
     Rejection::MachineExists { what, by }
 }

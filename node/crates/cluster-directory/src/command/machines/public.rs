@@ -7,29 +7,33 @@ use mail_model::NodeId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, before, ensure_at_most, existing};
-use crate::command::ensure_one_name;
+use super::{ChangeReply, ensure_at_most, existing_node, load_topology};
+use crate::command::ensure_one_name_level;
 use crate::limits::PUBLIC_ENTRIES_MAX;
-use crate::record::{Node, Public, Turn};
-use crate::rejection::{Refused, Rejection};
+use crate::record::{FloatingTerm, Node, PublicEndpoints};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Records the addresses and ports at which clients reach a node.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct SetPublic {
+pub struct SetPublicEndpoints {
     /// The node.
     #[n(0)]
     pub node: NodeId,
     /// The values derived from its own cluster file.
     #[n(1)]
-    pub public: Public,
+    pub public: PublicEndpoints,
 }
 
-impl SetPublic {
-    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        ensure_one_name(at)?;
-        let topology = before(txn, at)?;
-        let old = existing(&topology, self.node)?;
+impl SetPublicEndpoints {
+    pub(in crate::command) fn apply(
+        &self,
+        txn: &mut StateTxn<'_>,
+        at: &AppliedAt,
+    ) -> Result<ChangeReply, CommandError> {
+        ensure_one_name_level(at)?;
+        let topology = load_topology(txn, at)?;
+        let old = existing_node(&topology, self.node)?;
         let entries = self.public.addresses.len() + self.public.ports.len();
         ensure_at_most("public addresses and ports of a node", entries, PUBLIC_ENTRIES_MAX)?;
         let record = Node {
@@ -45,27 +49,31 @@ impl SetPublic {
 
 /// Begins the next term of the floating addresses.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct PassTurn {
+pub struct SetFloatingHolder {
     /// The term after the one that the sender has read.
     #[n(0)]
-    pub next: Turn,
+    pub next: FloatingTerm,
 }
 
-impl PassTurn {
-    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        ensure_one_name(at)?;
-        let topology = before(txn, at)?;
+impl SetFloatingHolder {
+    pub(in crate::command) fn apply(
+        &self,
+        txn: &mut StateTxn<'_>,
+        at: &AppliedAt,
+    ) -> Result<ChangeReply, CommandError> {
+        ensure_one_name_level(at)?;
+        let topology = load_topology(txn, at)?;
         if let Some(holder) = self.next.holder {
-            existing(&topology, holder)?;
+            existing_node(&topology, holder)?;
         }
-        let present = topology.turn.unwrap_or_default();
-        if present == self.next {
+        let current = topology.floating_term.unwrap_or_default();
+        if current == self.next {
             return Ok(ChangeReply::Done);
         }
-        if self.next.number.checked_sub(1) != Some(present.number) {
-            return Err(Rejection::TurnPassed.into());
+        if self.next.number.checked_sub(1) != Some(current.number) {
+            return Err(Rejection::FloatingTermChanged.into());
         }
-        rows::write(txn, key::TURN.to_vec(), &self.next);
+        rows::write(txn, key::FLOATING_TERM.to_vec(), &self.next);
         Ok(ChangeReply::Done)
     }
 }

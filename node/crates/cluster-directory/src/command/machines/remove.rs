@@ -7,10 +7,10 @@ use minicbor::{Decode, Encode};
 use placement::may_retire;
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, before, changed, existing, shelves_of};
+use super::{ChangeReply, existing_node, load_topology, record_change, shelves_of};
 use crate::query::{ReplicaInfo, ShelfInfo, Topology};
 use crate::record::{RemovedNode, RemovedShelf, Replica};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Removes a node with its shelves.
@@ -28,13 +28,17 @@ pub struct RemoveNode {
 }
 
 impl RemoveNode {
-    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let topology = before(txn, at)?;
+    pub(in crate::command) fn apply(
+        &self,
+        txn: &mut StateTxn<'_>,
+        at: &AppliedAt,
+    ) -> Result<ChangeReply, CommandError> {
+        let topology = load_topology(txn, at)?;
         if topology.removed_nodes.iter().any(|removed| removed.id == self.node) {
             return Ok(ChangeReply::Done);
         }
         Removal::of_node(&topology, self.node, self.give_up, self.is_refused)?.write(txn);
-        Ok(changed(txn, &topology))
+        Ok(record_change(txn, &topology))
     }
 }
 
@@ -50,8 +54,12 @@ pub struct RemoveShelf {
 }
 
 impl RemoveShelf {
-    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        let topology = before(txn, at)?;
+    pub(in crate::command) fn apply(
+        &self,
+        txn: &mut StateTxn<'_>,
+        at: &AppliedAt,
+    ) -> Result<ChangeReply, CommandError> {
+        let topology = load_topology(txn, at)?;
         let shelf = self.shelf;
         if topology.removed_shelves.iter().any(|removed| removed.id == shelf) {
             return Ok(ChangeReply::Done);
@@ -59,11 +67,11 @@ impl RemoveShelf {
         let info = topology.shelves.iter().find(|info| info.id == shelf);
         let info = info.ok_or(Rejection::NoSuchShelf { shelf })?;
         if shelves_of(&topology, info.record.node).count() == 1 {
-            let name = existing(&topology, info.record.node)?.name.clone();
+            let name = existing_node(&topology, info.record.node)?.name.clone();
             return Err(Rejection::NoShelfLeft { name }.into());
         }
         Removal::of_shelves(&topology, &info.record.name, vec![info], self.give_up)?.write(txn);
-        Ok(changed(txn, &topology))
+        Ok(record_change(txn, &topology))
     }
 }
 
@@ -81,7 +89,7 @@ impl<'t> Removal<'t> {
         give_up: bool,
         is_refused: bool,
     ) -> Result<Self, Rejection> {
-        let name = existing(topology, id)?.name.clone();
+        let name = existing_node(topology, id)?.name.clone();
         let removal = Self::of_shelves(topology, &name, shelves_of(topology, id).collect(), give_up)?;
         let node = Some(RemovedNode { id, name, is_refused });
         Ok(Self { node, ..removal })
@@ -93,9 +101,9 @@ impl<'t> Removal<'t> {
         shelves: Vec<&'t ShelfInfo>,
         give_up: bool,
     ) -> Result<Self, Rejection> {
-        let is_there =
+        let is_on_shelves =
             |info: &&ReplicaInfo| !info.record.retired && shelves.iter().any(|shelf| shelf.id == info.record.shelf);
-        let replicas: Vec<_> = topology.replicas.iter().filter(is_there).collect();
+        let replicas: Vec<_> = topology.replicas.iter().filter(is_on_shelves).collect();
         if !give_up && replicas.iter().any(|info| info.record.may_vote()) {
             return Err(Rejection::HoldsReplicas { name: name.to_owned() });
         }

@@ -6,10 +6,10 @@ use mail_model::NodeId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, before, changed, existing};
-use crate::command::ensure_node_keys;
+use super::{ChangeReply, existing_node, load_topology, record_change};
+use crate::command::ensure_node_keys_level;
 use crate::record::{Node, NodeKey};
-use crate::rejection::{Refused, Rejection};
+use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
 /// Sets the valid key of a node.
@@ -27,10 +27,14 @@ pub struct SetNodeKey {
 }
 
 impl SetNodeKey {
-    pub(in crate::command) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, Refused> {
-        ensure_node_keys(at)?;
-        let topology = before(txn, at)?;
-        let record = existing(&topology, self.node)?;
+    pub(in crate::command) fn apply(
+        &self,
+        txn: &mut StateTxn<'_>,
+        at: &AppliedAt,
+    ) -> Result<ChangeReply, CommandError> {
+        ensure_node_keys_level(at)?;
+        let topology = load_topology(txn, at)?;
+        let record = existing_node(&topology, self.node)?;
         if record.key == Some(self.key) {
             return Ok(ChangeReply::Done);
         }
@@ -43,6 +47,6 @@ impl SetNodeKey {
             ..record.clone()
         };
         rows::write(txn, key::node(self.node), &record);
-        Ok(changed(txn, &topology))
+        Ok(record_change(txn, &topology))
     }
 }

@@ -1,14 +1,14 @@
 //! Tests of adding and removing nodes and shelves.
 
 use mail_model::{GroupId, Level, ReplicaId, ShelfId};
-use placement::{Stage, is_whole, vacancies};
+use placement::{Stage, is_complete_group, vacancies};
 
 use super::*;
-use crate::testing::{Replica, announce, newcomer};
+use crate::testing::{Replica, add_node_command, version_report};
 use crate::{AdvanceReplica, DirectoryCommand, Envelope, NodeKey, ReplaceReplica, SealedSecret, SecretName, SetSecret};
 
 fn cluster() -> Replica {
-    let mut replica = Replica::founded();
+    let mut replica = Replica::bootstrapped();
     replica.memory.level = Level::GROWTH;
     replica
 }
@@ -25,7 +25,7 @@ fn remove(n: u8, give_up: bool) -> RemoveNode {
 fn second() -> AddShelf {
     let shelf = AddedShelf {
         name: "shelf2".to_owned(),
-        ..newcomer(9).shelves.remove(0)
+        ..add_node_command(9).shelves.remove(0)
     };
     AddShelf {
         node: NodeId([1; 16]),
@@ -41,14 +41,14 @@ fn remove_second() -> RemoveShelf {
 }
 
 fn each_command() -> [DirectoryCommand; 6] {
-    let (node, address) = (NodeId([1; 16]), newcomer(1).address);
+    let (node, address) = (NodeId([1; 16]), add_node_command(1).address);
     let drain = DrainNode {
         node,
         drained: true,
         accept_risk: false,
     };
     [
-        newcomer(4).into(),
+        add_node_command(4).into(),
         SetAddress { node, address }.into(),
         second().into(),
         drain.into(),
@@ -61,7 +61,7 @@ fn move_to(cluster: &mut Replica, replica: ReplicaId, shelf: ShelfId) -> Replica
     let ChangeReply::ReplicaPlanned { replica } = cluster.apply(ReplaceReplica { replica, shelf }) else {
         panic!("no successor")
     };
-    cluster.done(AdvanceReplica {
+    cluster.apply_ok(AdvanceReplica {
         replica,
         stage: Stage::Member,
     });
@@ -69,15 +69,18 @@ fn move_to(cluster: &mut Replica, replica: ReplicaId, shelf: ShelfId) -> Replica
 }
 
 #[test]
-fn each_command_needs_its_level_and_writes_nothing_when_it_is_repeated() {
+fn each_command_requires_its_level_and_is_idempotent() {
     let mut cluster = cluster();
     for command in each_command() {
         assert_eq!(command.level(), Level::GROWTH);
         cluster.memory.level = Level::ACCOUNT_RULES;
-        assert!(matches!(cluster.refusal(command.clone()), Rejection::Unreadable { .. }));
+        assert!(matches!(
+            cluster.apply_rejected(command.clone()),
+            Rejection::Unreadable { .. }
+        ));
         cluster.memory.level = Level::GROWTH;
         for is_first in [true, false] {
-            cluster.done(command.clone());
+            cluster.apply_ok(command.clone());
             assert_eq!(cluster.has_written, is_first, "{command:?}");
         }
     }
@@ -100,7 +103,7 @@ fn keys_and_secrets_are_refused_below_their_level() {
     };
     let secret = SealedSecret {
         version: 1,
-        made_ms: 7,
+        created_ms: 7,
         envelopes: vec![envelope],
         for_recovery: vec![4],
     };
@@ -112,132 +115,172 @@ fn keys_and_secrets_are_refused_below_their_level() {
     let mut cluster = cluster();
     for command in commands {
         cluster.memory.level = Level::GROWTH;
-        assert!(matches!(cluster.refusal(command.clone()), Rejection::Unreadable { .. }));
+        assert!(matches!(
+            cluster.apply_rejected(command.clone()),
+            Rejection::Unreadable { .. }
+        ));
         cluster.memory.level = Level::NODE_KEYS;
-        cluster.done(command);
+        cluster.apply_ok(command);
     }
 }
 
 #[test]
-fn a_newcomer_takes_nothing_that_another_node_has() {
+fn new_node_must_not_reuse_identifiers_of_another_node() {
     let mut cluster = cluster();
-    cluster.done(newcomer(4));
-    cluster.apply(announce(4, 4));
+    cluster.apply_ok(add_node_command(4));
+    cluster.apply(version_report(4, 4));
     let AddNode {
         node,
         name,
         address,
         shelves,
         ..
-    } = newcomer(4);
+    } = add_node_command(4);
     for (command, what, by) in [
-        (AddNode { node, ..newcomer(5) }, "this id", "n4"),
-        (AddNode { name, ..newcomer(5) }, "this name", "n4"),
-        (AddNode { address, ..newcomer(5) }, "this address", "n4"),
-        (AddNode { shelves, ..newcomer(5) }, "this disk", "shelf1"),
+        (
+            AddNode {
+                node,
+                ..add_node_command(5)
+            },
+            "this id",
+            "n4",
+        ),
+        (
+            AddNode {
+                name,
+                ..add_node_command(5)
+            },
+            "this name",
+            "n4",
+        ),
+        (
+            AddNode {
+                address,
+                ..add_node_command(5)
+            },
+            "this address",
+            "n4",
+        ),
+        (
+            AddNode {
+                shelves,
+                ..add_node_command(5)
+            },
+            "this disk",
+            "shelf1",
+        ),
         (
             AddNode {
                 replaces: Some(node),
-                ..newcomer(4)
+                ..add_node_command(4)
             },
             "this id",
             "n4",
         ),
     ] {
-        assert_eq!(cluster.refusal(command), taken(what, by));
+        assert_eq!(cluster.apply_rejected(command), already_exists(what, by));
     }
 }
 
 #[test]
-fn a_removed_id_never_comes_back_and_its_name_may() {
+fn removed_id_is_never_reused_but_its_name_may_be() {
     let mut cluster = cluster();
-    each_command().into_iter().for_each(|command| cluster.done(command));
-    assert!(matches!(cluster.refusal(second()), Rejection::MachineRemoved { .. }));
-    let AddNode { node, name, .. } = newcomer(4);
+    each_command().into_iter().for_each(|command| cluster.apply_ok(command));
     assert!(matches!(
-        cluster.refusal(AddNode { node, ..newcomer(5) }),
+        cluster.apply_rejected(second()),
+        Rejection::MachineRemoved { .. }
+    ));
+    let AddNode { node, name, .. } = add_node_command(4);
+    assert!(matches!(
+        cluster.apply_rejected(AddNode {
+            node,
+            ..add_node_command(5)
+        }),
         Rejection::MachineRemoved { .. }
     ));
     let (replica, shelf) = (ReplicaId(4), second().shelf.id);
     assert!(matches!(
-        cluster.refusal(ReplaceReplica { replica, shelf }),
+        cluster.apply_rejected(ReplaceReplica { replica, shelf }),
         Rejection::NotReplaceable { .. }
     ));
-    cluster.done(AddNode { name, ..newcomer(5) });
+    cluster.apply_ok(AddNode {
+        name,
+        ..add_node_command(5)
+    });
 }
 
 #[test]
-fn a_removal_gives_up_voters_only_when_asked_and_never_a_majority() {
+fn removal_retires_voters_only_on_request_and_never_a_majority() {
     let mut cluster = cluster();
     assert!(matches!(
-        cluster.refusal(remove(3, false)),
+        cluster.apply_rejected(remove(3, false)),
         Rejection::HoldsReplicas { .. }
     ));
-    cluster.done(remove(3, true));
+    cluster.apply_ok(remove(3, true));
     assert_eq!(vacancies(&cluster.topology().assignments(), GroupId(1)).len(), 1);
     let no_majority = Rejection::NoMajorityLeft { group: GroupId::SYSTEM };
-    assert_eq!(cluster.refusal(remove(2, true)), no_majority);
+    assert_eq!(cluster.apply_rejected(remove(2, true)), no_majority);
     let replaces = Some(NodeId([2; 16]));
     assert_eq!(
-        cluster.refusal(AddNode {
+        cluster.apply_rejected(AddNode {
             replaces,
-            ..newcomer(4)
+            ..add_node_command(4)
         }),
         no_majority
     );
 }
 
 #[test]
-fn a_replacement_takes_the_name_and_the_old_replicas_are_given_up() {
+fn replacement_node_inherits_the_name_and_retires_old_replicas() {
     let mut cluster = cluster();
-    let AddNode { node, name, .. } = newcomer(3);
+    let AddNode { node, name, .. } = add_node_command(3);
     let command = AddNode {
         name,
         replaces: Some(node),
-        ..newcomer(4)
+        ..add_node_command(4)
     };
-    cluster.done(command.clone());
-    cluster.done(command);
+    cluster.apply_ok(command.clone());
+    cluster.apply_ok(command);
     let topology = cluster.topology();
     assert_eq!((topology.nodes.len(), topology.removed_nodes[0].id), (3, node));
     assert_eq!(topology.given_up().replicas, [3, 6, 9].map(ReplicaId).into());
 }
 
 #[test]
-fn a_group_stays_whole_when_a_shelf_goes_that_its_replica_has_passed_through() {
+fn removing_a_replicas_former_shelf_leaves_the_group_intact() {
     let mut cluster = cluster();
-    cluster.done(second());
+    cluster.apply_ok(second());
     let first = ShelfId([0x11; 16]);
     let passing = move_to(&mut cluster, ReplicaId(4), second().shelf.id);
     assert!(matches!(
-        cluster.refusal(remove_second()),
+        cluster.apply_rejected(remove_second()),
         Rejection::HoldsReplicas { .. }
     ));
     move_to(&mut cluster, passing, first);
-    cluster.done(remove_second());
-    assert!(is_whole(&cluster.topology().assignments(), GroupId(1)));
+    cluster.apply_ok(remove_second());
+    assert!(is_complete_group(&cluster.topology().assignments(), GroupId(1)));
     let last = RemoveShelf {
         shelf: first,
         give_up: true,
     };
-    assert!(matches!(cluster.refusal(last), Rejection::NoShelfLeft { .. }));
+    assert!(matches!(cluster.apply_rejected(last), Rejection::NoShelfLeft { .. }));
 }
 
 #[test]
-fn a_drain_covers_the_shelves_of_its_node_and_outlasts_a_new_weight() {
+fn node_drain_covers_all_shelves_and_survives_a_weight_change() {
     let mut cluster = cluster();
     each_command()
         .into_iter()
         .take(4)
-        .for_each(|command| cluster.done(command));
+        .for_each(|command| cluster.apply_ok(command));
     let mut heavier = second();
-    heavier.shelf.traits.weight = 200;
-    cluster.done(heavier.clone());
+    heavier.shelf.attributes.weight = 200;
+    cluster.apply_ok(heavier.clone());
     let shelves = cluster.topology().shelves;
     assert!(
         shelves
             .iter()
             .all(|info| info.record.drained == (info.record.node == heavier.node))
     );
-    assert_eq!(shelves[4].record.traits, Some(heavier.shelf.traits));
+    assert_eq!(shelves[4].record.attributes, Some(heavier.shelf.attributes));
 }

@@ -8,20 +8,20 @@ use super::*;
 const ADDED: &str = "From: <ann@a.org>\r\nDate: Thu, 01 Jan 1970 00:00:00 +0000\r\nMessage-ID: <1@a.org>\r\n";
 const COMPLETE: &str = "from: bob@a.org\r\nDATE: today\r\nMessage-Id:\r\n <2@a.org>\r\n";
 
-fn additions() -> Additions {
-    Additions {
+fn additions() -> DefaultFields {
+    DefaultFields {
         date: InternalDate::default(),
         message_id: "<1@a.org>".to_owned(),
         from: Some("<ann@a.org>".to_owned()),
     }
 }
 
-fn completion() -> Completion {
-    Completion::new(additions())
+fn completion() -> MessageRewriter {
+    MessageRewriter::new(additions())
 }
 
 /// Also checks that the size of chunks does not matter.
-fn rewrite(new: fn() -> Completion, message: &[u8]) -> String {
+fn rewrite(new: fn() -> MessageRewriter, message: &[u8]) -> String {
     let [whole, cut] = [usize::MAX, 7].map(|size| {
         let (mut completion, mut out) = (new(), Vec::new());
         message.chunks(size).for_each(|chunk| completion.push(chunk, &mut out));
@@ -49,7 +49,7 @@ fn contents(message: &mail_parser::Message<'_>) -> Vec<Vec<u8>> {
 }
 
 #[track_caller]
-fn assert_short_and_alike(message: &str) {
+fn assert_short_lines_and_same_content(message: &str) {
     let completed = complete(message);
     assert!(completed.lines().all(|line| line.len() <= 998), "{completed}");
     let [before, after] = [message, &completed].map(|text| MessageParser::new().parse(text).unwrap());
@@ -61,7 +61,7 @@ fn assert_short_and_alike(message: &str) {
 }
 
 #[test]
-fn missing_fields_are_added_and_blind_recipients_removed() {
+fn missing_fields_are_added_and_bcc_is_removed() {
     for (sent, before, after) in [
         ("", "", ""),
         ("To: a@b", "To: a@b\r\n", ""),
@@ -78,7 +78,7 @@ fn missing_fields_are_added_and_blind_recipients_removed() {
 }
 
 #[test]
-fn complete_and_signed_messages_stay_as_they_are() {
+fn complete_and_signed_messages_are_unchanged() {
     let long = "word ".repeat(400);
     let part = format!("X-Long: {long}\r\n\r\n{long}\r\n");
     for rest in [
@@ -100,7 +100,7 @@ fn complete_and_signed_messages_stay_as_they_are() {
 }
 
 #[test]
-fn long_lines_become_short_and_read_the_same() {
+fn long_lines_are_shortened_without_changing_content() {
     let html = format!(
         "Content-Type: text/html; charset=utf-8\r\n{ENCODING}: 8bit\r\n\r\na=3D \r\n{}\r\n",
         "<p class=\"ä\">".repeat(300)
@@ -126,18 +126,18 @@ fn long_lines_become_short_and_read_the_same() {
         &format!("To: {}c@d\r\n\r\nx\r\n", "\"A,B\"<a@b>,".repeat(300)),
         &format!("References: {}\r\n\r\nx\r\n", "<a@b>".repeat(500)),
     ] {
-        assert_short_and_alike(message);
+        assert_short_lines_and_same_content(message);
     }
     assert!(complete(&html).contains("\r\nMIME-Version: 1.0\r\n"));
 }
 
 #[test]
-fn no_length_of_a_line_loses_a_blank_or_makes_a_delimiter() {
+fn line_breaking_never_drops_a_space_or_creates_a_delimiter() {
     for len in 985..1_070 {
         let parts = ["--mixed", " "].map(|end| format!("\r\n{}{end}\r\nnext", "x".repeat(len)));
         let completed = complete(&multipart("mixed", &[&parts[0]]));
         assert_eq!(completed.matches("\r\n--mixed").count(), 2);
-        assert_short_and_alike(&format!("Subject: x\r\n{}\r\n", parts[1]));
+        assert_short_lines_and_same_content(&format!("Subject: x\r\n{}\r\n", parts[1]));
     }
 }
 
@@ -154,10 +154,10 @@ fn a_large_body_streams_through_and_a_large_header_is_refused() {
 }
 
 #[test]
-fn the_next_server_finds_nothing_to_change_in_a_header_that_will_be_signed() {
+fn header_prepared_for_signing_needs_no_further_rewrite() {
     let (id, name) = ("x".repeat(2_500), "ä".repeat(600));
     let message = format!("{COMPLETE}Subject: one\r\ntwo\r\nIn-Reply-To: <{id}>\r\nX-Name:  {name}\r\n\r\ntext\r\n");
-    let completed = rewrite(|| Completion::for_signing(additions()), message.as_bytes());
+    let completed = rewrite(|| MessageRewriter::for_signing(additions()), message.as_bytes());
     assert!(completed.lines().all(|line| line.len() <= 998), "{completed}");
     assert!(completed.contains("Subject: one\r\n two\r\n"), "{completed}");
     let letters = |text: &str| text.replace(char::is_whitespace, "");
@@ -165,33 +165,33 @@ fn the_next_server_finds_nothing_to_change_in_a_header_that_will_be_signed() {
 }
 
 #[test]
-fn the_authors_are_those_of_the_header_as_it_is_written() {
+fn authors_are_parsed_from_the_rewritten_header() {
     let boss = Author::Address(mail_model::Address::new("boss@a.org").unwrap());
     let name = "x".repeat(998 - r#"From: "\"#.len());
     for start in ["Boss\\\r\n".to_owned(), format!("{name}\\")] {
         let header = format!("From: \"{start}\"<boss@a.org>(\"{name}<ann@a.org>)\r\n");
         assert!(!authors(header.as_bytes()).contains(&boss));
-        let (mut completion, mut out) = (Completion::for_signing(additions()), Vec::new());
+        let (mut completion, mut out) = (MessageRewriter::for_signing(additions()), Vec::new());
         completion.push(header.as_bytes(), &mut out);
         let checked = completion.finish(&mut out).unwrap();
         assert_eq!(authors(&out), std::slice::from_ref(&boss));
         assert_eq!(checked[0], boss);
     }
-    let mut completion = Completion::for_signing(additions());
+    let mut completion = MessageRewriter::for_signing(additions());
     let header = format!("To: a@b\r\nFrom{}: boss@a.org\r\n", " ".repeat(1_000));
     completion.push(header.as_bytes(), &mut Vec::new());
     assert_eq!(completion.finish(&mut Vec::new()).unwrap(), [boss]);
 }
 
 #[test]
-fn a_name_with_a_comma_stays_one_author_in_seven_bits() {
+fn name_with_comma_stays_one_author_after_7bit_conversion() {
     let converted = rewrite(
-        Completion::for_seven_bits,
+        MessageRewriter::for_seven_bits,
         "From: Müller, Hans <h@a.org>\r\n".as_bytes(),
     );
     assert_eq!(converted, "From: =?utf-8?q?M=C3=BCller=2C=20Hans?=\r\n <h@a.org>\r\n");
     let converted = rewrite(
-        Completion::for_seven_bits,
+        MessageRewriter::for_seven_bits,
         "From: Ann @ Café, Inc. <ann@a.org>\r\n".as_bytes(),
     );
     assert_eq!(
@@ -201,7 +201,7 @@ fn a_name_with_a_comma_stays_one_author_in_seven_bits() {
 }
 
 #[test]
-fn what_has_no_seven_bit_form_stays_and_keeps_its_label() {
+fn content_without_7bit_form_is_unchanged_and_keeps_its_label() {
     let labelled = |kind: &str| format!("Content-Type: {kind}\r\n{ENCODING}: 8bit\r\n\r\nä\r\n");
     for same in [
         "To: jörg@b.org\r\n".to_owned(),
@@ -216,13 +216,13 @@ fn what_has_no_seven_bit_form_stays_and_keeps_its_label() {
         labelled("message/partial; id=1"),
         labelled("multipart/mixed"),
     ] {
-        assert_eq!(rewrite(Completion::for_seven_bits, same.as_bytes()), same);
+        assert_eq!(rewrite(MessageRewriter::for_seven_bits, same.as_bytes()), same);
     }
 }
 
 #[test]
 fn in_forwarded_mail_only_long_lines_change() {
-    let forwarded = |message: &str| rewrite(Completion::for_short_lines, message.as_bytes());
+    let forwarded = |message: &str| rewrite(MessageRewriter::for_short_lines, message.as_bytes());
     let long = format!("Bcc: c@d\r\n\r\nä{}\r\n", "x".repeat(3_000));
     let huge_header = format!("X: {}\r\n", "x".repeat(900)).repeat(600);
     for same in [
@@ -239,7 +239,7 @@ fn in_forwarded_mail_only_long_lines_change() {
 }
 
 #[test]
-fn eight_bit_text_becomes_ascii_and_reads_the_same() {
+fn eight_bit_text_is_encoded_without_changing_content() {
     let text = format!("Content-Type: text/plain; charset=utf-8\r\n{ENCODING}: 8bit\r\n\r\nfirst \r\nGrüße = \r\n");
     let quoted =
         format!("Content-Type: text/plain; charset=utf-8\r\n{ENCODING}: quoted-printable\r\n\r\n=C3=A4 ö=\r\nü");
@@ -258,13 +258,13 @@ fn eight_bit_text_becomes_ascii_and_reads_the_same() {
         "Subject: no MIME\r\n\r\nGrüße\r\n".to_owned(),
         format!("{text}ä\r\n").replace("first", &format!("{}\r\n", "x".repeat(900)).repeat(1_200)),
     ] {
-        let converted = rewrite(Completion::for_seven_bits, message.as_bytes());
+        let converted = rewrite(MessageRewriter::for_seven_bits, message.as_bytes());
         assert!(converted.is_ascii() && !converted.contains("8bit"), "{converted:.2000}");
         let [before, after] = [&message, &converted].map(|text| MessageParser::new().parse(text).unwrap());
         assert!(contents(&before) == contents(&after), "{converted:.2000}");
         assert_eq!((before.subject(), before.to()), (after.subject(), after.to()));
     }
-    let latin = rewrite(Completion::for_seven_bits, b"Subject: x\r\n\r\nGr\xfc\xdfe\r\n");
+    let latin = rewrite(MessageRewriter::for_seven_bits, b"Subject: x\r\n\r\nGr\xfc\xdfe\r\n");
     assert!(latin.contains("charset=unknown-8bit\r\n") && latin.ends_with("\r\n\r\nGr=FC=DFe\r\n"));
 }
 
@@ -272,7 +272,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
-    fn completing_twice_changes_nothing_more(
+    fn completion_is_idempotent(
         message in "(\r\n|\r\n\r\n|\r\n--b\r\n|Content-Type: multipart/mixed; boundary=b\r\n|Bcc:|To:|[a=, -]{499}){0,16}"
     ) {
         let once = complete(&format!("{COMPLETE}X: {message}"));

@@ -18,7 +18,7 @@ pub struct Headline {
 
 impl Account {
     /// For each body, whether its sender and subject contain these texts, ignoring case.
-    pub(in crate::front) async fn fitting(
+    pub(in crate::front) async fn match_headlines(
         &self,
         bodies: &[LogIndex],
         from: Option<&str>,
@@ -42,7 +42,7 @@ impl Account {
         while made.len() < bodies.len() {
             let bodies: Vec<_> = bodies[made.len()..].iter().copied().take(DETAILS_PER_QUERY).collect();
             let query = GetStructures { bodies: bodies.clone() };
-            for (body, row) in bodies.into_iter().zip(self.ask(Freshness::Seen, query).await?) {
+            for (body, row) in bodies.into_iter().zip(self.query(Freshness::Seen, query).await?) {
                 let bytes = match row {
                     // The structure was too large to store.
                     Some(row) if row.bytes.is_empty() => {
@@ -72,14 +72,14 @@ fn headline(row: &[u8]) -> Result<Headline, StoreError> {
     let Some(envelope) = structure.envelope() else {
         return Ok(Headline::default());
     };
-    let from: Vec<_> = envelope.from.iter().map(shown).collect();
+    let from: Vec<_> = envelope.from.iter().map(format_address).collect();
     Ok(Headline {
         from: from.join(", "),
         subject: text(envelope.subject.as_ref()),
     })
 }
 
-fn shown(address: &EnvelopeAddress) -> String {
+fn format_address(address: &EnvelopeAddress) -> String {
     let [name, mailbox, host] = [&address.name, &address.mailbox, &address.host].map(|part| text(part.as_ref()));
     let path = if host.is_empty() {
         mailbox

@@ -4,7 +4,7 @@
 //! resume.
 
 mod headline;
-mod kept;
+mod retained;
 mod select;
 
 use std::sync::atomic::Ordering;
@@ -14,13 +14,13 @@ use replication::Token;
 use tokio::time::Instant;
 
 pub use self::headline::Headline;
-pub use self::kept::DeletedMail;
+pub use self::retained::DeletedMail;
 pub use self::select::{DeletedFilter, DeletedFolder, DeletedSelection};
 use super::{Account, Mailstore, StoreError};
-use crate::command::{Deleting, DropDeleted, Dropped, ForgetDeleted, GroupCommand, Keeping, Undelete};
+use crate::command::{DeleteCommand, ForgetDeleted, GroupCommand, PurgeDeleted, PurgeOutcome, Retaining, Undelete};
 use crate::limits::{COMMAND_WITHIN, MESSAGES_PER_COMMAND, SWEEPS_PER_TURN};
 use crate::query::GetOldestDeleted;
-use crate::record::{Amount, DeletedName};
+use crate::record::{Amount, DeletedItemId};
 
 /// The progress of a bulk operation on deleted messages.
 #[derive(Debug)]
@@ -35,8 +35,8 @@ pub struct StepProgress {
 
 impl Mailstore {
     /// Sets whether mail deleted by this node's sessions is retained for undelete. The default is `true`.
-    pub fn keep_deleted(&self, keeps: bool) {
-        self.inner.keeps_deleted.store(keeps, Ordering::Relaxed);
+    pub fn set_retain_deleted(&self, keeps: bool) {
+        self.inner.retains_deleted.store(keeps, Ordering::Relaxed);
     }
 
     /// Whether a group is known to have reached [`Level::UNDELETE`].
@@ -53,16 +53,19 @@ impl Mailstore {
         if !self.has_undelete(group) {
             return Ok(None);
         }
-        Ok(self.ask(group, Token::default(), GetOldestDeleted {}).await?.0)
+        Ok(self.query(group, Token::default(), GetOldestDeleted {}).await?.0)
     }
 
     /// Purges a group's oldest deleted mail, in at most [`SWEEPS_PER_TURN`] entries. Returns what was purged, and the error that
     /// stopped it, if any. Cancel safe.
-    pub async fn drop_deleted(&self, group: GroupId, goal: DropDeleted) -> (Dropped, Result<(), StoreError>) {
-        let mut all = Dropped::default();
+    pub async fn purge_deleted(&self, group: GroupId, goal: PurgeDeleted) -> (PurgeOutcome, Result<(), StoreError>) {
+        let mut all = PurgeOutcome::default();
         for _ in 0..SWEEPS_PER_TURN {
-            let enough_bytes = goal.enough_bytes.map(|bytes| bytes.saturating_sub(all.freed_bytes));
-            let step = DropDeleted { enough_bytes, ..goal };
+            let enough_bytes = goal.target_bytes.map(|bytes| bytes.saturating_sub(all.freed_bytes));
+            let step = PurgeDeleted {
+                target_bytes: enough_bytes,
+                ..goal
+            };
             let dropped = match self.run(group, step, None, COMMAND_WITHIN).await {
                 Ok((dropped, _)) => dropped,
                 Err(error) => return (all, Err(error)),
@@ -82,12 +85,12 @@ impl Account {
     /// Runs a deleting command, and retains the mail if the policy and the level allow it.
     pub(super) async fn run_deleting<C>(&self, command: C) -> Result<C::Reply, StoreError>
     where
-        C: Deleting,
-        Keeping<C>: GroupCommand<Reply = C::Reply>,
+        C: DeleteCommand,
+        Retaining<C>: GroupCommand<Reply = C::Reply>,
     {
         let store = self.store();
-        match store.inner.keeps_deleted.load(Ordering::Relaxed) && store.has_undelete(self.group()) {
-            true => self.run(Keeping(command), None).await,
+        match store.inner.retains_deleted.load(Ordering::Relaxed) && store.has_undelete(self.group()) {
+            true => self.run(Retaining(command), None).await,
             false => self.run(command, None).await,
         }
     }
@@ -114,7 +117,7 @@ impl Account {
         &self,
         selection: &DeletedSelection,
         until: Instant,
-        step: impl Fn(&DeletedFolder, Vec<DeletedName>) -> C,
+        step: impl Fn(&DeletedFolder, Vec<DeletedItemId>) -> C,
     ) -> StepProgress {
         let (mut done, mut steps) = (Amount::default(), 0);
         let all = async {

@@ -9,10 +9,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{InvalidName, MailboxId, MailboxName, ModSeq, SEPARATOR, SpecialUse};
 
-use super::kept::{Bodies, DeletedMail, RetainedMail};
+use super::retained::{Bodies, DeletedMail, RetainedMail};
 use crate::front::{Account, Freshness, StoreError};
 use crate::query::MailboxList;
-use crate::record::{Amount, DeletedName, MailboxPlace};
+use crate::record::{Amount, DeletedItemId, MailboxLocation};
 use crate::rejection::{LimitKind, Rejection};
 use crate::state::use_of;
 
@@ -46,7 +46,7 @@ pub struct DeletedSelection {
     /// Drafts that were left out.
     pub drafts: u64,
     /// The folders that still have copies of matching messages, with the count for each.
-    pub still_there: BTreeMap<String, u64>,
+    pub remaining_copies: BTreeMap<String, u64>,
 }
 
 /// The selected mail for one target folder.
@@ -75,11 +75,11 @@ impl DeletedSelection {
 }
 
 impl DeletedFolder {
-    pub(crate) fn names(&self) -> Vec<DeletedName> {
+    pub(crate) fn names(&self) -> Vec<DeletedItemId> {
         let removals = self.removals.iter().map(|(deletion, _)| (*deletion, None));
         let mail = self.mail.iter().map(|mail| (mail.deletion, Some(mail.message.uid)));
         let names = removals.chain(mail);
-        names.map(|(deletion, uid)| DeletedName { deletion, uid }).collect()
+        names.map(|(deletion, uid)| DeletedItemId { deletion, uid }).collect()
     }
 }
 
@@ -94,9 +94,9 @@ struct FolderTarget {
 
 /// The deleted mail, with the folder information that a selection needs.
 struct SelectionContext {
-    kept: RetainedMail,
+    retained: RetainedMail,
     /// One for each of the places.
-    homes: Vec<FolderTarget>,
+    targets: Vec<FolderTarget>,
     list: MailboxList,
 }
 
@@ -106,25 +106,28 @@ impl Account {
     /// # Errors
     /// See [`StoreError`]; `Limit(NameLength)` if `to` makes a name too long.
     pub async fn select_deleted(&self, filter: &DeletedFilter) -> Result<DeletedSelection, StoreError> {
-        let survey = self.survey(filter).await?;
-        let home = |mail: &DeletedMail| &survey.homes[mail.place];
+        let survey = self.selection_context(filter).await?;
+        let target_of = |mail: &DeletedMail| &survey.targets[mail.place];
         let mut mail = self.matching(&survey, filter).await?;
         let with_drafts = mail.len();
-        let is_draft = |mail: &DeletedMail| !mail.is_of_mailbox && (mail.message.is_draft || home(mail).is_drafts);
+        let is_draft =
+            |mail: &DeletedMail| !mail.is_mailbox_deletion && (mail.message.is_draft || target_of(mail).is_drafts);
         mail.retain(|mail| filter.with_drafts || !is_draft(mail));
         let drafts = (with_drafts - mail.len()) as u64;
 
         // COPY to Trash, EXPUNGE and emptying Trash leave two copies. Prefer the one from the original folder.
-        let identity = |mail: &DeletedMail| (mail.message.body, filter.with_copies.then_some(&home(mail).name));
+        let identity = |mail: &DeletedMail| (mail.message.body, filter.with_copies.then_some(&target_of(mail).name));
         mail.sort_unstable_by_key(|mail| {
-            let rank = (home(mail).is_trash, Reverse(mail.deletion), mail.message.uid);
+            let rank = (target_of(mail).is_trash, Reverse(mail.deletion), mail.message.uid);
             (identity(mail), rank)
         });
         mail.dedup_by_key(|mail| identity(mail));
 
-        let mut copies = self.copies(&bodies(&mail)).await?;
+        let mut copies = self.find_copies(&bodies(&mail)).await?;
         if filter.with_copies {
-            let wanted = mail.iter().map(|mail| (home(mail).name.as_str(), mail.message.body));
+            let wanted = mail
+                .iter()
+                .map(|mail| (target_of(mail).name.as_str(), mail.message.body));
             let wanted: BTreeSet<_> = wanted.collect();
             for (name, there) in &mut copies {
                 there.retain(|body| wanted.contains(&(name.as_str(), *body)));
@@ -132,7 +135,7 @@ impl Account {
         }
         let anywhere: Bodies = copies.values().flatten().copied().collect();
         mail.retain(|mail| {
-            let in_its_folder = copies.get(home(mail).name.as_str());
+            let in_its_folder = copies.get(target_of(mail).name.as_str());
             let there = if filter.with_copies {
                 in_its_folder
             } else {
@@ -146,7 +149,7 @@ impl Account {
         Ok(DeletedSelection {
             folders,
             drafts,
-            still_there: counted(copies),
+            remaining_copies: count_copies(copies),
         })
     }
 
@@ -155,28 +158,28 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn select_to_forget(&self, filter: &DeletedFilter) -> Result<DeletedSelection, StoreError> {
-        let mut survey = self.survey(filter).await?;
+        let mut survey = self.selection_context(filter).await?;
         let bodies = bodies(&self.matching(&survey, filter).await?);
-        let mut mail = std::mem::take(&mut survey.kept.mail);
+        let mut mail = std::mem::take(&mut survey.retained.mail);
         mail.retain(|mail| bodies.contains(&mail.message.body));
         Ok(DeletedSelection {
             folders: survey.by_folder(filter, mail),
             drafts: 0,
-            still_there: counted(self.copies(&bodies).await?),
+            remaining_copies: count_copies(self.find_copies(&bodies).await?),
         })
     }
 
-    async fn survey(&self, filter: &DeletedFilter) -> Result<SelectionContext, StoreError> {
-        let kept = self.kept().await?;
+    async fn selection_context(&self, filter: &DeletedFilter) -> Result<SelectionContext, StoreError> {
+        let kept = self.retained_mail().await?;
         let list = self.list(Freshness::Seen).await?;
-        let names = last_names(&list, &kept);
+        let names = latest_names(&list, &kept);
         let holder = |special| names.get(list.holders.as_ref()?.get(&special)?);
         let mut homes = Vec::with_capacity(kept.places.len());
         for place in &kept.places {
-            let name = present_name(place, &names);
+            let name = current_name(place, &names);
             let below = |special| {
-                let in_holder = holder(special).and_then(|at| within(name.as_str(), at));
-                in_holder.or_else(|| within_usual_name(name.as_str(), special))
+                let in_holder = holder(special).and_then(|at| strip_folder_prefix(name.as_str(), at));
+                in_holder.or_else(|| strip_well_known_prefix(name.as_str(), special))
             };
             let (in_trash, is_drafts) = (below(SpecialUse::Trash), below(SpecialUse::Drafts).is_some());
             let target = filter.target(&name, &place.name, in_trash);
@@ -190,7 +193,11 @@ impl Account {
                 name: target.unwrap_or(name),
             });
         }
-        Ok(SelectionContext { kept, homes, list })
+        Ok(SelectionContext {
+            retained: kept,
+            targets: homes,
+            list,
+        })
     }
 
     /// Returns the deleted messages that match a filter.
@@ -199,10 +206,10 @@ impl Account {
         survey: &SelectionContext,
         filter: &DeletedFilter,
     ) -> Result<Vec<DeletedMail>, StoreError> {
-        let is_meant = |mail: &&DeletedMail| survey.homes[mail.place].is_selected && filter.covers(mail.deleted_ms);
-        let mut mail: Vec<_> = survey.kept.mail.iter().filter(is_meant).copied().collect();
+        let is_match = |mail: &&DeletedMail| survey.targets[mail.place].is_selected && filter.covers(mail.deleted_ms);
+        let mut mail: Vec<_> = survey.retained.mail.iter().filter(is_match).copied().collect();
         let bodies: Vec<_> = mail.iter().map(|mail| mail.message.body).collect();
-        let verdicts = self.fitting(&bodies, filter.from.as_deref(), filter.subject.as_deref());
+        let verdicts = self.match_headlines(&bodies, filter.from.as_deref(), filter.subject.as_deref());
         let mut verdicts = verdicts.await?.into_iter();
         mail.retain(|_| verdicts.next() == Some(true));
         Ok(mail)
@@ -225,10 +232,11 @@ impl DeletedFilter {
         };
         // Many mail clients move a folder into Trash before they delete it. The user knows it by its earlier name.
         let before_trash = in_trash.and_then(|rest| rest.strip_prefix(SEPARATOR));
-        if let Some(rest) = before_trash.and_then(|before| within(before, folder.as_str())) {
+        if let Some(rest) = before_trash.and_then(|before| strip_folder_prefix(before, folder.as_str())) {
             return Some(joined(self.to.as_ref().unwrap_or(folder), rest));
         }
-        let rest = within(name.as_str(), folder.as_str()).or_else(|| within(old_name, folder.as_str()));
+        let rest = strip_folder_prefix(name.as_str(), folder.as_str())
+            .or_else(|| strip_folder_prefix(old_name, folder.as_str()));
         rest.map(moved)
     }
 
@@ -253,15 +261,15 @@ impl SelectionContext {
             mail: Vec::new(),
         };
         let mut folders = BTreeMap::new();
-        mail.sort_unstable_by_key(|mail| (self.kept.places[mail.place].mailbox, mail.message.uid));
+        mail.sort_unstable_by_key(|mail| (self.retained.places[mail.place].mailbox, mail.message.uid));
         for mail in mail {
-            let name = &self.homes[mail.place].name;
+            let name = &self.targets[mail.place].name;
             folders.entry(name).or_insert_with_key(new).mail.push(mail);
         }
-        for removal in self.kept.removals.values() {
-            let home = &self.homes[removal.place];
-            if home.is_selected && filter.covers(removal.deleted_ms) && !filter.reads_headers() {
-                let folder = folders.entry(&home.name).or_insert_with_key(new);
+        for removal in self.retained.removals.values() {
+            let target = &self.targets[removal.place];
+            if target.is_selected && filter.covers(removal.deleted_ms) && !filter.reads_headers() {
+                let folder = folders.entry(&target.name).or_insert_with_key(new);
                 folder.removals.push((removal.deletion, removal.deleted_ms));
             }
         }
@@ -271,22 +279,22 @@ impl SelectionContext {
 
 /// Returns the latest names of all mailboxes, including retained deleted ones. Mail expunged before a RENAME and a DELETE thus
 /// goes to the same folder as the rest of that mailbox.
-fn last_names(list: &MailboxList, kept: &RetainedMail) -> BTreeMap<MailboxId, String> {
+fn latest_names(list: &MailboxList, retained: &RetainedMail) -> BTreeMap<MailboxId, String> {
     let mut names = BTreeMap::from_iter(list.mailboxes.iter().map(|info| (info.id, info.name.clone())));
     // The ancestors of a deleted mailbox were deleted later, if at all.
-    let mut removals = Vec::from_iter(kept.removals.values());
+    let mut removals = Vec::from_iter(retained.removals.values());
     removals.sort_unstable_by_key(|removal| Reverse(removal.deletion));
-    for place in removals.into_iter().map(|removal| &kept.places[removal.place]) {
-        let name = present_name(place, &names).to_string();
+    for place in removals.into_iter().map(|removal| &retained.places[removal.place]) {
+        let name = current_name(place, &names).to_string();
         names.insert(place.mailbox, name);
     }
     names
 }
 
 /// Returns a mailbox's name in `names`. If it has none, returns its old name under the nearest ancestor that has one.
-fn present_name(place: &MailboxPlace, names: &BTreeMap<MailboxId, String>) -> MailboxName {
+fn current_name(place: &MailboxLocation, names: &BTreeMap<MailboxId, String>) -> MailboxName {
     let leaves: Vec<_> = place.name.split(SEPARATOR).collect();
-    let ids = place.above.iter().chain([&place.mailbox]);
+    let ids = place.ancestors.iter().chain([&place.mailbox]);
     let below = |(depth, id): (usize, &MailboxId)| {
         let parts = [&[names.get(id)?.as_str()], leaves.get(depth + 1..)?].concat();
         MailboxName::new(&parts.join(&SEPARATOR.to_string())).ok()
@@ -297,14 +305,15 @@ fn present_name(place: &MailboxPlace, names: &BTreeMap<MailboxId, String>) -> Ma
 }
 
 /// What follows `folder` in `name`, if that is the folder or lies below it.
-fn within<'n>(name: &'n str, folder: &str) -> Option<&'n str> {
+fn strip_folder_prefix<'n>(name: &'n str, folder: &str) -> Option<&'n str> {
     let rest = name.strip_prefix(folder)?;
     (rest.is_empty() || rest.starts_with(SEPARATOR)).then_some(rest)
 }
 
 /// Like `strip_folder_prefix`, for a folder with a well-known special-use name, at the top level or directly below INBOX.
-fn within_usual_name(name: &str, special: SpecialUse) -> Option<&str> {
-    let in_inbox = within(name, MailboxName::inbox().as_str()).and_then(|rest| rest.strip_prefix(SEPARATOR));
+fn strip_well_known_prefix(name: &str, special: SpecialUse) -> Option<&str> {
+    let in_inbox =
+        strip_folder_prefix(name, MailboxName::inbox().as_str()).and_then(|rest| rest.strip_prefix(SEPARATOR));
     let name = in_inbox.unwrap_or(name);
     let leaf = name.split(SEPARATOR).next()?;
     (use_of(leaf) == Some(special)).then(|| &name[leaf.len()..])
@@ -314,7 +323,7 @@ fn bodies(mail: &[DeletedMail]) -> Bodies {
     mail.iter().map(|mail| mail.message.body).collect()
 }
 
-fn counted(copies: BTreeMap<String, Bodies>) -> BTreeMap<String, u64> {
+fn count_copies(copies: BTreeMap<String, Bodies>) -> BTreeMap<String, u64> {
     let counts = copies.into_iter().map(|(name, bodies)| (name, bodies.len() as u64));
     counts.filter(|(_, count)| *count > 0).collect()
 }

@@ -63,22 +63,22 @@ fn assert_is(list: &MessageList, model: &Model<'_>) {
     assert!(lens.windows(2).all(|two| two[0] + two[1] > LIST_CHUNK_MESSAGES / 2));
 }
 
-fn random_edits<'a>(dice: &mut StdRng, keywords: &'a [KeywordBits]) -> Vec<Edit<'a>> {
+fn random_edits<'a>(rng: &mut StdRng, keywords: &'a [KeywordBits]) -> Vec<Edit<'a>> {
     let chunk = LIST_CHUNK_MESSAGES as u32;
     let (first, count) = (
-        dice.random_range(1..3 * chunk),
-        [3, chunk, 3 * chunk][dice.random_range(0..3)],
+        rng.random_range(1..3 * chunk),
+        [3, chunk, 3 * chunk][rng.random_range(0..3)],
     );
-    let removed = [0.0, 0.0, 0.5, 0.95, 1.0][dice.random_range(0..5)];
-    let numbers = (first..first + count).step_by(dice.random_range(1..3));
+    let removed = [0.0, 0.0, 0.5, 0.95, 1.0][rng.random_range(0..5)];
+    let numbers = (first..first + count).step_by(rng.random_range(1..3));
     let edit = |number| {
-        if dice.random_bool(removed) {
+        if rng.random_bool(removed) {
             return Edit::Remove(uid(number));
         }
         let mut entry = entry(number, SystemFlags::SEEN);
-        match dice.random_range(0..600) {
+        match rng.random_range(0..600) {
             0 => entry.flags = SystemFlags::NONE,
-            1..60 => entry.keywords = &keywords[dice.random_range(0..keywords.len())],
+            1..60 => entry.keywords = &keywords[rng.random_range(0..keywords.len())],
             _ => {}
         }
         Edit::Put(entry)
@@ -87,7 +87,7 @@ fn random_edits<'a>(dice: &mut StdRng, keywords: &'a [KeywordBits]) -> Vec<Edit<
 }
 
 #[test]
-fn a_list_is_a_sorted_map_whose_clones_stay_as_they_are() {
+fn list_matches_a_sorted_map_and_clones_are_unaffected() {
     let keywords = [&[1][..], &[2], &[0, 7]].map(KeywordBits::from_bytes);
     for seed in 0..6 {
         println!("seed {seed}");
@@ -112,7 +112,7 @@ fn a_list_is_a_sorted_map_whose_clones_stay_as_they_are() {
 }
 
 #[test]
-fn a_change_to_the_largest_mailbox_copies_little() {
+fn change_to_the_largest_mailbox_copies_few_bytes() {
     let messages = MESSAGES_PER_MAILBOX as usize;
     let list = MessageList::plain(messages);
     let one = MessageList::bytes_of([&list]);

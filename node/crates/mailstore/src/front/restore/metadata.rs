@@ -25,7 +25,7 @@ pub struct RestoredEntries {
     /// Entries restored.
     pub done: u64,
     /// Entries skipped because of the account's limits.
-    pub left_out: u64,
+    pub skipped: u64,
 }
 
 impl Account {
@@ -40,19 +40,21 @@ impl Account {
     ) -> Result<RestoredEntries, StoreError> {
         let mut outcome = RestoredEntries::default();
         let missing = with_retries(|| self.missing_entries(past, &selection.targets)).await?;
-        let mut room = match selection.beside {
-            Some(_) if !missing.is_empty() => Some(with_retries(|| self.room_for_restored_entries()).await?),
+        let mut capacity = match selection.beside {
+            Some(_) if !missing.is_empty() => Some(with_retries(|| self.restored_entry_capacity()).await?),
             _ => None,
         };
         for (from, to, name) in missing {
             let Some(value) = past.entry_value(from, &name).await? else {
                 continue;
             };
-            let fits = room.as_mut().is_none_or(|room| take(room, &name, &value));
-            let add = || self.set_entry_if_room(to.clone(), name.clone(), value.clone());
+            let fits = capacity
+                .as_mut()
+                .is_none_or(|capacity| try_reserve(capacity, &name, &value));
+            let add = || self.try_set_entry(to.clone(), name.clone(), value.clone());
             match if fits { with_retries(add).await } else { Ok(false) } {
                 Ok(true) => outcome.done += 1,
-                Ok(false) => outcome.left_out += 1,
+                Ok(false) => outcome.skipped += 1,
                 // The owner has deleted it meanwhile, or it was only a level in the names of folders that are elsewhere now.
                 Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => {}
                 Err(error) => return Err(error),
@@ -86,32 +88,32 @@ impl Account {
             return Ok(BTreeSet::new());
         }
         let (account, mailbox) = (self.id(), None);
-        let found = self.ask(Freshness::Latest, ListEntries { account, mailbox }).await?;
+        let found = self.query(Freshness::Latest, ListEntries { account, mailbox }).await?;
         Ok(found.into_iter().map(|(mailbox, name, _)| (mailbox, name)).collect())
     }
 
     /// How many entries and bytes may still go into restored folders.
-    async fn room_for_restored_entries(&self) -> Result<MetadataRow, StoreError> {
-        let mut room = MetadataRow {
+    async fn restored_entry_capacity(&self) -> Result<MetadataRow, StoreError> {
+        let mut capacity = MetadataRow {
             entries: ENTRIES_PER_ACCOUNT as u64 * RESTORED_PERCENT_MAX / 100,
             bytes: METADATA_BYTES_MAX * RESTORED_PERCENT_MAX / 100,
         };
         for (mailbox, name) in self.all_entries().await? {
             let value = self.entry_value(mailbox, &name).await?;
-            if value.is_some_and(|value| !take(&mut room, &name, &value)) {
+            if value.is_some_and(|value| !try_reserve(&mut capacity, &name, &value)) {
                 return Ok(MetadataRow::default());
             }
         }
-        Ok(room)
+        Ok(capacity)
     }
 }
 
 /// Subtracts an entry from `capacity`, if it fits.
-fn take(room: &mut MetadataRow, name: &EntryName, value: &EntryValue) -> bool {
+fn try_reserve(capacity: &mut MetadataRow, name: &EntryName, value: &EntryValue) -> bool {
     let bytes = (name.as_str().len() + value.0.len()) as u64;
-    let fits = room.entries > 0 && room.bytes >= bytes;
+    let fits = capacity.entries > 0 && capacity.bytes >= bytes;
     if fits {
-        (room.entries, room.bytes) = (room.entries - 1, room.bytes - bytes);
+        (capacity.entries, capacity.bytes) = (capacity.entries - 1, capacity.bytes - bytes);
     }
     fits
 }

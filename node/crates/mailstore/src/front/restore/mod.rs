@@ -34,17 +34,17 @@ pub struct RestoreProgress {
     /// The messages restored.
     pub done: Amount,
     /// Messages without an intact body in the backup.
-    pub lacking: Vec<Details>,
+    pub missing_bodies: Vec<Details>,
 }
 
 /// The restore of one folder.
-struct Restoring<'r> {
+struct FolderRestore<'r> {
     past: &'r Account,
     account: &'r Account,
     to: MailboxId,
     keywords: Vec<Keyword>,
     /// Flags to clear. In a live mailbox, the next EXPUNGE would remove a message with `\Deleted` again.
-    without: SystemFlags,
+    cleared_flags: SystemFlags,
 }
 
 impl Mailstore {
@@ -66,7 +66,7 @@ impl Account {
         &self,
         past: &Account,
         selection: &RestoreSelection,
-        room: &mut impl RestoreSpace,
+        space: &mut impl RestoreSpace,
         mut progress: impl FnMut(RestoreProgress),
     ) -> Result<(), StoreError> {
         let (mut after, beside) = (selection.after, selection.beside);
@@ -80,12 +80,12 @@ impl Account {
                 subscribes: folder.was_subscribed && beside.is_none(),
                 beside,
             };
-            let restoring = Restoring {
+            let restoring = FolderRestore {
                 past,
                 account: self,
                 to: with_retries(|| self.run(make.clone(), None)).await?,
                 keywords: past.mailbox(folder.id, Freshness::Seen).await?.keywords,
-                without: beside.map_or(SystemFlags::DELETED, |_| SystemFlags::NONE),
+                cleared_flags: beside.map_or(SystemFlags::DELETED, |_| SystemFlags::NONE),
             };
             progress(RestoreProgress {
                 folder: at,
@@ -96,16 +96,16 @@ impl Account {
                 while !left.is_empty() {
                     let mut messages = past.next_details(folder.id, &mut left, true).await?;
                     while !messages.is_empty() {
-                        let some: Vec<_> = messages.drain(..restoring.fitting(&messages)).collect();
+                        let some: Vec<_> = messages.drain(..restoring.batch_len(&messages)).collect();
                         let bytes = with_retries(|| self.bytes_to_store(&some)).await?;
-                        room.reserve(self.group(), bytes).await.map_err(StoreError::NoSpace)?;
+                        space.reserve(self.group(), bytes).await.map_err(StoreError::NoSpace)?;
                         let step = RestoreStep::random();
                         let (done, lacking) = with_retries(|| restoring.step(&some, after, step)).await?;
                         after = Some(step);
                         progress(RestoreProgress {
                             folder: at,
                             done,
-                            lacking,
+                            missing_bodies: lacking,
                         });
                     }
                 }
@@ -130,18 +130,18 @@ impl Account {
     }
 }
 
-impl Restoring<'_> {
+impl FolderRestore<'_> {
     fn flags(&self, message: &Details) -> FlagSet {
         let hot = &message.summary.hot;
         let keywords = hot.keywords.iter().filter_map(|number| self.keywords.get(number));
         FlagSet {
-            system: hot.flags.without(self.without),
+            system: hot.flags.without(self.cleared_flags),
             keywords: keywords.cloned().collect(),
         }
     }
 
     /// How many of these messages go into the next entry: one at least.
-    fn fitting(&self, messages: &[Details]) -> usize {
+    fn batch_len(&self, messages: &[Details]) -> usize {
         let (mut entry_bytes, mut body_bytes) = (0, 0);
         let fits = |message: &&Details| {
             let keywords = self.flags(message).keywords;

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, HashMap};
 use mail_model::{EmailId, LogIndex, MailboxId, MailboxName, SEPARATOR, Uid};
 
 use super::metadata::Targets;
-use crate::command::Beside;
+use crate::command::RestoredFolderOptions;
 use crate::front::{Account, Freshness, StoreError};
 use crate::id::{RestoreStep, Snapshot};
 use crate::limits::{COPIES_LOOKS_MAX, DETAILS_PER_QUERY, MAILBOXES_MAX, MESSAGES_PER_ACCOUNT, RESTORED_PERCENT_MAX};
@@ -27,7 +27,7 @@ pub struct RestoreFilter {
     /// A substring of the Subject field, ignoring case.
     pub subject: Option<String>,
     /// The mail goes to another person, who does not get the metadata of the server.
-    pub is_for_another: bool,
+    pub is_for_other_account: bool,
 }
 
 /// Where the mail goes.
@@ -38,9 +38,9 @@ pub enum RestoreMode {
         /// The name for a new top folder. A number is appended if the name is taken.
         top: String,
         /// Its lifetime in milliseconds.
-        kept_ms: u64,
+        lifetime_ms: u64,
         /// Whether wildcards match it.
-        is_shown: bool,
+        is_visible: bool,
     },
     /// Into the original folders, skipping mail that the account still has.
     InPlace {
@@ -60,7 +60,7 @@ pub enum RestoreError {
     LongName(String),
     /// Restored folders count towards an account's limits, and must leave capacity for its ordinary folders.
     #[error("that would leave the account no room for more {0}: select fewer folders, or restore in place")]
-    Crowded(&'static str),
+    NearLimit(&'static str),
     /// One of the two accounts cannot be read.
     #[error(transparent)]
     Store(#[from] StoreError),
@@ -76,7 +76,7 @@ pub struct RestoreSelection {
     /// The number of metadata entries to restore.
     pub entries: u64,
     pub(super) targets: Targets,
-    pub(super) beside: Option<Beside>,
+    pub(super) beside: Option<RestoredFolderOptions>,
     pub(super) after: Option<RestoreStep>,
 }
 
@@ -106,7 +106,7 @@ impl RestoreSelection {
         missing.fold(Amount::default(), Amount::plus)
     }
 
-    fn leaves_room_in(&self, now: &MailboxList) -> Result<(), RestoreError> {
+    fn check_capacity(&self, now: &MailboxList) -> Result<(), RestoreError> {
         let mailboxes = now.mailboxes.len() + self.folders.iter().filter(|folder| !folder.exists).count();
         let messages: u64 = now.mailboxes.iter().map(|info| u64::from(info.messages)).sum();
         let counts = [
@@ -115,7 +115,7 @@ impl RestoreSelection {
         ];
         let mut counts = counts.into_iter();
         let crowded = counts.find(|(_, count, limit)| 100 * count > RESTORED_PERCENT_MAX * limit);
-        crowded.map_or(Ok(()), |(what, ..)| Err(RestoreError::Crowded(what)))
+        crowded.map_or(Ok(()), |(what, ..)| Err(RestoreError::NearLimit(what)))
     }
 }
 
@@ -144,7 +144,7 @@ impl Account {
     ) -> Result<RestoreSelection, RestoreError> {
         // Read this first, so that the group rejects a selection that misses what a concurrent restore has added.
         let account = self.id();
-        let after = self.ask(Freshness::Latest, GetRestores { account }).await?.last_step;
+        let after = self.query(Freshness::Latest, GetRestores { account }).await?.last_step;
         let (then, now) = (past.list(Freshness::Seen).await?, self.list(Freshness::Seen).await?);
         let own: Vec<_> = then.ordinary().collect();
         if let Some(unknown) = filter.folders.iter().find(|name| then.named(name.as_str()).is_none()) {
@@ -155,31 +155,31 @@ impl Account {
         let mut copies = self.copies_below(top.as_deref()).await?;
         let name_now = |info: &MailboxInfo| match &top {
             Some(top) => format!("{top}{SEPARATOR}{}", info.name),
-            None if past.id() == account => name_today(info, &then, &now),
+            None if past.id() == account => current_name(info, &then, &now),
             None => info.name.clone(),
         };
         let targets = filter.metadata_targets(&own, beside.is_none(), name_now);
         let mut open = Vec::new();
         for info in own.into_iter().filter(|info| !info.no_select) {
-            let is_meant = filter.covers(&info.name);
-            if !is_meant && !follows_moves {
+            let is_selected = filter.covers(&info.name);
+            if !is_selected && !follows_moves {
                 continue;
             }
             let into = name_now(info);
             let there = now.named(&into).filter(|there| !there.no_select).map(|there| there.id);
             let mail = past.instances(info.id, 1).await?;
-            let are_meant = match is_meant {
-                true => past.fitting_mail(&mail, filter).await?,
+            let are_selected = match is_selected {
+                true => past.match_mail(&mail, filter).await?,
                 false => vec![false; mail.len()],
             };
             let (mut missing, mut present) = (Vec::new(), 0);
-            for (one, is_meant) in mail.into_iter().zip(are_meant) {
-                match take(&mut copies, one.email, |has| Some(has) == there) {
-                    Some(_) => present += u64::from(is_meant),
-                    None => missing.push((one, is_meant)),
+            for (one, is_selected) in mail.into_iter().zip(are_selected) {
+                match take_copy(&mut copies, one.email, |has| Some(has) == there) {
+                    Some(_) => present += u64::from(is_selected),
+                    None => missing.push((one, is_selected)),
                 }
             }
-            let folder = is_meant.then(|| {
+            let folder = is_selected.then(|| {
                 MailboxName::new(&into).map(|into| RestoreFolder {
                     name: info.name.clone(),
                     into,
@@ -197,7 +197,7 @@ impl Account {
         if !follows_moves {
             copies.clear();
         }
-        let (mut folders, moved) = settle(open, copies, &now);
+        let (mut folders, moved) = match_moved_messages(open, copies, &now);
         folders.retain(|folder| !filter.reads_headers() || folder.present + folder.missing.messages > 0);
         let selection = RestoreSelection {
             folders,
@@ -207,13 +207,13 @@ impl Account {
             beside,
             after,
         };
-        beside.map_or(Ok(()), |_| selection.leaves_room_in(&now))?;
+        beside.map_or(Ok(()), |_| selection.check_capacity(&now))?;
         Ok(selection)
     }
 
-    async fn fitting_mail(&self, mail: &[Instance], filter: &RestoreFilter) -> Result<Vec<bool>, StoreError> {
+    async fn match_mail(&self, mail: &[Instance], filter: &RestoreFilter) -> Result<Vec<bool>, StoreError> {
         let bodies: Vec<_> = mail.iter().map(|one| one.body).collect();
-        self.fitting(&bodies, filter.from.as_deref(), filter.subject.as_deref())
+        self.match_headlines(&bodies, filter.from.as_deref(), filter.subject.as_deref())
             .await
     }
 
@@ -298,7 +298,7 @@ impl RestoreFilter {
                 targets.insert(info.id, Some(name));
             }
         }
-        if is_in_place && self.folders.is_empty() && !self.is_for_another {
+        if is_in_place && self.folders.is_empty() && !self.is_for_other_account {
             targets.insert(TOP, None);
         }
         targets
@@ -311,20 +311,27 @@ impl RestoreFilter {
 
 impl RestoreMode {
     /// Returns the name and settings of the restored top folder for a snapshot.
-    fn top(&self, of: Snapshot, now: &MailboxList) -> Option<(String, Beside)> {
+    fn top(&self, of: Snapshot, now: &MailboxList) -> Option<(String, RestoredFolderOptions)> {
         let &Self::Beside {
             ref top,
-            kept_ms,
-            is_shown,
+            lifetime_ms: kept_ms,
+            is_visible: is_shown,
         } = self
         else {
             return None;
         };
-        let is_same = |info: &&MailboxInfo| info.restored.is_some_and(|restored| restored.of == of);
+        let is_same = |info: &&MailboxInfo| info.restored.is_some_and(|restored| restored.snapshot == of);
         let known = now.mailboxes.iter().find(is_same).map(|info| info.name.clone());
         let mut names = std::iter::once(top.clone()).chain((2_u32..).map(|number| format!("{top} ({number})")));
         let name = known.or_else(|| names.find(|name| now.named(name).is_none()))?;
-        Some((name, Beside { of, kept_ms, is_shown }))
+        Some((
+            name,
+            RestoredFolderOptions {
+                snapshot: of,
+                lifetime_ms: kept_ms,
+                is_visible: is_shown,
+            },
+        ))
     }
 }
 
@@ -343,7 +350,7 @@ fn snapshot(past: &Account, mailboxes: &[&MailboxInfo]) -> Snapshot {
 }
 
 /// Returns a mailbox's current name. If it is gone, returns its old name under the nearest ancestor that still exists.
-fn name_today(info: &MailboxInfo, then: &MailboxList, now: &MailboxList) -> String {
+fn current_name(info: &MailboxInfo, then: &MailboxList, now: &MailboxList) -> String {
     let ends = info.name.match_indices(SEPARATOR).map(|(at, _)| at);
     let below = |end: usize| {
         let (above, rest) = info.name.split_at(end);
@@ -356,7 +363,7 @@ fn name_today(info: &MailboxInfo, then: &MailboxList, now: &MailboxList) -> Stri
 }
 
 /// Takes one copy of a message that lies in a mailbox that `fits`.
-fn take(copies: &mut Copies, email: EmailId, fits: impl Fn(MailboxId) -> bool) -> Option<MailboxId> {
+fn take_copy(copies: &mut Copies, email: EmailId, fits: impl Fn(MailboxId) -> bool) -> Option<MailboxId> {
     let mailboxes = copies.get_mut(&email)?;
     let at = mailboxes.iter().position(|mailbox| fits(*mailbox))?;
     Some(mailboxes.swap_remove(at))
@@ -366,19 +373,23 @@ fn take(copies: &mut Copies, email: EmailId, fits: impl Fn(MailboxId) -> bool) -
 type UnmatchedFolder = (Option<RestoreFolder>, Vec<(Instance, bool)>);
 
 /// Matches messages that have left their folder with copies in other folders. The unmatched selected messages are restored.
-fn settle(
+fn match_moved_messages(
     open: Vec<UnmatchedFolder>,
     mut copies: Copies,
     now: &MailboxList,
 ) -> (Vec<RestoreFolder>, BTreeMap<String, u64>) {
-    for (one, _) in open.iter().flat_map(|(_, left)| left).filter(|(_, is_meant)| !is_meant) {
-        take(&mut copies, one.email, |_| true);
+    for (one, _) in open
+        .iter()
+        .flat_map(|(_, left)| left)
+        .filter(|(_, is_selected)| !is_selected)
+    {
+        take_copy(&mut copies, one.email, |_| true);
     }
     let (mut folders, mut moved) = (Vec::new(), BTreeMap::<MailboxId, u64>::new());
     for (folder, left) in open {
         let Some(mut folder) = folder else { continue };
-        for (one, _) in left.into_iter().filter(|(_, is_meant)| *is_meant) {
-            if let Some(mailbox) = take(&mut copies, one.email, |_| true) {
+        for (one, _) in left.into_iter().filter(|(_, is_selected)| *is_selected) {
+            if let Some(mailbox) = take_copy(&mut copies, one.email, |_| true) {
                 folder.present += 1;
                 *moved.entry(mailbox).or_default() += 1;
             } else {

@@ -61,7 +61,7 @@ impl Account {
             while !left.is_empty() {
                 let mut messages = self.next_details(mailbox, &mut left, false).await?;
                 messages.retain(|one| !one.summary.expunged);
-                let are_whole = self.read_whole(&messages, vec![true; messages.len()]).await?;
+                let are_whole = self.verify_bodies(&messages, vec![true; messages.len()]).await?;
                 let lost = messages.into_iter().zip(are_whole).filter(|(_, is_whole)| !is_whole);
                 unreadable.extend(lost.map(|(one, _)| one.summary));
             }

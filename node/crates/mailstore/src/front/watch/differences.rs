@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::{EntryName, MailboxId, MailboxName, ModSeq, SpecialUse};
 
 use super::Change;
-use super::tracker::Seen;
+use super::tracker::MailboxesSnapshot;
 use crate::query::MailboxInfo;
 use crate::state::TOP;
 
 /// Returns all changes. Names come first, so that a client learns of a mailbox before its messages.
-pub(super) fn between(old: &Seen, new: &Seen) -> Vec<Change> {
-    let mut changes = in_names(old, new);
+pub(super) fn between(old: &MailboxesSnapshot, new: &MailboxesSnapshot) -> Vec<Change> {
+    let mut changes = name_changes(old, new);
     let [before, after] = [old, new].map(|seen| seen.list.subscriptions.iter().collect::<BTreeSet<_>>());
     let subscriptions = before.symmetric_difference(&after);
     changes.extend(subscriptions.filter_map(|name| MailboxName::new(name).ok().map(Change::Subscription)));
@@ -19,20 +19,20 @@ pub(super) fn between(old: &Seen, new: &Seen) -> Vec<Change> {
         let before = old
             .mailbox(info.id)
             .filter(|before| before.name == info.name && !before.no_select);
-        changes.extend(in_messages(before, info));
+        changes.extend(message_change(before, info));
     }
     if let (Some(before), Some(after)) = (&old.entries, &new.entries) {
         for id in new.list.mailboxes.iter().map(|info| info.id).chain([TOP]) {
-            let mut names = in_entries(before.get(&id), after.get(&id));
+            let mut names = changed_entries(before.get(&id), after.get(&id));
             names.extend((uses(old, id) != uses(new, id)).then(EntryName::special_use));
-            changes.extend(of_entries(new, id, names));
+            changes.extend(entries_change(new, id, names));
         }
     }
     changes
 }
 
 /// Deleted names, renamed ones, and then new ones with the parents of all: a name is free before another mailbox takes it.
-fn in_names(old: &Seen, new: &Seen) -> Vec<Change> {
+fn name_changes(old: &MailboxesSnapshot, new: &MailboxesSnapshot) -> Vec<Change> {
     let is_gone = |info: &&MailboxInfo| new.mailbox(info.id).is_none();
     let deleted: BTreeSet<_> = old.list.mailboxes.iter().filter(is_gone).filter_map(name_of).collect();
     let is_new = |info: &&MailboxInfo| {
@@ -60,7 +60,7 @@ fn in_names(old: &Seen, new: &Seen) -> Vec<Change> {
         .collect()
 }
 
-pub(super) fn in_messages(before: Option<&MailboxInfo>, now: &MailboxInfo) -> Option<Change> {
+pub(super) fn message_change(before: Option<&MailboxInfo>, now: &MailboxInfo) -> Option<Change> {
     let has_changed = before.is_none_or(|before| before.highest_modseq != now.highest_modseq);
     (has_changed && !now.no_select).then(|| Change::Messages {
         mailbox: now.id,
@@ -69,7 +69,7 @@ pub(super) fn in_messages(before: Option<&MailboxInfo>, now: &MailboxInfo) -> Op
 }
 
 /// The entries of one mailbox that were set or removed.
-pub(super) fn in_entries(
+pub(super) fn changed_entries(
     old: Option<&BTreeMap<EntryName, ModSeq>>,
     new: Option<&BTreeMap<EntryName, ModSeq>>,
 ) -> BTreeSet<EntryName> {
@@ -80,7 +80,7 @@ pub(super) fn in_entries(
 }
 
 /// `None` without names, and for a mailbox that is gone.
-pub(super) fn of_entries(seen: &Seen, id: MailboxId, names: BTreeSet<EntryName>) -> Option<Change> {
+pub(super) fn entries_change(seen: &MailboxesSnapshot, id: MailboxId, names: BTreeSet<EntryName>) -> Option<Change> {
     if names.is_empty() {
         return None;
     }
@@ -96,11 +96,11 @@ fn name_of(info: &MailboxInfo) -> Option<MailboxName> {
     MailboxName::new(&info.name).ok()
 }
 
-fn parent_id(seen: &Seen, name: &MailboxName) -> Option<MailboxId> {
+fn parent_id(seen: &MailboxesSnapshot, name: &MailboxName) -> Option<MailboxId> {
     Some(seen.list.named(name.parent()?.as_str())?.id)
 }
 
-fn uses(seen: &Seen, id: MailboxId) -> Vec<SpecialUse> {
+fn uses(seen: &MailboxesSnapshot, id: MailboxId) -> Vec<SpecialUse> {
     let info = seen.mailbox(id).into_iter();
     info.flat_map(|info| seen.list.uses_of(info)).collect()
 }

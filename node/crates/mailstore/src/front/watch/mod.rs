@@ -17,7 +17,7 @@ use mail_model::{EntryName, MailboxId, MailboxName, ModSeq};
 use tokio::sync::{Mutex as AsyncMutex, MutexGuard};
 use tokio::time::timeout;
 
-use self::tracker::{Seen, Tracker};
+use self::tracker::{MailboxesSnapshot, Tracker};
 use super::{Account, AccountFeed, FeedNotification, Freshness, StoreError};
 use crate::event::AccountEvent;
 use crate::limits::READ_WITHIN;
@@ -83,11 +83,11 @@ pub struct AccountWatch {
     account: Account,
     feed: AccountFeed,
     tracker: Arc<SharedTracker>,
-    seen: Arc<Seen>,
+    snapshot: Arc<MailboxesSnapshot>,
     /// Every change of the account up to this modseq is in `snapshot`.
     through: ModSeq,
     /// The latest event after that.
-    heard: Option<AccountEvent>,
+    latest_event: Option<AccountEvent>,
     may_lack_events: bool,
 }
 
@@ -110,9 +110,9 @@ impl Account {
             account: self.clone(),
             feed,
             tracker: shared.clone(),
-            seen: tracker.seen.clone(),
+            snapshot: tracker.snapshot.clone(),
             through: tracker.through,
-            heard: None,
+            latest_event: None,
             may_lack_events: false,
         })
     }
@@ -122,47 +122,47 @@ impl AccountWatch {
     /// All mailboxes as of the last `poll_changes`.
     #[must_use]
     pub fn list(&self) -> &MailboxList {
-        &self.seen.list
+        &self.snapshot.list
     }
 
     /// One of them.
     #[must_use]
     pub fn mailbox(&self, id: MailboxId) -> Option<&MailboxInfo> {
-        self.seen.mailbox(id)
+        self.snapshot.mailbox(id)
     }
 
     /// Returns the account's last modseq, if the watch has no pending events.
-    pub fn rests_at(&mut self) -> Option<ModSeq> {
-        self.take_news();
-        (!self.has_news()).then_some(self.through)
+    pub fn idle_modseq(&mut self) -> Option<ModSeq> {
+        self.drain_feed();
+        (!self.has_pending_events()).then_some(self.through)
     }
 
     /// Waits until `poll_changes` may find a change. Cancel safe.
-    pub async fn news(&mut self) {
-        while !self.has_news() {
+    pub async fn wait_for_event(&mut self) {
+        while !self.has_pending_events() {
             match self.feed.next().await {
-                Some(news) => self.note(news),
+                Some(news) => self.record_notification(news),
                 // The node is shutting down; the session is notified separately.
                 None => std::future::pending().await,
             }
         }
     }
 
-    fn has_news(&self) -> bool {
-        self.may_lack_events || self.heard.is_some()
+    fn has_pending_events(&self) -> bool {
+        self.may_lack_events || self.latest_event.is_some()
     }
 
-    fn take_news(&mut self) {
-        while let Some(news) = self.feed.try_next() {
-            self.note(news);
+    fn drain_feed(&mut self) {
+        while let Some(notification) = self.feed.try_next() {
+            self.record_notification(notification);
         }
     }
 
-    fn note(&mut self, news: FeedNotification) {
-        match news {
-            FeedNotification::Anything => self.may_lack_events = true,
+    fn record_notification(&mut self, notification: FeedNotification) {
+        match notification {
+            FeedNotification::Lagged => self.may_lack_events = true,
             FeedNotification::Changed(event) if event.modseq <= self.through => {}
-            FeedNotification::Changed(event) => self.heard = Some(event),
+            FeedNotification::Changed(event) => self.latest_event = Some(event),
         }
     }
 
@@ -170,22 +170,22 @@ impl AccountWatch {
     ///
     /// # Errors
     /// See [`StoreError`]; the next call finds the same changes.
-    pub async fn look(&mut self, freshness: Freshness) -> Result<Vec<Change>, StoreError> {
-        self.take_news();
+    pub async fn poll_changes(&mut self, freshness: Freshness) -> Result<Vec<Change>, StoreError> {
+        self.drain_feed();
         let wanted = match self.may_lack_events || freshness == Freshness::Latest {
             true => self.account.quota(freshness).await?.modseq,
             false => self.through,
         };
-        if wanted <= self.through && self.heard.is_none() {
+        if wanted <= self.through && self.latest_event.is_none() {
             self.may_lack_events = false;
             return Ok(Vec::new());
         }
         let mut slot = lock(&self.tracker).await?;
         let tracker = slot.as_mut().expect("a watch is created with a tracker");
-        tracker.update(wanted, self.heard.as_ref()).await?;
-        let changes = tracker.changes_since(&self.seen);
-        (self.seen, self.through) = (tracker.seen.clone(), tracker.through);
-        (self.heard, self.may_lack_events) = (None, false);
+        tracker.update(wanted, self.latest_event.as_ref()).await?;
+        let changes = tracker.changes_since(&self.snapshot);
+        (self.snapshot, self.through) = (tracker.snapshot.clone(), tracker.through);
+        (self.latest_event, self.may_lack_events) = (None, false);
         Ok(changes)
     }
 }

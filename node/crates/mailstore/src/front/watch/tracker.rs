@@ -29,12 +29,12 @@ type Entries = BTreeMap<MailboxId, BTreeMap<EntryName, ModSeq>>;
 
 /// A snapshot of the account's mailboxes.
 #[derive(Clone)]
-pub(super) struct Seen {
+pub(super) struct MailboxesSnapshot {
     /// The snapshot's sequence number in its tracker.
     version: u64,
     pub(super) list: MailboxList,
     /// The index of each mailbox in `list`.
-    places: HashMap<MailboxId, usize>,
+    indexes: HashMap<MailboxId, usize>,
     /// If metadata is watched.
     pub(super) entries: Option<Entries>,
 }
@@ -52,14 +52,14 @@ struct Pending {
 pub(super) struct Tracker {
     account: Account,
     feed: AccountFeed,
-    pub(super) seen: Arc<Seen>,
+    pub(super) snapshot: Arc<MailboxesSnapshot>,
     pub(super) through: ModSeq,
     pending: Pending,
     /// How `snapshot` differs from the earlier versions that watches have asked about: one at most for each watch.
     changes: BTreeMap<u64, Vec<Change>>,
 }
 
-impl Seen {
+impl MailboxesSnapshot {
     async fn read(account: &Account, with_metadata: bool) -> Result<Self, StoreError> {
         // The entries come first, so the list has the mailbox of each unless that is deleted.
         let entries = match with_metadata {
@@ -71,13 +71,13 @@ impl Seen {
         Ok(Self {
             version: 0,
             list,
-            places,
+            indexes: places,
             entries,
         })
     }
 
     pub(super) fn mailbox(&self, id: MailboxId) -> Option<&MailboxInfo> {
-        self.list.mailboxes.get(*self.places.get(&id)?)
+        self.list.mailboxes.get(*self.indexes.get(&id)?)
     }
 }
 
@@ -87,7 +87,7 @@ async fn read_entries(account: &Account, mailbox: Option<MailboxId>) -> Result<E
         mailbox,
     };
     let mut entries = Entries::new();
-    for (mailbox, name, modseq) in account.ask(Freshness::Seen, query).await? {
+    for (mailbox, name, modseq) in account.query(Freshness::Seen, query).await? {
         entries.entry(mailbox).or_default().insert(name, modseq);
     }
     Ok(entries)
@@ -100,7 +100,7 @@ impl Tracker {
         Ok(Self {
             account: account.clone(),
             feed,
-            seen: Arc::new(Seen::read(account, with_metadata).await?),
+            snapshot: Arc::new(MailboxesSnapshot::read(account, with_metadata).await?),
             through,
             pending: Pending::default(),
             changes: BTreeMap::new(),
@@ -108,40 +108,47 @@ impl Tracker {
     }
 
     /// Returns how the latest snapshot differs from an earlier one of this tracker.
-    pub(super) fn changes_since(&mut self, old: &Seen) -> Vec<Change> {
-        if old.version == self.seen.version {
+    pub(super) fn changes_since(&mut self, old: &MailboxesSnapshot) -> Vec<Change> {
+        if old.version == self.snapshot.version {
             return Vec::new();
         }
         let changes = self.changes.entry(old.version);
-        changes.or_insert_with(|| differences::between(old, &self.seen)).clone()
+        changes
+            .or_insert_with(|| differences::between(old, &self.snapshot))
+            .clone()
     }
 
     /// Reads the changes up to at least modseq `wanted`. `watch_event` is an event that a watch's feed received first.
-    pub(super) async fn update(&mut self, wanted: ModSeq, heard: Option<&AccountEvent>) -> Result<(), StoreError> {
+    pub(super) async fn update(
+        &mut self,
+        wanted: ModSeq,
+        watch_event: Option<&AccountEvent>,
+    ) -> Result<(), StoreError> {
         // Missed events show as a gap in the modseqs, or through `wanted`.
-        while let Some(news) = self.feed.try_next() {
-            if let FeedNotification::Changed(event) = news {
-                self.note(&event);
+        while let Some(notification) = self.feed.try_next() {
+            if let FeedNotification::Changed(event) = notification {
+                self.record_event(&event);
             }
         }
-        heard.into_iter().for_each(|event| self.note(event));
+        watch_event.into_iter().for_each(|event| self.record_event(event));
         self.pending.everything |= wanted > self.through;
         self.through = self.through.max(wanted);
-        let version = self.seen.version;
+        let version = self.snapshot.version;
         let changes = match self.read_named_mailboxes().await? {
             Some(mailboxes) if mailboxes.is_empty() && self.pending.entries.is_empty() => return Ok(()),
-            Some(mailboxes) => BTreeMap::from([(version, self.look_at(mailboxes).await?)]),
+            Some(mailboxes) => BTreeMap::from([(version, self.apply_updates(mailboxes).await?)]),
             None => {
-                self.seen = Arc::new(Seen::read(&self.account, self.seen.entries.is_some()).await?);
+                self.snapshot =
+                    Arc::new(MailboxesSnapshot::read(&self.account, self.snapshot.entries.is_some()).await?);
                 BTreeMap::new()
             }
         };
-        Arc::make_mut(&mut self.seen).version = version + 1;
+        Arc::make_mut(&mut self.snapshot).version = version + 1;
         (self.changes, self.pending) = (changes, Pending::default());
         Ok(())
     }
 
-    fn note(&mut self, event: &AccountEvent) {
+    fn record_event(&mut self, event: &AccountEvent) {
         if event.modseq <= self.through {
             return;
         }
@@ -151,7 +158,7 @@ impl Tracker {
         self.through = event.modseq;
         let named = event.mailboxes.iter().map(|id| (*id, event.modseq));
         self.pending.mailboxes.extend(named);
-        let entries = event.metadata.filter(|_| self.seen.entries.is_some());
+        let entries = event.metadata.filter(|_| self.snapshot.entries.is_some());
         self.pending.entries.extend(entries);
     }
 
@@ -162,7 +169,7 @@ impl Tracker {
         }
         let mut found = Vec::new();
         for (id, named_at) in &self.pending.mailboxes {
-            let (Some(place), Some(old)) = (self.seen.places.get(id), self.seen.mailbox(*id)) else {
+            let (Some(place), Some(old)) = (self.snapshot.indexes.get(id), self.snapshot.mailbox(*id)) else {
                 return Ok(None);
             };
             let new = match self.account.mailbox(*id, Freshness::Seen).await {
@@ -177,23 +184,23 @@ impl Tracker {
         Ok(Some(found))
     }
 
-    async fn look_at(&mut self, mailboxes: Vec<(usize, MailboxInfo)>) -> Result<Vec<Change>, StoreError> {
+    async fn apply_updates(&mut self, mailboxes: Vec<(usize, MailboxInfo)>) -> Result<Vec<Change>, StoreError> {
         let mut new_entries = Entries::new();
         for id in &self.pending.entries {
             new_entries.append(&mut read_entries(&self.account, Some(*id)).await?);
         }
-        let (seen, mut changes) = (Arc::make_mut(&mut self.seen), Vec::new());
+        let (seen, mut changes) = (Arc::make_mut(&mut self.snapshot), Vec::new());
         for (place, new) in mailboxes {
             let old = &mut seen.list.mailboxes[place];
-            changes.extend(differences::in_messages(Some(old), &new));
+            changes.extend(differences::message_change(Some(old), &new));
             *old = new;
         }
         for id in &self.pending.entries {
             let Some(entries) = &mut seen.entries else { break };
             let (old, new) = (entries.remove(id), new_entries.remove(id));
-            let names = differences::in_entries(old.as_ref(), new.as_ref());
+            let names = differences::changed_entries(old.as_ref(), new.as_ref());
             entries.extend(new.map(|new| (*id, new)));
-            changes.extend(differences::of_entries(seen, *id, names));
+            changes.extend(differences::entries_change(seen, *id, names));
         }
         Ok(changes)
     }

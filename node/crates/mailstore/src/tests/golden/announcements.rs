@@ -1,7 +1,7 @@
 //! A script of level 6: administrators add and withdraw announcements.
 
 use cluster_directory::limits::{ANNOUNCEMENT_BYTES_MAX, ANNOUNCEMENTS_KEPT};
-use cluster_directory::testing::founding;
+use cluster_directory::testing::bootstrap_command;
 use cluster_directory::{AddAnnouncement, WithdrawAnnouncement};
 
 use super::Script;
@@ -16,7 +16,7 @@ fn announcements(log: &mut Recorder) {
     };
     let withdraw = |number| WithdrawAnnouncement { number };
     log.unchanged(add(1));
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.unchanged(add(ANNOUNCEMENT_BYTES_MAX + 1));
     log.outcome(add(ANNOUNCEMENT_BYTES_MAX));
     log.about("a number is never given twice");

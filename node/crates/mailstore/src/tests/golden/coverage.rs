@@ -5,12 +5,12 @@
 
 use std::collections::BTreeSet;
 
+use cluster_directory::{DirectoryCommand, Rejection as DirectoryRejection};
 use minicbor::{Decode, Decoder};
 
 use super::log::{Log, Machine};
 use crate::command::AnyCommand;
 use crate::rejection::{LimitKind, Rejection};
-use cluster_directory::{DirectoryCommand, Rejection as DirectoryRejection};
 
 /// What cannot occur, with the reason.
 const EXCEPTIONS: &[(Occurrence, &str)] = &[
@@ -23,7 +23,10 @@ const EXCEPTIONS: &[(Occurrence, &str)] = &[
         "UnlockMaildrop passes over a lock that another holds",
     ),
     (refused(Machine::Mail, 18), "Sweep names nothing that could be missing"),
-    (refused(Machine::Mail, 23), "GoOn names nothing that could be missing"),
+    (
+        refused(Machine::Mail, 23),
+        "ResumeAfterRecovery names nothing that could be missing",
+    ),
     (refused(Machine::Mail, 70), "Reopen names nothing that could be missing"),
     (
         refused(Machine::Mail, 24),
@@ -31,11 +34,11 @@ const EXCEPTIONS: &[(Occurrence, &str)] = &[
     ),
     (
         refused(Machine::Mail, 32),
-        "GiveClaimsBack names nothing that could be missing",
+        "ReleaseClaims names nothing that could be missing",
     ),
     (
         refused(Machine::Mail, 55),
-        "DropDeleted names nothing that could be missing",
+        "PurgeDeleted names nothing that could be missing",
     ),
 ];
 

@@ -1,10 +1,10 @@
 //! A script of level 10: the cluster writes a backup.
 
 use cluster_directory::limits::{BACKUP_ERROR_BYTES_MAX, BACKUP_PLACE_BYTES_MAX};
-use cluster_directory::testing::founding;
+use cluster_directory::testing::bootstrap_command;
 use cluster_directory::{
-    BackupBase, BackupPlace, BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup,
-    SetBackupPlace, StopBackup,
+    BackupBase, BackupDestination, BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup,
+    SetBackupDestination, StopBackup,
 };
 use mail_model::{EntryId, GroupId, Level, LogIndex, LogPosition, NodeId, ReplicaId};
 
@@ -14,13 +14,13 @@ use super::recorder::Recorder;
 
 pub(super) const SCRIPTS: &[Script] = &[("level-10/directory-backup", Directory, backup)];
 
-fn place(address: &str, bytes: usize) -> BackupPlace {
+fn place(address: &str, bytes: usize) -> BackupDestination {
     let (address, wrapped) = (address.to_owned(), vec![7; bytes]);
-    BackupPlace { address, wrapped }
+    BackupDestination { address, wrapped }
 }
 
-fn set(replaces: Option<BackupPlace>, place: BackupPlace, begins_run: bool) -> SetBackupPlace {
-    SetBackupPlace {
+fn set(replaces: Option<BackupDestination>, place: BackupDestination, begins_run: bool) -> SetBackupDestination {
+    SetBackupDestination {
         replaces,
         place,
         begins_run,
@@ -57,7 +57,7 @@ fn files(archived: u64, base: Option<u64>) -> BackupProgress {
 }
 
 fn backup(log: &mut Recorder) {
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.unchanged(StopBackup {});
     log.unchanged(BeginBackupRun { after_ms: None });
     log.changed(schedule([None, None, Some(1)]));

@@ -1,18 +1,18 @@
 //! Scripts of level 10: the first commands of a cluster that is restored from a backup.
 
-use cluster_directory::testing::{founding, refounding};
-use cluster_directory::{Found, PassTurn, Turn};
+use cluster_directory::testing::{bootstrap_command, rebootstrap_command};
+use cluster_directory::{BootstrapCluster, FloatingTerm, SetFloatingHolder};
 use mail_model::{AccountId, NodeId};
 
 use super::Script;
+use super::builders::{INBOX, append, create, ensure, inline, item};
 use super::level_0::queue;
 use super::level_7_outbound::{change, claim, enqueue, settle};
 use super::log::Machine::{Directory, Mail};
 use super::recorder::Recorder;
-use super::words::{INBOX, append, create, ensure, inline, item};
-use crate::command::{EraseAccount, GoOn, OutboundChange, Reopen, Verdict};
+use crate::command::{EraseAccount, OutboundChange, Reopen, ResumeAfterRecovery, Verdict};
 use crate::limits::QUEUED_MS;
-use crate::record::Lane;
+use crate::record::SubQueue;
 use crate::testing::{ANN, BOB, N1};
 
 pub(super) const SCRIPTS: &[Script] = &[
@@ -30,7 +30,7 @@ fn mail(log: &mut Recorder) {
     });
     log.done_with_blob(append(INBOX, 1, vec![item(inline("before"))]));
     log.done_with_blob(enqueue(1, &["x@a.org", "x@b.org", "x@c.org"]));
-    let names = log.done(claim(N1, Lane::For(N1))).names;
+    let names = log.done(claim(N1, SubQueue::For(N1))).ids;
     log.done(settle(names[0], log.last_index(), &[Verdict::Failed]));
     log.done(change(OutboundChange::Hold, names[1]));
     log.about("claims end, rows are held, and the account that the group lacks is made");
@@ -39,17 +39,17 @@ fn mail(log: &mut Recorder) {
         accounts: [ANN, BOB, erased].map(|account| ensure(account, Some(1 << 30))).into(),
     };
     let reopened = log.done(reopen.clone());
-    assert_eq!((reopened.made, reopened.erased), (vec![BOB], vec![erased]));
-    assert_eq!(log.done(claim(N1, Lane::AnySender)).names, []);
+    assert_eq!((reopened.created, reopened.erased), (vec![BOB], vec![erased]));
+    assert_eq!(log.done(claim(N1, SubQueue::AnySender)).ids, []);
     log.done(change(OutboundChange::Release, names[2]));
-    assert_eq!(log.done(claim(N1, Lane::AnySender)).names, [names[2]]);
+    assert_eq!(log.done(claim(N1, SubQueue::AnySender)).ids, [names[2]]);
     log.about("the next numbers skip");
     log.done_with_blob(append(INBOX, 2, vec![item(inline("after"))]));
     log.done(create("later"));
     log.about("skips add up");
     log.done(reopen.clone());
     log.done(reopen);
-    log.done(GoOn);
+    log.done(ResumeAfterRecovery);
 }
 
 fn queued(log: &mut Recorder) {
@@ -61,21 +61,21 @@ fn queued(log: &mut Recorder) {
 }
 
 fn directory(log: &mut Recorder) {
-    log.unchanged(refounding());
-    log.changed(founding());
-    let next = Turn {
+    log.unchanged(rebootstrap_command());
+    log.changed(bootstrap_command());
+    let next = FloatingTerm {
         number: 1,
         holder: Some(NodeId([1; 16])),
         may_overlap: false,
     };
-    log.changed(PassTurn { next });
+    log.changed(SetFloatingHolder { next });
     log.about("neither the cluster nor a replica keeps its id");
-    let mut same = refounding();
-    same.found = Found {
-        cluster: same.found.cluster,
-        ..founding()
+    let mut same = rebootstrap_command();
+    same.bootstrap = BootstrapCluster {
+        cluster: same.bootstrap.cluster,
+        ..bootstrap_command()
     };
     log.unchanged(same);
-    log.changed(refounding());
-    log.unchanged(refounding());
+    log.changed(rebootstrap_command());
+    log.unchanged(rebootstrap_command());
 }

@@ -3,10 +3,13 @@
 use mail_model::{EmailId, MailboxId, SpecialUse, SystemFlags, ThreadId};
 
 use super::Script;
+use super::builders::{INBOX, append, copy, create, delete, ensure, expunge, item, move_to, rename, stored};
 use super::log::Machine::Mail;
 use super::recorder::Recorder;
-use super::words::{INBOX, append, copy, create, delete, ensure, expunge, item, move_to, rename, stored};
-use crate::command::{Beside, ChooseUse, EraseAccount, Keeping, RestoreMailbox, RestoreMessages, RestoredItem, Sweep};
+use crate::command::{
+    AssignSpecialUse, EraseAccount, RestoreMailbox, RestoreMessages, RestoredFolderOptions, RestoredItem, Retaining,
+    Sweep,
+};
 use crate::id::{RestoreStep, Snapshot};
 use crate::limits::{MESSAGES_PER_APPEND, TOMBSTONE_MS};
 use crate::rejection::{LimitKind, Rejection};
@@ -19,10 +22,10 @@ fn mailbox(text: &str, beside: Option<(u8, u64, bool)>) -> RestoreMailbox {
         account: ANN,
         name: name(text),
         subscribes: beside.is_none(),
-        beside: beside.map(|(of, kept_ms, is_shown)| Beside {
-            of: Snapshot([of; 16]),
-            kept_ms,
-            is_shown,
+        beside: beside.map(|(of, kept_ms, is_shown)| RestoredFolderOptions {
+            snapshot: Snapshot([of; 16]),
+            lifetime_ms: kept_ms,
+            is_visible: is_shown,
         }),
     }
 }
@@ -81,16 +84,16 @@ fn restore(log: &mut Recorder) {
     log.refused(Rejection::RestoredMailbox, create("R"));
     log.refused(Rejection::RestoredMailbox, rename("a", "R/z/a"));
     log.refused(Rejection::RestoredMailbox, mailbox("R/z", None));
-    let junk = ChooseUse {
+    let junk = AssignSpecialUse {
         account,
         special: SpecialUse::Junk,
         mailbox: Some(name("R/z")),
     };
     log.refused(Rejection::RestoredMailbox, junk);
     log.done(move_to(small, [uid(1)].into_iter().collect(), INBOX));
-    log.done(Keeping(expunge(small, [uid(2)].into_iter().collect())));
+    log.done(Retaining(expunge(small, [uid(2)].into_iter().collect())));
     log.done(mailbox("R/empty", Some((1, 0, false))));
-    log.done(Keeping(delete("R/empty")));
+    log.done(Retaining(delete("R/empty")));
 
     log.about("what is renamed stays, and sweeps delete the rest one mailbox at a time");
     log.done(rename("R/z", "z"));

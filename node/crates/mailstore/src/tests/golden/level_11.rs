@@ -1,7 +1,7 @@
 //! Scripts of level 11: undeliverable mail, senders behind short SRS addresses, wildcards in names, and upper case in remote
 //! addresses.
 
-use cluster_directory::testing::{address, domain, founding, names};
+use cluster_directory::testing::{address, address_targets, bootstrap_command, domain};
 use cluster_directory::{AddAlias, AddDomain, PolicyChange, RemoveAlias, SetForwarding, SetPolicy, Target};
 use mail_model::{Notify, ReversePath};
 
@@ -11,11 +11,11 @@ use super::level_7_outbound::{claim, enqueue, settle};
 use super::log::Machine::{Directory, Mail};
 use super::recorder::Recorder;
 use crate::command::{
-    CreateMailbox, EnqueueOutbound, EnsureAccount, KeepUndeliverable, RemoveUndeliverable, RenameMailbox,
-    SetSubscription, SomeRecipients, Sweep, Verdict,
+    CreateMailbox, EnqueueOutbound, EnsureAccount, RecipientSelection, RemoveUndeliverable, RenameMailbox,
+    RetainUndeliverable, SetSubscription, Sweep, Verdict,
 };
 use crate::limits::{OUTBOUND_ROW_RECIPIENTS_MAX, STORED_SENDER_MS};
-use crate::record::{DsnTarget, Lane, Originator, OutboundName, StoredSender};
+use crate::record::{DsnTarget, Originator, OutboundRowId, StoredSender, SubQueue};
 use crate::testing::{ANN, N1, forwarded, mailbox, name};
 use crate::{Rejection, SenderToken};
 
@@ -38,14 +38,14 @@ fn forward(number: u8, recipients: &[&str]) -> EnqueueOutbound {
     command
 }
 
-fn some(name: OutboundName, places: &[u16]) -> SomeRecipients {
+fn some(name: OutboundRowId, places: &[u16]) -> RecipientSelection {
     let places = places.to_vec();
-    SomeRecipients { name, places }
+    RecipientSelection { name, indexes: places }
 }
 
 /// Claims the row that is due, and settles it.
-fn work_off(log: &mut Recorder, verdicts: &[Verdict]) -> OutboundName {
-    let name = log.done(claim(N1, Lane::For(N1))).names[0];
+fn claim_and_settle(log: &mut Recorder, verdicts: &[Verdict]) -> OutboundRowId {
+    let name = log.done(claim(N1, SubQueue::For(N1))).ids[0];
     log.done(settle(name, log.index, verdicts));
     name
 }
@@ -55,50 +55,50 @@ fn undeliverable(log: &mut Recorder) {
     mail.recipients[0].0.dsn.notify = Some(Notify::default());
     mail.recipients[2].0.forwarded = None;
     log.done_with_blob(mail);
-    let name = work_off(log, &[Verdict::Failed; 3]);
+    let name = claim_and_settle(log, &[Verdict::Failed; 3]);
     log.about("kept once, and only for those without a copy");
-    assert!(log.done(KeepUndeliverable(some(name, &[0, 2]))));
-    assert!(log.done(KeepUndeliverable(some(name, &[1]))));
-    assert!(!log.done(KeepUndeliverable(some(name, &[0, 1, 2]))));
-    let kept = OutboundName {
+    assert!(log.done(RetainUndeliverable(some(name, &[0, 2]))));
+    assert!(log.done(RetainUndeliverable(some(name, &[1]))));
+    assert!(!log.done(RetainUndeliverable(some(name, &[0, 1, 2]))));
+    let kept = OutboundRowId {
         queued_ms: log.now_ms,
         ..name
     };
-    work_off(log, &[]);
+    claim_and_settle(log, &[]);
     let remove = |places: &[u16], kept_ms| RemoveUndeliverable {
         messages: vec![some(kept, places)],
-        kept_ms,
+        retention_ms: kept_ms,
     };
     log.wait(5);
     for (places, kept_ms, is_removed) in [(0, 6, false), (0, 5, true), (0, 0, false), (1, 0, true), (1, 0, false)] {
         assert_eq!(log.done(remove(&[places], kept_ms)), [is_removed]);
     }
     let too_many = [0; OUTBOUND_ROW_RECIPIENTS_MAX + 1];
-    log.refused(Rejection::Malformed, KeepUndeliverable(some(name, &too_many)));
+    log.refused(Rejection::Malformed, RetainUndeliverable(some(name, &too_many)));
     log.refused(Rejection::Malformed, remove(&too_many, 0));
 }
 
 fn bounces(log: &mut Recorder) {
     let sent = Verdict::Sent {
-        far_side_notifies: false,
+        remote_sends_dsn: false,
     };
     for (number, verdict) in [(2, sent), (4, Verdict::Failed)] {
         log.about("a bounce holds its message until it is sent, or has failed too");
         log.done_with_blob(forward(number, &["x@a.org"]));
-        let name = work_off(log, &[Verdict::Failed]);
+        let name = claim_and_settle(log, &[Verdict::Failed]);
         let mut bounce = forward(number + 1, &["carl@c.org"]);
         bounce.envelope.sender = ReversePath::Null;
-        (bounce.envelope.originator, bounce.envelope.notices_to) = (Originator::Cluster, DsnTarget::Nobody);
+        (bounce.envelope.originator, bounce.envelope.dsn_target) = (Originator::Cluster, DsnTarget::Nobody);
         bounce.bounces = Some(some(name, &[0]));
         log.wait(1);
         log.done_with_blob(bounce);
-        let names = log.done(claim(N1, Lane::For(N1))).names;
+        let names = log.done(claim(N1, SubQueue::For(N1))).ids;
         let claimed = log.index;
         log.done(settle(names[0], claimed, &[]));
         log.done(settle(names[1], claimed, &[verdict]));
-        assert_eq!(log.done(KeepUndeliverable(some(names[1], &[0]))), verdict != sent);
+        assert_eq!(log.done(RetainUndeliverable(some(names[1], &[0]))), verdict != sent);
     }
-    work_off(log, &[]);
+    claim_and_settle(log, &[]);
 }
 
 fn stored_senders(log: &mut Recorder) {
@@ -139,22 +139,22 @@ fn wildcards(log: &mut Recorder) {
 }
 
 fn forwarding(log: &mut Recorder) {
-    let cased = |local: &str| vec![Target::ElsewhereCased(address("eve@far.org"), local.into())];
+    let cased = |local: &str| vec![Target::RemoteCased(address("eve@far.org"), local.into())];
     let team = |targets| AddAlias {
         address: address("team@a.org"),
         targets,
     };
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.changed(AddDomain {
         domain: domain("a.org"),
     });
     log.about("a new spelling replaces the old one");
-    log.changed(team(vec![Target::Elsewhere(address("eve@far.org"))]));
+    log.changed(team(vec![Target::Remote(address("eve@far.org"))]));
     log.changed(team(cased("Eve")));
     log.unchanged(team(cased("Joe")));
     log.changed(RemoveAlias {
         address: address("team@a.org"),
-        targets: names(&["eve@far.org"]),
+        targets: address_targets(&["eve@far.org"]),
     });
     let account = account(log, "ann@a.org");
     log.changed(SetForwarding {

@@ -1,7 +1,7 @@
 //! The scripts of level 2. The same commands are recorded at level 1, where the new field must have no effect.
 
 use cluster_directory::DrainShelf;
-use cluster_directory::testing::founding;
+use cluster_directory::testing::bootstrap_command;
 
 use super::Script;
 use super::log::Machine::Directory;
@@ -13,9 +13,9 @@ pub(super) const SCRIPTS: &[Script] = &[
 ];
 
 fn drains(log: &mut Recorder) {
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.about("the last drain says whether risk is accepted, and a cancelled drain accepts none");
-    let shelf = founding().shelves[0].id;
+    let shelf = bootstrap_command().shelves[0].id;
     for (drained, accept_risk) in [(true, true), (true, true), (true, false), (true, true), (false, true)] {
         log.changed(DrainShelf {
             shelf,

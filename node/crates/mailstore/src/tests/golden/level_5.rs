@@ -1,7 +1,7 @@
 //! The script of level 5: nodes register and renew their keys, and seal a secret to them.
 
 use cluster_directory::limits::ENVELOPE_BYTES_MAX;
-use cluster_directory::testing::{announce, founding, newcomer};
+use cluster_directory::testing::{add_node_command, bootstrap_command, version_report};
 use cluster_directory::{Envelope, NodeKey, RemoveNode, SealedSecret, SecretName, SetNodeKey, SetSecret};
 use mail_model::NodeId;
 
@@ -35,7 +35,7 @@ fn seal(version: u64, to: &[(u8, NodeKey)]) -> SetSecret {
         name: SecretName::TicketKeys,
         secret: SealedSecret {
             version,
-            made_ms: 7,
+            created_ms: 7,
             envelopes: to.iter().map(envelope).collect(),
             for_recovery: vec![0; 3],
         },
@@ -44,7 +44,7 @@ fn seal(version: u64, to: &[(u8, NodeKey)]) -> SetSecret {
 
 fn keys(log: &mut Recorder) {
     let (first, renewed, readmitted) = (key(10, 0), key(10, 2), key(20, 0));
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.about("a key gives way only to a later one, and only for a sender that knows it");
     log.changed(set(1, None, first));
     log.changed(set(1, None, first));
@@ -53,9 +53,9 @@ fn keys(log: &mut Recorder) {
     log.unchanged(set(1, Some(renewed), first));
     log.unchanged(set(1, Some(first), key(10, 3)));
     log.changed(set(1, Some(renewed), readmitted));
-    log.outcome(announce(1, 5));
+    log.outcome(version_report(1, 5));
     log.unchanged(set(4, None, first));
-    log.changed(newcomer(4));
+    log.changed(add_node_command(4));
     log.changed(set(4, None, first));
     log.about("a secret is sealed only to present keys, one version after the other");
     let both = [(1, readmitted), (4, first)];
@@ -70,7 +70,7 @@ fn keys(log: &mut Recorder) {
     log.unchanged(long);
     log.about("a refused node gets no secret and no key");
     log.changed(RemoveNode {
-        node: newcomer(4).node,
+        node: add_node_command(4).node,
         give_up: true,
         is_refused: true,
     });

@@ -1,9 +1,9 @@
 //! A script of level 6: the cluster orders certificates.
 
 use cluster_directory::limits::{ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX};
-use cluster_directory::testing::{domain, founding};
+use cluster_directory::testing::{bootstrap_command, domain};
 use cluster_directory::{
-    AcmeAccount, AdvanceOrder, Certificate, Challenge, Envelope, HoldChallenges, NodeKey, OrderFailure, OrderStep,
+    AcmeAccount, AdvanceOrder, Certificate, Challenge, ConfirmChallenges, Envelope, NodeKey, OrderFailure, OrderStep,
     RenewCertificates, SealedSecret, SecretName, SetNodeKey, SetSecret,
 };
 use mail_model::{Domain, NodeId};
@@ -74,9 +74,9 @@ fn failed(is_account_gone: bool) -> OrderStep {
     }
 }
 
-fn hold(after: u64, node: u8) -> HoldChallenges {
+fn hold(after: u64, node: u8) -> ConfirmChallenges {
     let node = NodeId([node; 16]);
-    HoldChallenges { after, node }
+    ConfirmChallenges { after, node }
 }
 
 fn secret(log: &mut Recorder) {
@@ -101,7 +101,7 @@ fn secret(log: &mut Recorder) {
         name: SecretName::CertificateKeys,
         secret: SealedSecret {
             version: 1,
-            made_ms: 7,
+            created_ms: 7,
             envelopes: vec![envelope],
             for_recovery: vec![0; 3],
         },
@@ -110,7 +110,7 @@ fn secret(log: &mut Recorder) {
 
 fn orders(log: &mut Recorder) {
     let too_many = vec![domain("a.org"); ORDER_NAMES_MAX + 1];
-    log.changed(founding());
+    log.changed(bootstrap_command());
     secret(log);
     log.about("one order at a time, one step after the other");
     log.unchanged(step(0, placed()));

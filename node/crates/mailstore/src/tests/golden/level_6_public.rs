@@ -3,8 +3,8 @@
 use std::net::IpAddr;
 
 use cluster_directory::limits::PUBLIC_ENTRIES_MAX;
-use cluster_directory::testing::{announce, founding};
-use cluster_directory::{PassTurn, Public, SetPublic, Turn};
+use cluster_directory::testing::{bootstrap_command, version_report};
+use cluster_directory::{FloatingTerm, PublicEndpoints, SetFloatingHolder, SetPublicEndpoints};
 use mail_model::NodeId;
 
 use super::Script;
@@ -13,32 +13,32 @@ use super::recorder::Recorder;
 
 pub(super) const SCRIPTS: &[Script] = &[("level-6/directory-public", Directory, public)];
 
-fn set(node: u8, addresses: &[&str]) -> SetPublic {
-    SetPublic {
+fn set(node: u8, addresses: &[&str]) -> SetPublicEndpoints {
+    SetPublicEndpoints {
         node: NodeId([node; 16]),
-        public: Public {
+        public: PublicEndpoints {
             addresses: addresses.iter().map(|text| text.parse::<IpAddr>().unwrap()).collect(),
             ports: [(25, 2525), (993, 993)].into(),
         },
     }
 }
 
-fn pass(number: u64, holder: Option<u8>, may_overlap: bool) -> PassTurn {
+fn pass(number: u64, holder: Option<u8>, may_overlap: bool) -> SetFloatingHolder {
     let holder = holder.map(|node| NodeId([node; 16]));
-    let next = Turn {
+    let next = FloatingTerm {
         number,
         holder,
         may_overlap,
     };
-    PassTurn { next }
+    SetFloatingHolder { next }
 }
 
 fn public(log: &mut Recorder) {
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.about("a node enters its public addresses, and keeps them over a restart");
     log.changed(set(1, &["192.0.2.1", "2001:db8::1"]));
     log.changed(set(1, &["192.0.2.1", "2001:db8::1"]));
-    log.outcome(announce(1, 6));
+    log.outcome(version_report(1, 6));
     log.changed(set(1, &[]));
     log.unchanged(set(9, &["192.0.2.9"]));
     log.unchanged(set(2, &["192.0.2.2"; PUBLIC_ENTRIES_MAX]));

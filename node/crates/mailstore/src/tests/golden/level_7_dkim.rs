@@ -1,7 +1,7 @@
 //! A script of level 7: the cluster makes and rotates its DKIM keys.
 
 use cluster_directory::limits::{DKIM_KEPT_MS, DKIM_STEP_BYTES_MAX};
-use cluster_directory::testing::{domain, founding};
+use cluster_directory::testing::{bootstrap_command, domain};
 use cluster_directory::{AdvanceDkim, DkimDomain, DkimKey, DkimStep, RotateDkim};
 
 use super::Script;
@@ -15,7 +15,7 @@ fn step(after: u64, step: DkimStep) -> AdvanceDkim {
 }
 
 fn make(bytes: usize) -> DkimStep {
-    DkimStep::Make([1, 2].map(|byte| DkimKey {
+    DkimStep::AddPair([1, 2].map(|byte| DkimKey {
         public: vec![byte; bytes],
         wrapped: vec![byte + 2; bytes],
     }))
@@ -23,12 +23,15 @@ fn make(bytes: usize) -> DkimStep {
 
 fn sign(names: &[&str], pairs: [Option<u64>; 2], lack: Option<&str>) -> DkimStep {
     let lack = lack.map(str::to_owned);
-    let record = DkimDomain { pairs, lack };
+    let record = DkimDomain {
+        pairs,
+        unused_key_reason: lack,
+    };
     DkimStep::Sign(names.iter().map(|name| (domain(name), record.clone())).collect())
 }
 
 fn dkim(log: &mut Recorder) {
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.unchanged(RotateDkim { revokes: false });
     log.about("a pair is made, and domains begin to sign with it");
     log.unchanged(step(0, make(DKIM_STEP_BYTES_MAX)));

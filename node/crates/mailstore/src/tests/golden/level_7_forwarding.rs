@@ -2,7 +2,7 @@
 //! the DSNs that its sender requested.
 
 use cluster_directory::limits::FORWARDING_TARGETS_MAX;
-use cluster_directory::testing::{address, domain, founding, names};
+use cluster_directory::testing::{address, address_targets, bootstrap_command, domain};
 use cluster_directory::{
     AddAccount, AddAlias, AddDomain, Allowance, ChangeReply, RemoveAccount, RemoveAlias, SetAllowance, SetCatchAll,
     SetForwarding, Target,
@@ -10,9 +10,9 @@ use cluster_directory::{
 use mail_model::{AccountId, GroupId, Notify, Returned};
 
 use super::Script;
+use super::builders::inline;
 use super::log::Machine::{Directory, Mail};
 use super::recorder::Recorder;
-use super::words::inline;
 use crate::command::{Enqueue, EnqueueFor};
 use crate::limits::PATH_BYTES_MAX;
 use crate::record::RequestedDsn;
@@ -21,10 +21,10 @@ use crate::{DeliveryId, DeliveryKey, Rejection};
 
 pub(super) const SCRIPTS: &[Script] = &[
     ("level-7/directory-forwarding", Directory, forwarding),
-    ("level-7/mail-asked-notices", Mail, asked_notices),
+    ("level-7/mail-asked-notices", Mail, requested_dsns),
 ];
 
-fn asked_notices(log: &mut Recorder) {
+fn requested_dsns(log: &mut Recorder) {
     let enqueue = |bytes| {
         let mut asked = RequestedDsn::default();
         asked.message.returned = Some(Returned::Full);
@@ -36,8 +36,8 @@ fn asked_notices(log: &mut Recorder) {
             prefix: Vec::new(),
             key: DeliveryKey([1; 16]),
             recipient: "ann@a.org".to_owned(),
-            heeds_quota: false,
-            asked: Some(asked),
+            enforces_quota: false,
+            requested_dsn: Some(asked),
             is_junk: false,
         };
         Enqueue {
@@ -67,7 +67,7 @@ pub(super) fn account(log: &mut Recorder, name: &str) -> AccountId {
 }
 
 fn forwarding(log: &mut Recorder) {
-    let far = |text| Target::Elsewhere(address(text));
+    let far = |text| Target::Remote(address(text));
     let forward = |account, targets| SetForwarding {
         account,
         targets,
@@ -77,7 +77,7 @@ fn forwarding(log: &mut Recorder) {
         address: address("team@a.org"),
         targets,
     };
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.changed(AddDomain {
         domain: domain("a.org"),
     });
@@ -87,14 +87,14 @@ fn forwarding(log: &mut Recorder) {
     log.unchanged(team(vec![far("nobody@a.org")]));
     log.changed(RemoveAlias {
         address: address("team@a.org"),
-        targets: names(&["joe@far.org"]),
+        targets: address_targets(&["joe@far.org"]),
     });
     log.unchanged(SetCatchAll {
         domain: domain("a.org"),
         target: Some(far("eve@far.org")),
     });
     log.about("forwarding makes no circle");
-    log.unchanged(forward(ann, names(&["team@a.org"])));
+    log.unchanged(forward(ann, address_targets(&["team@a.org"])));
     log.unchanged(forward(ann, vec![far("x@far.org"); FORWARDING_TARGETS_MAX + 1]));
     log.changed(forward(ann, vec![far("x@far.org"); FORWARDING_TARGETS_MAX]));
     log.changed(forward(ann, Vec::new()));
@@ -102,7 +102,7 @@ fn forwarding(log: &mut Recorder) {
         bob,
         vec![far("bob@far.org"), Target::Address(address("team@a.org"))],
     ));
-    log.unchanged(team(names(&["bob@a.org"])));
+    log.unchanged(team(address_targets(&["bob@a.org"])));
     log.about("forwarding and allowance go with their account");
     let allowance = Some(Allowance {
         per_hour: 7,

@@ -5,15 +5,15 @@ use std::net::IpAddr;
 use mail_model::{Host, LogIndex, Mailbox, NodeId, Notify, Returned, ReversePath, StatusCode};
 
 use super::Script;
+use super::builders::inline;
 use super::log::Machine::Mail;
 use super::recorder::Recorder;
-use super::words::inline;
 use crate::command::{
-    ChangeOutbound, ClaimOutbound, CloseDeliveries, ClosedDelivery, EnqueueOutbound, GiveClaimsBack, OutboundChange,
-    Reach, RecipientResult, RenewClaims, SettleOutbound, Settlement, Sweep, Verdict,
+    ChangeOutbound, ClaimOutbound, CloseDeliveries, CloseScope, ClosedDelivery, EnqueueOutbound, OutboundChange,
+    RecipientResult, ReleaseClaims, RenewClaims, SettleOutbound, Settlement, Sweep, Verdict,
 };
 use crate::limits::{CLAIM_MS, DELAY_TOLD_AFTER_MS, OUTBOUND_PREFIX_BYTES_MAX, OUTBOUND_ROWS_PER_COMMAND, QUEUED_MS};
-use crate::record::{DsnTarget, Lane, Originator, OutboundName, RemoteOutcome};
+use crate::record::{DsnTarget, Originator, OutboundRowId, RemoteOutcome, SubQueue};
 use crate::testing::{ANN, DATE, N1, N2, mailbox, outgoing};
 use crate::{Allowance, DeliveryId, DeliveryKey, LimitKind, Rejection};
 
@@ -24,7 +24,7 @@ pub(super) const SCRIPTS: &[Script] = &[("level-7/mail-outbound", Mail, |log| {
 })];
 
 const SENT: Verdict = Verdict::Sent {
-    far_side_notifies: false,
+    remote_sends_dsn: false,
 };
 
 fn key(message: u8, recipient: u8) -> DeliveryKey {
@@ -48,20 +48,20 @@ pub(super) fn enqueue(number: u8, recipients: &[&str]) -> EnqueueOutbound {
     }
 }
 
-pub(super) fn claim(node: NodeId, lane: Lane) -> ClaimOutbound {
+pub(super) fn claim(node: NodeId, lane: SubQueue) -> ClaimOutbound {
     ClaimOutbound {
         node,
-        lane,
-        stands_in: node == N2,
+        sub_queue: lane,
+        is_failover: node == N2,
         recipients_max: 100,
     }
 }
 
-pub(super) fn settle(name: OutboundName, claim: u64, verdicts: &[Verdict]) -> SettleOutbound {
+pub(super) fn settle(name: OutboundRowId, claim: u64, verdicts: &[Verdict]) -> SettleOutbound {
     let result = |(recipient, verdict): (u16, &Verdict)| RecipientResult {
         recipient,
         verdict: *verdict,
-        words: RemoteOutcome {
+        outcome: RemoteOutcome {
             status: StatusCode(4, 7, 1),
             text: "451 4.7.1 later".to_owned(),
             is_reply: true,
@@ -72,17 +72,17 @@ pub(super) fn settle(name: OutboundName, claim: u64, verdicts: &[Verdict]) -> Se
         name,
         claim: LogIndex(claim),
         node: Some(N1),
-        told: vec![0],
+        completed_dsns: vec![0],
         results: (0..).zip(verdicts).map(result).collect(),
-        pause_ms: 7,
+        retry_delay_ms: 7,
     };
     let settlements = vec![settlement];
     SettleOutbound { settlements }
 }
 
-pub(super) fn change(change: OutboundChange, name: OutboundName) -> ChangeOutbound {
+pub(super) fn change(change: OutboundChange, name: OutboundRowId) -> ChangeOutbound {
     let names = vec![name];
-    ChangeOutbound { change, names }
+    ChangeOutbound { change, ids: names }
 }
 
 fn attempts(log: &mut Recorder) {
@@ -101,40 +101,38 @@ fn attempts(log: &mut Recorder) {
         account: ANN,
         key: key(1, 0),
         delivery: DeliveryId([1; 16]),
-        reach: Reach::Elsewhere,
-        heard_ms: 1,
+        scope: CloseScope::Outbound,
+        acknowledged_ms: 1,
     };
     log.done(CloseDeliveries {
         deliveries: vec![closed],
     });
-    let other = log.done(claim(N2, Lane::AnySender)).names[0];
-    log.done(GiveClaimsBack { node: N2 });
+    let other = log.done(claim(N2, SubQueue::AnySender)).ids[0];
+    log.done(ReleaseClaims { node: N2 });
     log.done(change(OutboundChange::Bounce, other));
-    let name = log.done(claim(N1, Lane::For(N1))).names[0];
+    let name = log.done(claim(N1, SubQueue::For(N1))).ids[0];
     let lost = log.index;
     log.wait(1);
     let claims = vec![(name, LogIndex(lost)), (other, LogIndex(lost))];
     log.done(RenewClaims { claims });
     log.wait(CLAIM_MS);
-    log.done(claim(N2, Lane::ClaimedBy(N1)));
+    log.done(claim(N2, SubQueue::ClaimedBy(N1)));
     let new = log.index;
     log.about("a late result, and then that of the holder");
     log.done(settle(name, lost, &[SENT, Verdict::Failed]));
     log.done(settle(name, new, &[]));
-    let passed_on = Verdict::Sent {
-        far_side_notifies: true,
-    };
+    let passed_on = Verdict::Sent { remote_sends_dsn: true };
     for wait_ms in [7, 600_000, DELAY_TOLD_AFTER_MS, 0, 0, 0, QUEUED_MS] {
         log.wait(wait_ms);
         log.done(change(OutboundChange::Retry, name));
-        log.done(claim(N1, Lane::For(N1)));
+        log.done(claim(N1, SubQueue::For(N1)));
         log.done(settle(
             name,
             log.index,
             &[passed_on, Verdict::Failed, Verdict::Deferred],
         ));
     }
-    log.done(claim(N1, Lane::AnySender));
+    log.done(claim(N1, SubQueue::AnySender));
     log.done(settle(other, log.index, &[]));
     log.done(change(OutboundChange::Remove, name));
 }
@@ -150,7 +148,7 @@ fn allowances(log: &mut Recorder) {
         });
         mail
     };
-    let name = |number, queued_ms| OutboundName {
+    let name = |number, queued_ms| OutboundRowId {
         queued_ms,
         delivery: DeliveryId([number; 16]),
         number: 0,
@@ -163,11 +161,11 @@ fn allowances(log: &mut Recorder) {
     log.done(change(OutboundChange::Release, name(3, log.now_ms)));
     let mut forwarded = paid(6, 1);
     forwarded.envelope.originator = Originator::Forwarding("team@test.example".to_owned());
-    forwarded.envelope.notices_to = DsnTarget::Unproven(mailbox("carl@c.org"));
+    forwarded.envelope.dsn_target = DsnTarget::Unverified(mailbox("carl@c.org"));
     log.done_with_blob(forwarded);
     let mut notice = enqueue(7, &["x@a.org"]);
     notice.envelope.sender = ReversePath::Null;
-    (notice.envelope.originator, notice.envelope.notices_to) = (Originator::Cluster, DsnTarget::Nobody);
+    (notice.envelope.originator, notice.envelope.dsn_target) = (Originator::Cluster, DsnTarget::Nobody);
     log.done_with_blob(notice);
     log.wait(QUEUED_MS);
     log.done(Sweep);
@@ -181,15 +179,15 @@ fn bounds(log: &mut Recorder) {
     log.refused_with_blob(Rejection::Limit(LimitKind::Size), signed);
     let greedy = ClaimOutbound {
         recipients_max: too_many.try_into().unwrap(),
-        ..claim(N1, Lane::For(N1))
+        ..claim(N1, SubQueue::For(N1))
     };
     log.refused(Rejection::Malformed, greedy);
-    let name = log.done(claim(N1, Lane::For(N1))).names[0];
+    let name = log.done(claim(N1, SubQueue::For(N1))).ids[0];
     let claims = vec![(name, LogIndex(1)); too_many];
     log.refused(Rejection::Malformed, RenewClaims { claims });
     let mut wordy = settle(name, 1, &[SENT]);
-    wordy.settlements[0].results[0].words.text = "x".repeat(513);
+    wordy.settlements[0].results[0].outcome.text = "x".repeat(513);
     log.refused(Rejection::Malformed, wordy);
     let (change, names) = (OutboundChange::Hold, vec![name; too_many]);
-    log.refused(Rejection::Malformed, ChangeOutbound { change, names });
+    log.refused(Rejection::Malformed, ChangeOutbound { change, ids: names });
 }

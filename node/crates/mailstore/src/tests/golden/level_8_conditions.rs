@@ -3,9 +3,9 @@
 use mail_model::{MailboxId, ModSeq, SystemFlags};
 
 use super::Script;
+use super::builders::{INBOX, ensure, store};
 use super::log::Machine::Mail;
 use super::recorder::Recorder;
-use super::words::{INBOX, ensure, store};
 use crate::command::{StoreMode, StoreUnchanged};
 use crate::rejection::Rejection;
 use crate::testing::{ANN, uids};

@@ -1,7 +1,7 @@
 //! Scripts of level 8: a delivery goes to Junk, and the directory keeps the allow and deny lists.
 
 use cluster_directory::limits::{LIST_HITS_AT_ONCE_MAX, LIST_TEXT_BYTES_MAX};
-use cluster_directory::testing::{domain, founding};
+use cluster_directory::testing::{bootstrap_command, domain};
 use cluster_directory::{
     AddDomain, BeginErasure, CountListHits, EndErasure, Rejection, RemoveAccount, RemoveListRule, RuleEffect, RuleName,
     RuleTerms, SetListRule,
@@ -9,11 +9,11 @@ use cluster_directory::{
 use mail_model::{AccountId, GroupId, MailboxId, SpecialUse};
 
 use super::Script;
+use super::builders::{INBOX, create, delete, deliver, ensure, inline, to};
 use super::level_7_forwarding::account;
 use super::log::Machine::{Directory, Mail};
 use super::recorder::Recorder;
-use super::words::{INBOX, create, delete, deliver, ensure, inline, to};
-use crate::command::{ChooseUse, DeliverTo, Enqueue, EnqueueFor, RecipientOutcome};
+use crate::command::{AssignSpecialUse, DeliverTo, Enqueue, EnqueueFor, RecipientOutcome};
 use crate::testing::{ANN, DATE, name};
 use crate::{DeliveryId, DeliveryKey};
 
@@ -53,7 +53,7 @@ fn junk(log: &mut Recorder) {
     log.done(delete("Junk"));
     assert!(spam(log) > made);
     log.about("a Junk that is Trash means INBOX");
-    log.done(ChooseUse {
+    log.done(AssignSpecialUse {
         account: ANN,
         special: SpecialUse::Trash,
         mailbox: Some(name("Junk")),
@@ -66,8 +66,8 @@ fn junk(log: &mut Recorder) {
         prefix: Vec::new(),
         key: DeliveryKey([1; 16]),
         recipient: "ann@a.org".to_owned(),
-        heeds_quota: false,
-        asked: None,
+        enforces_quota: false,
+        requested_dsn: None,
         is_junk: true,
     };
     log.done_with_blob(Enqueue {
@@ -100,7 +100,7 @@ fn lists(log: &mut Recorder) {
         hits: vec![(name.clone(), 2); times],
     };
     let remove = |name: &RuleName| RemoveListRule { name: name.clone() };
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.changed(AddDomain {
         domain: domain("a.org"),
     });
@@ -131,7 +131,7 @@ fn lists(log: &mut Recorder) {
     log.changed(RemoveAccount { account: ann });
     log.changed(BeginErasure {
         account: ann,
-        kept_ms: 0,
+        retention_ms: 0,
     });
     log.changed(EndErasure { account: ann });
     log.unchanged(remove(&of_ann));

@@ -4,9 +4,9 @@ use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
 use mail_model::{EntryName, SpecialUse};
 
 use super::Script;
+use super::builders::{create, delete, ensure, rename};
 use super::log::Machine::Mail;
-use super::recorder::{Recorder, Sealed};
-use super::words::{create, delete, ensure, rename};
+use super::recorder::{EncodedCommand, Recorder};
 use crate::command::{EraseAccount, SetMetadata};
 use crate::record::EntryValue;
 use crate::rejection::Rejection;
@@ -46,7 +46,7 @@ fn metadata(log: &mut Recorder) {
     log.refused(Rejection::Malformed, set("", 0..1, Some(ENTRY_VALUE_BYTES_MAX + 1)));
     log.refused_as(
         Rejection::Malformed,
-        Sealed::mail(set("", 0..1, None)).with(b"/private/0", b"/private/*"),
+        EncodedCommand::mail(set("", 0..1, None)).with(b"/private/0", b"/private/*"),
     );
     follow_their_mailbox(log);
     special_uses(log);

@@ -1,9 +1,9 @@
 //! A script of level 9: an owner changes the password, and creates and revokes app passwords.
 
 use cluster_directory::limits::{APP_PASSWORD_NAME_BYTES_MAX, APP_PASSWORDS_MAX};
-use cluster_directory::testing::{address, credential, domain, founding};
+use cluster_directory::testing::{address, bootstrap_command, credential, domain};
 use cluster_directory::{
-    ActivateAccount, AddAccount, AddAppPassword, AddDomain, ChangePassword, ChangeReply, NoteAppPasswordUse,
+    ActivateAccount, AddAccount, AddAppPassword, AddDomain, ChangePassword, ChangeReply, RecordAppPasswordUse,
     RemoveAppPasswords, RenewCredentials, SetCredentials,
 };
 
@@ -14,7 +14,7 @@ use super::recorder::Recorder;
 pub(super) const SCRIPTS: &[Script] = &[("level-9/directory-passwords", Directory, passwords)];
 
 fn passwords(log: &mut Recorder) {
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.changed(AddDomain {
         domain: domain("a.org"),
     });
@@ -55,10 +55,10 @@ fn passwords(log: &mut Recorder) {
     log.about("the same password in other schemes changes nothing else");
     log.changed(renew(first));
     log.wait(1_000);
-    log.changed(NoteAppPasswordUse { account, id });
+    log.changed(RecordAppPasswordUse { account, id });
     log.changed(remove(Some(id)));
     log.unchanged(remove(Some(id)));
-    log.unchanged(NoteAppPasswordUse { account, id });
+    log.unchanged(RecordAppPasswordUse { account, id });
     for number in 1..APP_PASSWORDS_MAX {
         log.changed(add(first, &number.to_string()));
     }

@@ -1,19 +1,19 @@
 //! The scripts of level 9 for undelete.
 
-use cluster_directory::testing::founding;
+use cluster_directory::testing::bootstrap_command;
 use cluster_directory::{PolicyChange, SetPolicy};
 use mail_model::{MailboxId, ModSeq, SystemFlags, Uid, UidValidity};
 use replication::PIECE_BYTES;
 
 use super::Script;
+use super::builders::{INBOX, append, create, delete, ensure, expunge, item, store, stored};
 use super::log::Machine::{Directory, Mail};
 use super::recorder::Recorder;
-use super::words::{INBOX, append, create, delete, ensure, expunge, item, store, stored};
 use crate::command::{
-    DropDeleted, EraseAccount, ForgetDeleted, Keeping, Pop3Quit, SetQuota, StoreMode, Sweep, Undelete,
+    EraseAccount, ForgetDeleted, Pop3Quit, PurgeDeleted, Retaining, SetQuota, StoreMode, Sweep, Undelete,
 };
 use crate::limits::{MESSAGES_PER_COMMAND, TOMBSTONE_MS};
-use crate::record::DeletedName;
+use crate::record::DeletedItemId;
 use crate::rejection::{LimitKind, Rejection};
 use crate::testing::{ANN, ARCHIVE, BOB, TRASH, name, span};
 use crate::{LockId, UidSet};
@@ -29,18 +29,21 @@ fn between(first: u32, last: u32) -> UidSet {
 }
 
 /// UID 0 names the mailbox.
-fn names(deletion: ModSeq, uids: &[u32]) -> Vec<DeletedName> {
+fn names(deletion: ModSeq, uids: &[u32]) -> Vec<DeletedItemId> {
     let uids = uids.iter().map(|uid| Uid::new(*uid));
-    uids.map(|uid| DeletedName { deletion, uid }).collect()
+    uids.map(|uid| DeletedItemId { deletion, uid }).collect()
 }
 
-fn back(names: Vec<DeletedName>, to: &str) -> Undelete {
+fn undelete_to(names: Vec<DeletedItemId>, to: &str) -> Undelete {
     let (account, to) = (ANN, name(to));
     Undelete { account, names, to }
 }
 
-fn older(kept_ms: u64, enough_bytes: Option<u64>) -> DropDeleted {
-    DropDeleted { kept_ms, enough_bytes }
+fn purge_older_than(kept_ms: u64, enough_bytes: Option<u64>) -> PurgeDeleted {
+    PurgeDeleted {
+        retention_ms: kept_ms,
+        target_bytes: enough_bytes,
+    }
 }
 
 fn undelete(log: &mut Recorder) {
@@ -58,9 +61,12 @@ fn undelete(log: &mut Recorder) {
     log.done(store(folder, &[1, 2], StoreMode::Add, SystemFlags::DELETED, &["blue"]));
 
     log.about("expunged messages are kept with the keywords that they use, and their tombstones are bare");
-    let expunged = log.done(Keeping(expunge(folder, between(1, 5)))).modseq;
-    log.done(Keeping(expunge(folder, between(1, 5))));
-    log.refused(Rejection::NoSuchMailbox, Keeping(expunge(MailboxId(99), between(1, 1))));
+    let expunged = log.done(Retaining(expunge(folder, between(1, 5)))).modseq;
+    log.done(Retaining(expunge(folder, between(1, 5))));
+    log.refused(
+        Rejection::NoSuchMailbox,
+        Retaining(expunge(MailboxId(99), between(1, 1))),
+    );
     log.wait(1_000);
     let quit = |uid_validity| Pop3Quit {
         account,
@@ -69,23 +75,23 @@ fn undelete(log: &mut Recorder) {
         uids: between(1, 4),
         holder: LockId([1; 16]),
     };
-    log.refused(Rejection::UidValidityChanged, Keeping(quit(1)));
-    assert_eq!(log.done(Keeping(quit(first_validity))), 4);
+    log.refused(Rejection::UidValidityChanged, Retaining(quit(1)));
+    assert_eq!(log.done(Retaining(quit(first_validity))), 4);
     log.about("a deleted mailbox keeps its hot and cold rows; an empty one is kept, too");
     log.wait(1_000);
-    log.done(Keeping(delete("a/b")));
-    log.done(Keeping(delete("Archive")));
-    log.refused(Rejection::InboxStays, Keeping(delete("INBOX")));
+    log.done(Retaining(delete("a/b")));
+    log.done(Retaining(delete("Archive")));
+    log.refused(Rejection::InboxStays, Retaining(delete("INBOX")));
     let (removed, empty) = (ModSeq(expunged.0 + 2), ModSeq(expunged.0 + 3));
 
     log.about("messages come back once, into a mailbox that is made and subscribed");
     let some = [names(expunged, &[2, 9]), names(removed, &[0, 3])].concat();
-    assert_eq!(log.done(back(some.clone(), "a/b")).messages, 2);
-    assert_eq!(log.done(back(some, "a/b")).messages, 0);
-    log.done(back(names(empty, &[0]), "x/y"));
-    log.done(back(names(empty, &[0]), "not made"));
+    assert_eq!(log.done(undelete_to(some.clone(), "a/b")).messages, 2);
+    assert_eq!(log.done(undelete_to(some, "a/b")).messages, 0);
+    log.done(undelete_to(names(empty, &[0]), "x/y"));
+    log.done(undelete_to(names(empty, &[0]), "not made"));
     let too_many = names(removed, &[4; MESSAGES_PER_COMMAND + 1]);
-    log.refused(Rejection::Limit(LimitKind::Messages), back(too_many, "a"));
+    log.refused(Rejection::Limit(LimitKind::Messages), undelete_to(too_many, "a"));
     log.about("a deletion ends with its last message");
     let forget = |account| ForgetDeleted {
         account,
@@ -95,10 +101,10 @@ fn undelete(log: &mut Recorder) {
     log.refused(Rejection::NoSuchAccount, forget(BOB));
 
     log.about("the oldest go, by age or until enough is freed");
-    assert_eq!(log.done(older(u64::MAX, None)).messages, 0);
-    assert_eq!(log.done(older(1_001, None)).messages, 0);
-    assert_eq!(log.done(older(0, Some(4))).messages, 2);
-    assert_eq!(log.done(older(1_000, Some(1))).messages, 1);
+    assert_eq!(log.done(purge_older_than(u64::MAX, None)).messages, 0);
+    assert_eq!(log.done(purge_older_than(1_001, None)).messages, 0);
+    assert_eq!(log.done(purge_older_than(0, Some(4))).messages, 2);
+    assert_eq!(log.done(purge_older_than(1_000, Some(1))).messages, 1);
     log.about("an erased account takes the rest along");
     while !log.done(EraseAccount { account, rows: 7 }) {}
     log.wait(TOMBSTONE_MS);
@@ -115,18 +121,18 @@ fn bound(log: &mut Recorder) {
     let (account, quota_bytes) = (ANN, Some(1));
     log.done(SetQuota { account, quota_bytes });
     log.about("sweeps leave the messages of a kept mailbox alone");
-    log.done(Keeping(delete("Trash")));
+    log.done(Retaining(delete("Trash")));
     log.done(Sweep);
     log.about("an entry drops a thousand rows beyond the bound, and sweeps drop the rest");
-    log.done(Keeping(delete("Archive")));
+    log.done(Retaining(delete("Archive")));
     while log.done(Sweep).more {}
     log.done(store(INBOX, &[1, 2], StoreMode::Add, SystemFlags::DELETED, &[]));
-    log.done(Keeping(expunge(INBOX, between(1, 2))));
-    assert_eq!(log.done(older(0, None)).messages, 511);
+    log.done(Retaining(expunge(INBOX, between(1, 2))));
+    assert_eq!(log.done(purge_older_than(0, None)).messages, 511);
 }
 
 fn policy(log: &mut Recorder) {
-    log.changed(founding());
+    log.changed(bootstrap_command());
     for days in [7, 0] {
         let changes = vec![PolicyChange::UndeleteDays(days)];
         log.changed(SetPolicy { changes });

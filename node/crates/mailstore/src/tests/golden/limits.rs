@@ -98,7 +98,7 @@ fn read_by_apply() -> BTreeSet<String> {
 #[test]
 fn apply_reads_the_limits_of_its_levels_and_no_others() {
     let mut golden = BTreeSet::new();
-    for level in 0..=Level::KNOWN.0 {
+    for level in 0..=Level::MAX_SUPPORTED.0 {
         let table = read(&in_crate(&format!("golden/level-{level}/limits.txt")));
         golden.extend(table.lines().filter(|line| !line.starts_with('#')).map(str::to_owned));
     }

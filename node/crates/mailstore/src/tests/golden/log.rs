@@ -139,11 +139,11 @@ pub(super) fn sum(file: &[u8]) -> String {
 
 impl Log {
     pub(super) fn to_file(&self) -> Vec<u8> {
-        zstd::encode_all(codec::seal(self).as_slice(), 19).expect("compresses")
+        zstd::encode_all(codec::encode(self).as_slice(), 19).expect("compresses")
     }
 
     pub(super) fn from_file(file: &[u8]) -> Self {
         let bytes = zstd::decode_all(file).expect("a file that zstd can read");
-        codec::open("golden log", &bytes).expect("a golden log")
+        codec::decode("golden log", &bytes).expect("a golden log")
     }
 }

@@ -49,7 +49,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io::Write as _;
 
-pub(super) use level_0::words;
+pub(super) use level_0::builders;
 use log::{Entry, Log, Machine};
 use mail_model::Level;
 use recorder::{BY_HAND, Recorder};
@@ -165,7 +165,7 @@ fn levels_of(name: &str) -> Vec<Level> {
     let number = name.strip_prefix("level-").and_then(|rest| rest.split_once('/'));
     let first = number.map_or(0, |(number, _)| number.parse().expect("the number of a level"));
     let outdated = OUTDATED.iter().find(|(log, _)| *log == name);
-    let last = outdated.map_or(Level::KNOWN, |(_, last)| *last);
+    let last = outdated.map_or(Level::MAX_SUPPORTED, |(_, last)| *last);
     (first..=last.0).map(Level).collect()
 }
 
@@ -187,7 +187,7 @@ fn logs() -> impl Iterator<Item = (&'static str, Log)> {
 }
 
 #[test]
-fn old_logs_are_applied_as_ever() {
+fn golden_logs_replay_with_identical_effects() {
     let reports: Vec<String> = std::thread::scope(|scope| {
         let replays: Vec<_> = logs()
             .map(|(name, log)| scope.spawn(move || replay_at_its_levels(name, &log)))
@@ -222,23 +222,25 @@ fn no_table_of_an_account_is_missing_from_the_list() {
         !ids.is_empty() && ids.is_subset(&accounts)
     };
     // The mark of an erased account outlives the account.
-    let found = (0..u8::MAX).filter(|prefix| *prefix != tables::ERASED).filter(names_accounts);
+    let found = (0..u8::MAX)
+        .filter(|prefix| *prefix != tables::ERASED)
+        .filter(names_accounts);
     let listed = AccountTable::ALL.iter().map(|table| table.prefix());
     assert_eq!(Vec::from_iter(found), Vec::from_iter(listed));
 }
 
 /// Other nodes may still run the program of that level, and must be able to decode what is proposed.
 #[test]
-fn commands_are_written_as_ever() {
+fn golden_commands_reencode_to_identical_bytes() {
     for (name, log) in logs() {
         let entries = log.steps.iter().flat_map(|step| &step.entries);
         for entry in entries.filter(|entry| !entry.command.ends_with(BY_HAND)) {
             let written = match log.machine {
                 Machine::Mail => {
-                    codec::open::<AnyCommand>("command", &entry.payload).map(|command| codec::seal(&command))
+                    codec::decode::<AnyCommand>("command", &entry.payload).map(|command| codec::encode(&command))
                 }
                 Machine::Directory => {
-                    codec::open::<DirectoryCommand>("command", &entry.payload).map(|command| codec::seal(&command))
+                    codec::decode::<DirectoryCommand>("command", &entry.payload).map(|command| codec::encode(&command))
                 }
             };
             let Entry { index, command, .. } = entry;
@@ -259,7 +261,7 @@ fn every_command_and_every_rejection_is_in_a_log() {
 }
 
 #[test]
-fn what_is_in_no_log_is_found() {
+fn coverage_reports_cases_missing_from_the_logs() {
     // No other has a mailbox that is moved below itself, or a name that becomes too long.
     let others: Vec<Log> = logs()
         .filter(|(name, _)| !name.ends_with("/mail-mailboxes"))

@@ -1,5 +1,6 @@
 //! The API for scripts that record golden logs: it applies commands in order and records their effects.
 
+use cluster_directory::{ChangeReply, DirectoryCommand, Rejection as DirectoryRejection};
 use mail_model::Level;
 use minicbor::{Decode, Encode};
 
@@ -8,10 +9,9 @@ use super::replica::Replica;
 use crate::codec;
 use crate::command::{Answer, AnyCommand, GroupCommand};
 use crate::rejection::Rejection;
-use cluster_directory::{ChangeReply, DirectoryCommand, Rejection as DirectoryRejection};
 
 /// Entries after which one log index is left out: replication has entries of its own between those of the state machine.
-const OWN_ENTRY_EVERY: u64 = 10;
+const INTERNAL_ENTRY_INTERVAL: u64 = 10;
 
 /// The suffix in the names of payloads that the program would never write.
 pub(super) const BY_HAND: &str = "by hand";
@@ -27,13 +27,13 @@ pub(super) struct Recorder {
 
 /// An encoded command.
 #[derive(Clone, Debug)]
-pub(super) struct Sealed {
+pub(super) struct EncodedCommand {
     name: String,
     payload: Vec<u8>,
     blob_len: Option<u32>,
 }
 
-impl Sealed {
+impl EncodedCommand {
     /// A payload that no current command produces.
     pub(super) fn bytes(payload: impl Into<Vec<u8>>) -> Self {
         Self {
@@ -55,7 +55,7 @@ impl Sealed {
         let text = format!("{command:?}");
         Self {
             name: text.split('(').next().unwrap_or_default().to_owned(),
-            payload: codec::seal(command),
+            payload: codec::encode(command),
             blob_len: None,
         }
     }
@@ -126,10 +126,10 @@ impl Recorder {
     }
 
     /// Applies commands in one transaction and returns their replies.
-    pub(super) fn together(&mut self, commands: impl IntoIterator<Item = Sealed>) -> Vec<Vec<u8>> {
+    pub(super) fn apply_batch(&mut self, commands: impl IntoIterator<Item = EncodedCommand>) -> Vec<Vec<u8>> {
         let mut entries = Vec::new();
         for command in commands {
-            self.index += 1 + u64::from(self.index.is_multiple_of(OWN_ENTRY_EVERY));
+            self.index += 1 + u64::from(self.index.is_multiple_of(INTERNAL_ENTRY_INTERVAL));
             entries.push(Entry {
                 index: self.index,
                 log_time_ms: self.now_ms,
@@ -149,15 +149,15 @@ impl Recorder {
         replies
     }
 
-    pub(super) fn apply(&mut self, command: Sealed) -> Vec<u8> {
-        self.together([command]).pop().expect("one reply")
+    pub(super) fn apply(&mut self, command: EncodedCommand) -> Vec<u8> {
+        self.apply_batch([command]).pop().expect("one reply")
     }
 }
 
 /// Commands of mail groups.
 impl Recorder {
-    pub(super) fn answer<T: for<'b> Decode<'b, ()>>(&mut self, command: Sealed) -> Result<T, Rejection> {
-        match codec::open("reply", &self.apply(command)).expect("a reply") {
+    pub(super) fn answer<T: for<'b> Decode<'b, ()>>(&mut self, command: EncodedCommand) -> Result<T, Rejection> {
+        match codec::decode("reply", &self.apply(command)).expect("a reply") {
             Answer::Done(reply) => Ok(reply),
             Answer::Rejected(rejection) => Err(rejection),
         }
@@ -165,37 +165,42 @@ impl Recorder {
 
     #[track_caller]
     pub(super) fn done<C: GroupCommand>(&mut self, command: C) -> C::Reply {
-        self.answer(Sealed::mail(command)).expect("it is done")
+        self.answer(EncodedCommand::mail(command)).expect("it is done")
     }
 
     /// The same for a command with an inline body.
     #[track_caller]
     pub(super) fn done_with_blob<C: GroupCommand>(&mut self, command: C) -> C::Reply {
-        self.answer(Sealed::mail(command).with_blob()).expect("it is done")
+        self.answer(EncodedCommand::mail(command).with_blob())
+            .expect("it is done")
     }
 
     #[track_caller]
     pub(super) fn refused(&mut self, why: Rejection, command: impl Into<AnyCommand>) {
-        self.refused_as(why, Sealed::mail(command));
+        self.refused_as(why, EncodedCommand::mail(command));
     }
 
     #[track_caller]
     pub(super) fn refused_with_blob(&mut self, why: Rejection, command: impl Into<AnyCommand>) {
-        self.refused_as(why, Sealed::mail(command).with_blob());
+        self.refused_as(why, EncodedCommand::mail(command).with_blob());
     }
 
     #[track_caller]
-    pub(super) fn refused_as(&mut self, why: Rejection, command: Sealed) {
+    pub(super) fn refused_as(&mut self, why: Rejection, command: EncodedCommand) {
         let reply = self.apply(command);
-        assert_eq!(reply, codec::seal(&Answer::<()>::Rejected(why)), "it is refused: {why}");
+        assert_eq!(
+            reply,
+            codec::encode(&Answer::<()>::Rejected(why)),
+            "it is refused: {why}"
+        );
     }
 }
 
 /// Commands of the directory.
 impl Recorder {
     pub(super) fn outcome(&mut self, command: impl Into<DirectoryCommand>) -> ChangeReply {
-        let reply = self.apply(Sealed::directory(command));
-        codec::open("outcome", &reply).expect("an outcome")
+        let reply = self.apply(EncodedCommand::directory(command));
+        codec::decode("outcome", &reply).expect("an outcome")
     }
 
     #[track_caller]

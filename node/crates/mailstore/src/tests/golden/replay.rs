@@ -8,10 +8,10 @@ use super::log::{Changes, Effects, Entry, Log, Row, Rows, Step};
 use super::replica::Replica;
 
 /// Maximum rows in a report.
-const ROWS_TOLD: usize = 8;
+const REPORTED_ROWS_MAX: usize = 8;
 
 /// Values up to this many bytes are shown in full.
-const BYTES_TOLD: usize = 400;
+const REPORTED_BYTES_MAX: usize = 400;
 
 /// Applies the log up to the first step that differs, and describes the difference. Empty if there is none.
 pub(super) fn replay(name: &str, log: &Log, level: Level) -> String {
@@ -103,7 +103,7 @@ fn of_rows(was: &[Row], is: &[Row]) -> String {
     let pairs = keys.into_iter().map(|key| (key, find(was, key), find(is, key)));
     let odd: Vec<_> = pairs.filter(|(_, was, is)| was != is).collect();
     let mut report = String::new();
-    for (key, was, is) in odd.iter().take(ROWS_TOLD) {
+    for (key, was, is) in odd.iter().take(REPORTED_ROWS_MAX) {
         let what = format!("row {}", hex(key));
         match (was, is) {
             (Some(was), Some(is)) => bytes(&mut report, &what, was.value.as_deref(), is.value.as_deref()),
@@ -118,8 +118,8 @@ fn of_rows(was: &[Row], is: &[Row]) -> String {
             }
         }
     }
-    if odd.len() > ROWS_TOLD {
-        let _ = writeln!(report, "  and {} more rows", odd.len() - ROWS_TOLD);
+    if odd.len() > REPORTED_ROWS_MAX {
+        let _ = writeln!(report, "  and {} more rows", odd.len() - REPORTED_ROWS_MAX);
     }
     report
 }
@@ -129,11 +129,11 @@ fn bytes(report: &mut String, what: &str, was: Option<&[u8]>, is: Option<&[u8]>)
     let pairs = was.unwrap_or_default().iter().zip(is.unwrap_or_default());
     let same = pairs.take_while(|(was, is)| was == is).count();
     let part = |bytes: &[u8]| {
-        if bytes.len() <= BYTES_TOLD {
+        if bytes.len() <= REPORTED_BYTES_MAX {
             return hex(bytes);
         }
-        let from = same.saturating_sub(BYTES_TOLD / 2);
-        let to = bytes.len().min(from + BYTES_TOLD);
+        let from = same.saturating_sub(REPORTED_BYTES_MAX / 2);
+        let to = bytes.len().min(from + REPORTED_BYTES_MAX);
         format!("{} (bytes {from} to {to} of {})", hex(&bytes[from..to]), bytes.len())
     };
     let text = |bytes: Option<&[u8]>| Text(bytes.map_or("nothing".to_owned(), part));

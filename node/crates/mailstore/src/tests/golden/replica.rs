@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
+use cluster_directory::DirectoryMachine;
 use mail_model::{GroupId, Level, LogIndex, ReplicaId};
 use replication::{AppliedAt, KeyRange, ShelfError, StateMachine, StateTxn, StateView};
 use shelf::{Batch, BatchOp, Column, MemDisk, ReplicaStore, Shelf};
@@ -11,7 +12,6 @@ use shelf::{Batch, BatchOp, Column, MemDisk, ReplicaStore, Shelf};
 use super::log::{Changes, Effects, Entry, Event, Machine, Row, Rows};
 use crate::codec;
 use crate::machine::MailMachine;
-use cluster_directory::DirectoryMachine;
 
 /// A step with up to this many changed rows is recorded with all of them.
 const ROWS_SHOWN: usize = 500;
@@ -84,11 +84,11 @@ impl Replica {
             let own = freed.iter().filter(|(by, _)| *by == entry.index);
             effects.freed.extend(own.map(|(_, blob)| blob));
         }
-        Ok((effects, self.look()?))
+        Ok((effects, self.collect_changes()?))
     }
 
     /// Returns the state changes since the last call.
-    fn look(&mut self) -> Result<Changes, ShelfError> {
+    fn collect_changes(&mut self) -> Result<Changes, ShelfError> {
         let view = self.store.state_view()?;
         let rows = self.changed_rows(&view)?;
         for Row { key, value } in rows.iter().cloned() {
@@ -106,7 +106,7 @@ impl Replica {
             } else {
                 Rows::Many {
                     count: rows.len() as u64,
-                    digest: *blake3::hash(&codec::seal(&rows)).as_bytes(),
+                    digest: *blake3::hash(&codec::encode(&rows)).as_bytes(),
                 }
             },
             live: self.live.difference(&before).copied().collect(),
@@ -157,7 +157,7 @@ fn digest(rows: &BTreeMap<Vec<u8>, Vec<u8>>) -> [u8; 32] {
 
 /// `replication/src/raft/digest.rs` has the same state and the same digest.
 #[test]
-fn digests_are_those_by_which_replicas_are_compared() {
+fn digest_matches_the_replica_comparison_digest() {
     let rows = [("b", ""), ("a", "one")].map(|(key, value)| (key.into(), value.into()));
     let digest = digest(&rows.into());
     assert_eq!(digest[..8], 0x8844_245B_3888_B1FF_u64.to_be_bytes());

@@ -6,11 +6,11 @@ use proptest::prelude::*;
 use super::{BOXES, Mailbox, Message, Run, chosen};
 use crate::LockId;
 use crate::command::{
-    CreateMailbox, DeleteMailbox, Deleting, DropDeleted, ForgetDeleted, GroupCommand, Keeping, Pop3Quit, RenameMailbox,
-    Undelete,
+    CreateMailbox, DeleteCommand, DeleteMailbox, ForgetDeleted, GroupCommand, Pop3Quit, PurgeDeleted, RenameMailbox,
+    Retaining, Undelete,
 };
 use crate::query::{GetAccount, GetDeleted, GetMailbox};
-use crate::record::DeletedName;
+use crate::record::DeletedItemId;
 use crate::testing::{ANN, BOB, MailReplica, name};
 
 #[derive(Clone, Debug)]
@@ -48,7 +48,7 @@ pub(super) fn step() -> impl Strategy<Value = Step> {
 
 /// A message that was retained at some time.
 pub(super) struct Deleted {
-    name: DeletedName,
+    name: DeletedItemId,
     deleted_ms: u64,
     /// `None` when it is no longer retained.
     message: Option<Message>,
@@ -60,19 +60,19 @@ impl Run {
     }
 
     /// Applies a command of Ann's that deletes these messages.
-    pub(super) fn delete<C: Deleting>(&mut self, command: C, gone: Vec<(Uid, Message)>)
+    pub(super) fn delete<C: DeleteCommand>(&mut self, command: C, gone: Vec<(Uid, Message)>)
     where
-        Keeping<C>: GroupCommand,
+        Retaining<C>: GroupCommand,
     {
         if !self.keeps() {
             self.apply(command, None);
             return;
         }
-        self.apply(Keeping(command), None);
-        let deletion = self.replica.ask(GetAccount { account: ANN }).unwrap().modseq;
+        self.apply(Retaining(command), None);
+        let deletion = self.replica.run_query(GetAccount { account: ANN }).unwrap().modseq;
         let deleted_ms = self.replica.now_ms;
         self.deleted.extend(gone.into_iter().map(|(uid, message)| Deleted {
-            name: DeletedName {
+            name: DeletedItemId {
                 deletion,
                 uid: Some(uid),
             },
@@ -82,7 +82,7 @@ impl Run {
     }
 
     /// Takes some messages out of the model. Returns their names, and those of them that were still kept.
-    fn pick(&mut self, which: u16) -> (Vec<DeletedName>, Vec<Message>) {
+    fn pick(&mut self, which: u16) -> (Vec<DeletedItemId>, Vec<Message>) {
         let picked = (0..)
             .zip(&mut self.deleted)
             .filter(|(at, _)| which & (1 << (at % 16)) != 0);
@@ -126,7 +126,17 @@ impl Run {
             }
             Step::Drop { minutes } => {
                 let (kept_ms, enough_bytes) = (u64::from(minutes) * 60_000, None);
-                assert!(!self.apply(DropDeleted { kept_ms, enough_bytes }, None).more);
+                assert!(
+                    !self
+                        .apply(
+                            PurgeDeleted {
+                                retention_ms: kept_ms,
+                                target_bytes: enough_bytes
+                            },
+                            None
+                        )
+                        .more
+                );
                 let by_ms = self.replica.now_ms - kept_ms;
                 let old = self.deleted.iter_mut().filter(|one| one.deleted_ms <= by_ms);
                 old.for_each(|one| one.message = None);
@@ -141,10 +151,10 @@ impl Run {
         let Some(uids) = uids else {
             let name = to.clone();
             self.apply(RenameMailbox { account, from, to }, None);
-            return self.apply(Keeping(DeleteMailbox { account, name }), None);
+            return self.apply(Retaining(DeleteMailbox { account, name }), None);
         };
         let mailbox = from.into();
-        let inbox = self.replica.ask(GetMailbox { account, mailbox }).unwrap().info;
+        let inbox = self.replica.run_query(GetMailbox { account, mailbox }).unwrap().info;
         let quit = Pop3Quit {
             account,
             mailbox: inbox.id,
@@ -152,13 +162,13 @@ impl Run {
             uids: chosen(uids).into_iter().collect(),
             holder: LockId([2; 16]),
         };
-        self.apply(Keeping(quit), None);
+        self.apply(Retaining(quit), None);
     }
 
     pub(super) fn compare_deleted(&self) {
         let (account, from) = (ANN, (ModSeq(0), 0));
         let mut found = Vec::new();
-        for part in self.replica.ask(GetDeleted { account, from }).unwrap().parts {
+        for part in self.replica.run_query(GetDeleted { account, from }).unwrap().parts {
             found.extend(part.messages.iter().map(|message| (part.deletion, Some(message.uid))));
         }
         let kept = self.deleted.iter().filter(|one| one.message.is_some());

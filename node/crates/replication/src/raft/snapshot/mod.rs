@@ -15,10 +15,10 @@
 //!   its log instead: blobs never change, and only a purge removes them.
 //! - Transfers share a shelf's throttle and yield to user traffic (`pace.rs`).
 
-mod gather;
+mod receive;
 mod send;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use self::gather::SnapshotError;
+pub(crate) use self::receive::SnapshotError;
 pub(crate) use self::send::{Transfers, send};

@@ -20,13 +20,13 @@ use crate::raft::level::level_of;
 use crate::raft::machine::{GroupSnapshot, Machine, RaftSnapshot};
 use crate::raft::network::Peer;
 use crate::raft::pace::run_throttled;
-use crate::raft::pieces::whole;
-use crate::record::{LogIdRow, StoredMembershipRow, VoteRow, seal_parts};
+use crate::raft::pieces::intact_record;
+use crate::record::{LogIdRow, StoredMembershipRow, VoteRow, encode_record_parts};
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{GroupTypes, LogId, Vote};
 
-const ODD_REPLY: &str = "the reply does not match the request";
+const UNEXPECTED_REPLY: &str = "the reply does not match the request";
 
 /// Counts the snapshots that a replica is sending.
 #[derive(Default)]
@@ -34,7 +34,7 @@ pub(crate) struct Transfers(Arc<()>);
 
 impl Transfers {
     /// Whether any transfer is running.
-    pub(crate) fn any(&self) -> bool {
+    pub(crate) fn is_sending(&self) -> bool {
         Arc::strong_count(&self.0) > 1
     }
 }
@@ -57,7 +57,7 @@ pub(crate) async fn send<C: GroupTypes>(
         machine,
         last,
         // openraft's timeout is meant for one small call, so it applies to each step.
-        step: RPCOption::new(option.hard_ttl().max(Duration::from_millis(SNAPSHOT_STEP_MS))),
+        step_option: RPCOption::new(option.hard_ttl().max(Duration::from_millis(SNAPSHOT_STEP_MS))),
     };
     let mut from = transfer.send_rows(&view, Vec::new()).await?;
     // Count the transfer only after the first reply, so that attempts to reach an unavailable replica do not pin the log.
@@ -73,13 +73,13 @@ pub(crate) async fn send<C: GroupTypes>(
         last: LogIdRow::from(&last),
         membership: StoredMembershipRow::from(&snapshot.meta.last_membership),
     };
-    let called = peer.call(Class::Log, rpc::write_request(&row, &[]), &transfer.step);
-    let (ReplyRow::Vote { vote: held, .. }, _) = called.await.map_err(streaming)? else {
-        return Err(storage_error(ODD_REPLY));
+    let called = peer.call(Class::Log, rpc::write_request(&row, &[]), &transfer.step_option);
+    let (ReplyRow::Vote { vote: held, .. }, _) = called.await.map_err(to_streaming_error)? else {
+        return Err(storage_error(UNEXPECTED_REPLY));
     };
     let held = Vote::from(held);
     if held.leader_id == vote.leader_id {
-        peer.note_installed(&vote, last);
+        peer.record_installed(&vote, last);
     }
     Ok(SnapshotResponse::new(held))
 }
@@ -91,7 +91,7 @@ struct Transfer<'p, C: GroupTypes> {
     machine: Machine,
     /// The last entry that the snapshot reflects.
     last: LogId,
-    step: RPCOption,
+    step_option: RPCOption,
 }
 
 /// Blobs with their records, as many as one step carries.
@@ -127,13 +127,13 @@ impl<C: GroupTypes> Transfer<'_, C> {
     /// Sends the blobs that the receiver lacks. Their order does not matter.
     async fn send_blobs(&self) -> Result<(), StreamingError<C>> {
         let start = (VecDeque::new(), Some(LogIndex(0)));
-        let steps = stream::try_unfold(start, |(mut lacking, mut from)| async move {
-            while lacking.is_empty() {
+        let steps = stream::try_unfold(start, |(mut missing, mut from)| async move {
+            while missing.is_empty() {
                 let Some(start) = from else { return Ok(None) };
-                (lacking, from) = self.ask_lacking(start).await?;
+                (missing, from) = self.request_missing(start).await?;
             }
-            let records = self.read_blobs(&mut lacking).await?;
-            Ok(Some((records, (lacking, from))))
+            let records = self.read_blobs(&mut missing).await?;
+            Ok(Some((records, (missing, from))))
         });
         let send = |records| self.send_records(records);
         steps.try_for_each_concurrent(COPY_STEPS_AT_ONCE, send).await
@@ -151,24 +151,27 @@ impl<C: GroupTypes> Transfer<'_, C> {
     }
 
     /// Asks for one page of missing blobs. Also returns the start of the next page.
-    async fn ask_lacking(&self, from: LogIndex) -> Result<(VecDeque<LogIndex>, Option<LogIndex>), StreamingError<C>> {
+    async fn request_missing(
+        &self,
+        from: LogIndex,
+    ) -> Result<(VecDeque<LogIndex>, Option<LogIndex>), StreamingError<C>> {
         let row = RequestRow::SnapshotLacks {
             to: self.peer.target(),
             last: LogIdRow::from(&self.last),
             from,
         };
         let ReplyRow::Lacks { blobs, next, may_reuse } = self.call(&row, &[]).await? else {
-            return Err(storage_error(ODD_REPLY));
+            return Err(storage_error(UNEXPECTED_REPLY));
         };
         let blobs = match may_reuse && !blobs.is_empty() {
-            true => self.have_reused(blobs).await?,
+            true => self.request_reuse(blobs).await?,
             false => blobs,
         };
         Ok((blobs.into(), next))
     }
 
     /// Asks the receiver to reuse what retired replicas left there of these blobs. Returns those that must still be sent.
-    async fn have_reused(&self, blobs: Vec<LogIndex>) -> Result<Vec<LogIndex>, StreamingError<C>> {
+    async fn request_reuse(&self, blobs: Vec<LogIndex>) -> Result<Vec<LogIndex>, StreamingError<C>> {
         let (mut values, mut left) = (BytesMut::new(), VecDeque::from(blobs.clone()));
         while !left.is_empty() {
             for (_, record) in self.read_blobs(&mut left).await? {
@@ -183,7 +186,7 @@ impl<C: GroupTypes> Transfer<'_, C> {
         };
         match self.call(&row, &[&values]).await? {
             ReplyRow::Lacks { blobs, .. } => Ok(blobs),
-            _ => Err(storage_error(ODD_REPLY)),
+            _ => Err(storage_error(UNEXPECTED_REPLY)),
         }
     }
 
@@ -193,7 +196,7 @@ impl<C: GroupTypes> Transfer<'_, C> {
         let read = run_throttled::<C, _>(self.shelf(), move || {
             let (mut read, mut bytes) = (Vec::new(), 0);
             for index in wanted {
-                let record = whole(store.shelf().label(), store.blob(index))?;
+                let record = intact_record(store.shelf().label(), store.blob(index))?;
                 bytes += record.as_ref().map_or(0, Bytes::len);
                 read.push(record);
                 if bytes >= COPY_BYTES_MAX {
@@ -228,8 +231,11 @@ impl<C: GroupTypes> Transfer<'_, C> {
     /// Sends one step to the receiver. A permit limits the concurrent steps from this shelf.
     async fn call(&self, row: &RequestRow, parts: &[&[u8]]) -> Result<ReplyRow, StreamingError<C>> {
         let _permit = self.shelf().bulk().permit().await;
-        let called = self.peer.call(Class::Bulk, seal_parts(row, parts), &self.step).await;
-        called.map(|(reply, _)| reply).map_err(streaming)
+        let called = self
+            .peer
+            .call(Class::Bulk, encode_record_parts(row, parts), &self.step_option)
+            .await;
+        called.map(|(reply, _)| reply).map_err(to_streaming_error)
     }
 }
 
@@ -260,7 +266,7 @@ fn read_page(view: &StateView, from: Vec<u8>) -> Result<Page, ShelfError> {
     Ok(page)
 }
 
-fn streaming<C: GroupTypes>(error: RPCError<C>) -> StreamingError<C> {
+fn to_streaming_error<C: GroupTypes>(error: RPCError<C>) -> StreamingError<C> {
     match error {
         RPCError::Timeout(error) => StreamingError::Timeout(error),
         RPCError::Unreachable(error) => StreamingError::Unreachable(error),

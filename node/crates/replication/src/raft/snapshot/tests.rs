@@ -23,9 +23,9 @@ const BODIES: &[u64] = &[1, 2, 3, 4, 5, 6, 7];
 const REPLICA: ReplicaId = ReplicaId(1);
 
 /// A state machine that references the blobs of these entries.
-struct Needs(&'static [u64]);
+struct BlobReferences(&'static [u64]);
 
-impl StateMachine for Needs {
+impl StateMachine for BlobReferences {
     fn grows(&self, _: &[u8]) -> bool {
         true
     }
@@ -45,12 +45,12 @@ impl StateMachine for Needs {
 }
 
 pub(super) fn record(text: &str) -> Bytes {
-    let piece = piece::encode(text.as_bytes(), piece::PiecePlace::Whole);
+    let piece = piece::encode(text.as_bytes(), piece::PiecePosition::Whole);
     piece.unwrap().record
 }
 
 pub(super) fn machine(store: ReplicaStore, needs: &'static [u64]) -> Machine {
-    Machine::open(store, Arc::new(Needs(needs)), Arc::default()).unwrap()
+    Machine::open(store, Arc::new(BlobReferences(needs)), Arc::default()).unwrap()
 }
 
 pub(super) fn upto(index: u64) -> LogId {
@@ -63,7 +63,7 @@ fn body(index: u64) -> Bytes {
         .update(&index.to_be_bytes())
         .finalize_xof()
         .fill(&mut noise);
-    piece::encode(&noise, piece::PiecePlace::Whole).unwrap().record
+    piece::encode(&noise, piece::PiecePosition::Whole).unwrap().record
 }
 
 /// The store of a new disk's only replica.
@@ -132,9 +132,11 @@ impl Receiver {
         (self.before)(self, self.steps.fetch_add(1, Ordering::Relaxed));
         let machine = self.machine.lock().unwrap();
         let RequestRow::SnapshotInstall { vote, last, .. } = row else {
-            return Ok(machine.take_step(row, rest)?.0);
+            return Ok(machine.handle_snapshot_step(row, rest)?.0);
         };
-        let GroupSnapshot::Staged(gathered) = machine.gathered(last.into(), StoredMembership::default())?.snapshot
+        let GroupSnapshot::Staged(gathered) = machine
+            .staged_snapshot(last.into(), StoredMembership::default())?
+            .snapshot
         else {
             unreachable!("it was gathered")
         };
@@ -148,7 +150,7 @@ impl Receiver {
     }
 
     /// Makes `from` send its snapshot to this receiver. Returns whether it was installed.
-    async fn takes(self: &Arc<Self>, from: &Machine) -> bool {
+    async fn receive_from(self: &Arc<Self>, from: &Machine) -> bool {
         let log = LogStore::new(from.store().clone(), self.clone(), Arc::default());
         let place = ReplicaPlace {
             node: NodeId([2; 16]),
@@ -189,7 +191,7 @@ impl BlobSource for Receiver {
 }
 
 #[tokio::test]
-async fn a_power_cut_at_any_step_of_a_transfer_or_after_it_costs_no_body() {
+async fn power_cut_during_or_after_a_transfer_loses_no_blob() {
     // Rows, the request for missing blobs, two steps with blobs, and the install.
     const STEPS: usize = 5;
     let from = machine(sender(BODIES).1, BODIES);
@@ -199,9 +201,9 @@ async fn a_power_cut_at_any_step_of_a_transfer_or_after_it_costs_no_body() {
                 to.cut_power(crash);
             }
         });
-        assert_eq!(to.takes(&from).await, cut_at == STEPS);
+        assert_eq!(to.receive_from(&from).await, cut_at == STEPS);
         if cut_at < STEPS {
-            assert!(!to.is_installed() && to.takes(&from).await);
+            assert!(!to.is_installed() && to.receive_from(&from).await);
         }
         to.cut_power(crash);
         assert!(to.is_installed());
@@ -213,7 +215,7 @@ async fn a_power_cut_at_any_step_of_a_transfer_or_after_it_costs_no_body() {
 }
 
 #[tokio::test]
-async fn while_bodies_travel_the_sender_keeps_its_log_and_no_view() {
+async fn sender_pins_its_log_but_holds_no_view_while_sending_blobs() {
     let (disk, store) = sender(BODIES);
     let (from, seen) = (machine(store, BODIES), Arc::new(Mutex::new(Vec::new())));
     let (sending, notes) = (from.clone(), seen.clone());
@@ -221,9 +223,9 @@ async fn while_bodies_travel_the_sender_keeps_its_log_and_no_view() {
         notes
             .lock()
             .unwrap()
-            .push((disk.snapshots(), sending.transfers().any()))
+            .push((disk.snapshots(), sending.transfers().is_sending()))
     });
-    assert!(to.takes(&from).await && !from.transfers().any());
+    assert!(to.receive_from(&from).await && !from.transfers().is_sending());
     let seen = seen.lock().unwrap();
     assert_eq!(seen[..], [(1, false), (0, true), (0, true), (0, true), (0, true)]);
 }
@@ -233,7 +235,7 @@ async fn a_missing_body_comes_from_a_third_replica_unless_it_was_deleted_meanwhi
     for (needs, is_installed) in [(BODIES, true), (&BODIES[1..], false)] {
         let (disk, store) = sender(&BODIES[1..]);
         let to = Receiver::new(|_, _| {});
-        assert_eq!(to.takes(&machine(store, needs)).await, is_installed);
+        assert_eq!(to.receive_from(&machine(store, needs)).await, is_installed);
         assert_eq!(to.is_installed(), is_installed);
         assert_eq!(disk.keys(Column::Blob).len(), needs.len());
     }

@@ -12,26 +12,26 @@ use openraft::type_config::TypeConfigExt;
 use super::Replica;
 use crate::api::Token;
 use crate::limits::{APPLY_TOGETHER_MS, LEADER_MISSED_MS};
-use crate::raft::commit_news::CommitTracker;
+use crate::raft::commit_index::CommitTracker;
 use crate::record::Record;
 use crate::types::{GroupTypes, InstantOf, LogId, Vote};
 
 impl<C: GroupTypes> Replica<C> {
-    pub(super) fn heard(&self) -> MutexGuard<'_, Option<InstantOf<C>>> {
-        self.heard.lock().unwrap_or_else(PoisonError::into_inner)
+    pub(super) fn last_leader_contact(&self) -> MutexGuard<'_, Option<InstantOf<C>>> {
+        self.last_leader_contact.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn committed(&self) -> MutexGuard<'_, CommitTracker> {
-        self.committed.lock().unwrap_or_else(PoisonError::into_inner)
+    pub(super) fn commit_tracker(&self) -> MutexGuard<'_, CommitTracker> {
+        self.commit_tracker.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Whether a leader has sent anything recently.
-    pub(super) fn hears_leader(&self) -> bool {
+    pub(super) fn has_recent_leader_contact(&self) -> bool {
         let missed_after = Duration::from_millis(LEADER_MISSED_MS);
-        self.heard().is_some_and(|heard| heard.elapsed() < missed_after)
+        self.last_leader_contact().is_some_and(|at| at.elapsed() < missed_after)
     }
 
-    pub(crate) fn vote_held(&self) -> Vote {
+    pub(crate) fn current_vote(&self) -> Vote {
         self.metrics().vote
     }
 
@@ -46,43 +46,43 @@ impl<C: GroupTypes> Replica<C> {
             leader_id: committed.leader_id,
             committed: true,
         };
-        let is_news = leader.leader_id.node_id != self.id() && self.applied().0 < committed.index;
-        if !is_news || !self.follows(leader) {
+        let is_new = leader.leader_id.node_id != self.id() && self.applied().0 < committed.index;
+        if !is_new || !self.follows(leader) {
             return;
         }
-        let (news, begins) = self.committed().by_reply(leader, committed);
-        self.notify_committed(news);
-        if begins {
-            self.pause();
+        let (update, starts_pause) = self.commit_tracker().on_reply(leader, committed);
+        self.notify_committed(update);
+        if starts_pause {
+            self.spawn_batched_apply();
         }
     }
 
     /// Starts a task that periodically applies the commits learned meanwhile, until there are none.
-    pub(super) fn pause(self: &Arc<Self>) {
+    pub(super) fn spawn_batched_apply(self: &Arc<Self>) {
         let replica = Arc::downgrade(self);
         drop(C::spawn(async move {
             loop {
                 C::sleep(Duration::from_millis(APPLY_TOGETHER_MS)).await;
                 let Some(replica) = replica.upgrade() else { return };
-                let rest = replica.committed().after_pause();
-                if rest.is_none() {
+                let pending = replica.commit_tracker().after_pause();
+                if pending.is_none() {
                     return;
                 }
-                replica.notify_committed(rest);
+                replica.notify_committed(pending);
             }
         }));
     }
 
     /// Whether its last vote is for this leader, and it has heard from a leader recently.
     pub(super) fn follows(&self, leader: Vote) -> bool {
-        self.hears_leader() && self.last_vote() == Some(leader)
+        self.has_recent_leader_contact() && self.last_vote() == Some(leader)
     }
 
     /// Passes a commit index to openraft, unless the leader has changed. The new leader's next request then carries it. openraft
     /// treats this as a heartbeat, so a leader that answers requests but reaches no follower could otherwise postpone every
     /// election.
-    fn notify_committed(&self, news: Option<(Vote, LogId)>) {
-        let Some((vote, committed)) = news.filter(|(leader, _)| self.follows(*leader)) else {
+    fn notify_committed(&self, update: Option<(Vote, LogId)>) {
+        let Some((vote, committed)) = update.filter(|(leader, _)| self.follows(*leader)) else {
             return;
         };
         let request = AppendEntriesRequest {
@@ -106,14 +106,14 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     /// Waits until this replica has applied `at_least`. Returns whether it has.
-    pub(crate) async fn wait_applied(&self, at_least: Token, within: Duration) -> bool {
+    pub(crate) async fn wait_applied(&self, at_least: Token, timeout: Duration) -> bool {
         let applied = self.machine.applied();
         if *applied.borrow() >= at_least {
             return true;
         }
-        let news = self.committed().want(at_least.0);
-        self.notify_committed(news);
+        let update = self.commit_tracker().record_waiter(at_least.0);
+        self.notify_committed(update);
         let reached = applied.wait_for(|applied| *applied >= at_least);
-        C::timeout(within, reached).await.is_ok()
+        C::timeout(timeout, reached).await.is_ok()
     }
 }

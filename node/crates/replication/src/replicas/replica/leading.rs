@@ -8,7 +8,7 @@ use openraft::ServerState;
 use openraft::async_runtime::WatchReceiver;
 use openraft::type_config::TypeConfigExt;
 
-use super::{Proposed, Replica};
+use super::{ProposalResult, Replica};
 use crate::limits::PROOF_MS;
 use crate::types::{GroupTypes, LogCommand, LogId, ReplicaPlace};
 
@@ -43,11 +43,11 @@ impl<C: GroupTypes> Replica<C> {
 
     /// Updates the replica's timers. Call it every [`HEARTBEAT_MS`]. openraft checks the election timeout, ten times a second,
     /// only while the replica misses a leader. Returns the action that is due if the replica leads others.
-    pub(crate) fn beat(&self) -> Option<Beat> {
-        let followers = self.followers();
-        let misses_leader = followers.is_none() && !self.hears_leader() && !self.awaits_roll_call();
+    pub(crate) fn tick(&self) -> Option<Beat> {
+        let followers = self.follower_count();
+        let misses_leader = followers.is_none() && !self.has_recent_leader_contact() && !self.awaits_roll_call();
         self.raft.runtime_config().tick(misses_leader);
-        (followers? > 0).then(|| self.rests_at().map_or(Beat::Heartbeat, Beat::RollCall))
+        (followers? > 0).then(|| self.quiescent_at().map_or(Beat::Heartbeat, Beat::RollCall))
     }
 
     pub(crate) async fn send_heartbeats(&self) {
@@ -56,7 +56,7 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     /// The number of followers, if this replica leads.
-    fn followers(&self) -> Option<usize> {
+    fn follower_count(&self) -> Option<usize> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let members = metrics.membership_config.membership().nodes().count();
@@ -86,7 +86,7 @@ impl<C: GroupTypes> Replica<C> {
                 .map_or(0, |(_, index)| *index)
         };
         if let Some((to, ..)) = voters.max_by_key(|(id, ..)| (matched(id), Reverse(*id))) {
-            self.end_rest();
+            self.end_quiescence();
             // A leader that is already stopping has nothing to transfer.
             let _ = self.raft.trigger().transfer_leader(*to).await;
         }
@@ -94,22 +94,22 @@ impl<C: GroupTypes> Replica<C> {
 
     /// Transfers leadership to a voter that has all committed entries and also acknowledges the no-op `noop`. Only a new write
     /// reveals a disk that has just started to hang. Returns whether the transfer was requested.
-    pub(crate) async fn hand_over_to(&self, voter: ReplicaId, nothing: LogCommand) -> bool {
-        if !self.has_all(voter) || !matches!(self.propose(nothing).await, Proposed::Applied(..)) {
+    pub(crate) async fn hand_over_to(&self, voter: ReplicaId, noop: LogCommand) -> bool {
+        if !self.is_caught_up(voter) || !matches!(self.propose(noop).await, ProposalResult::Applied(..)) {
             return false;
         }
         C::sleep(Duration::from_millis(PROOF_MS)).await;
-        self.has_all(voter) && self.raft.trigger().transfer_leader(voter).await.is_ok()
+        self.is_caught_up(voter) && self.raft.trigger().transfer_leader(voter).await.is_ok()
     }
 
     /// Whether this replica leads, and both it and `voter` have all committed entries on disk. A leader with a hung disk could
     /// not vote for its successor and would stall the vote request.
-    fn has_all(&self, voter: ReplicaId) -> bool {
+    fn is_caught_up(&self, voter: ReplicaId) -> bool {
         let status = self.status();
-        let is_there = |id| {
+        let has_committed = |id| {
             let matched = status.matched.iter().find(|(of, _)| *of == id);
             matched.is_some_and(|(_, index)| *index >= status.committed_index)
         };
-        status.leads && is_there(voter) && is_there(self.id())
+        status.leads && has_committed(voter) && has_committed(self.id())
     }
 }

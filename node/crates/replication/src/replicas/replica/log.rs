@@ -15,46 +15,49 @@ use crate::raft::durably;
 use crate::types::{GroupTypes, InstantOf};
 
 /// The last entry of a group's bootstrap. The bootstrap entries are the initial membership and the first leader's entry.
-const FOUNDING: u64 = 1;
+const LAST_BOOTSTRAP_INDEX: u64 = 1;
 
 /// When a replica was last checked for bodies to remove, and whether it had any.
-pub(super) struct Freed<C: GroupTypes> {
+pub(super) struct FreeCheck<C: GroupTypes> {
     at: InstantOf<C>,
-    any: bool,
+    found_any: bool,
 }
 
-impl<C: GroupTypes> Default for Freed<C> {
+impl<C: GroupTypes> Default for FreeCheck<C> {
     fn default() -> Self {
         let at = C::now();
-        Self { at, any: false }
+        Self { at, found_any: false }
     }
 }
 
 impl<C: GroupTypes> Replica<C> {
     /// Removes some of the bodies freed by entries up to `upto`, if the last check found any or is `pause_ms` old. If the shelf
     /// `is_filling`, their disk space is reclaimed immediately.
-    pub(crate) async fn free_bodies(&self, upto: LogIndex, pause_ms: u64, fills_up: bool) {
+    pub(crate) async fn free_bodies(&self, upto: LogIndex, pause_ms: u64, is_filling: bool) {
         let pause = Duration::from_millis(pause_ms);
-        let is_due = |freed: &Freed<C>| freed.any || freed.at.elapsed() >= pause;
-        if !is_due(&self.freed()) {
+        let is_due = |freed: &FreeCheck<C>| freed.found_any || freed.at.elapsed() >= pause;
+        if !is_due(&self.last_free_check()) {
             return;
         }
         let store = self.machine().store().clone();
         let shelf = store.shelf().clone();
-        let of_call = store.clone();
-        let look = move || Ok((of_call.has_freed_blobs(upto)?, of_call.bounds()?.purged));
-        let Ok((has_some, purged)) = shelf.run_io(look).await else {
+        let task_handle = store.clone();
+        let check = move || Ok((task_handle.has_freed_blobs(upto)?, task_handle.bounds()?.purged));
+        let Ok((has_some, purged)) = shelf.run_io(check).await else {
             return;
         };
         let (at, any) = (C::now(), has_some);
-        let before = std::mem::replace(&mut *self.freed(), Freed { at, any });
+        let before = std::mem::replace(&mut *self.last_free_check(), FreeCheck { at, found_any: any });
         match purged {
             _ if !has_some => {
-                if before.any && fills_up {
-                    let of_call = shelf.clone();
+                if before.found_any && is_filling {
+                    let task_handle = shelf.clone();
                     // A reclaim that another replica has just run may predate the removal of these bodies.
-                    let is_too_soon = shelf.run_io(move || of_call.reclaim()).await.is_ok_and(|done| !done);
-                    self.freed().any = is_too_soon;
+                    let is_too_soon = shelf
+                        .run_io(move || task_handle.reclaim())
+                        .await
+                        .is_ok_and(|done| !done);
+                    self.last_free_check().found_any = is_too_soon;
                 }
             }
             // One purge removes a limited number of bodies.
@@ -67,45 +70,47 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     /// The approximate bytes in the log that were appended since the start.
-    pub(crate) fn log_grown(&self) -> u64 {
-        self.grown.load(Ordering::Relaxed)
+    pub(crate) fn appended_bytes(&self) -> u64 {
+        self.appended_bytes.load(Ordering::Relaxed)
     }
 
     /// Whether it is sending a snapshot. If so, resets the log growth counter, which gives the receiver as long to catch up as an
     /// unavailable follower.
     pub(crate) fn keeps_log_for_transfer(&self) -> bool {
-        let is_sending = self.machine().transfers().any();
+        let is_sending = self.machine().transfers().is_sending();
         if is_sending {
-            self.grown.store(0, Ordering::Relaxed);
+            self.appended_bytes.store(0, Ordering::Relaxed);
         }
         is_sending
     }
 
-    fn freed(&self) -> MutexGuard<'_, Freed<C>> {
-        self.freed.lock().unwrap_or_else(PoisonError::into_inner)
+    fn last_free_check(&self) -> MutexGuard<'_, FreeCheck<C>> {
+        self.last_free_check.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Purges the log up to `upto`, which must be applied.
     pub(crate) async fn purge(&self, upto: u64) {
-        let (metrics, grown) = (self.metrics(), self.log_grown());
+        let (metrics, grown) = (self.metrics(), self.appended_bytes());
         let (purged, applied) = (index_of(&metrics.purged), index_of(&metrics.last_applied));
-        if upto > purged && self.let_go(upto).await {
-            let gone = share_gone(grown, purged..applied, upto);
-            let less = |grown: u64| Some(grown.saturating_sub(gone));
-            let _ = self.grown.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
+        if upto > purged && self.snapshot_and_purge(upto).await {
+            let purged_bytes = estimate_purged_bytes(grown, purged..applied, upto);
+            let less = |grown: u64| Some(grown.saturating_sub(purged_bytes));
+            let _ = self
+                .appended_bytes
+                .fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
         }
     }
 
     /// Purges the group's bootstrap entries if the log still has them. An empty replica then gets a snapshot from any leader.
     /// Snapshots are throttled and log replication is not.
-    pub(crate) async fn forget_founding(&self) {
+    pub(crate) async fn purge_bootstrap_entries(&self) {
         let metrics = self.metrics();
-        if metrics.purged.is_none() && index_of(&metrics.last_applied) >= FOUNDING {
-            self.let_go(FOUNDING).await;
+        if metrics.purged.is_none() && index_of(&metrics.last_applied) >= LAST_BOOTSTRAP_INDEX {
+            self.snapshot_and_purge(LAST_BOOTSTRAP_INDEX).await;
         }
     }
 
-    async fn let_go(&self, upto: u64) -> bool {
+    async fn snapshot_and_purge(&self, upto: u64) -> bool {
         // openraft purges only up to its last snapshot. Ours is a view of the applied state and is cheap to build. The trigger
         // fails on a stopping replica, which needs no purge.
         if self.raft.trigger().snapshot().await.is_err() {
@@ -120,9 +125,9 @@ impl<C: GroupTypes> Replica<C> {
 }
 
 /// Estimates the bytes that a purge removes, assuming entries of equal size. The remainder still counts towards the limits.
-fn share_gone(bytes: u64, log: Range<u64>, upto: u64) -> u64 {
-    let [gone, all] = [upto, log.end.max(upto)].map(|end| u128::from(end.saturating_sub(log.start)));
-    u64::try_from(u128::from(bytes) * gone / all.max(1)).unwrap_or(bytes)
+fn estimate_purged_bytes(bytes: u64, log: Range<u64>, upto: u64) -> u64 {
+    let [purged, all] = [upto, log.end.max(upto)].map(|end| u128::from(end.saturating_sub(log.start)));
+    u64::try_from(u128::from(bytes) * purged / all.max(1)).unwrap_or(bytes)
 }
 
 #[cfg(test)]
@@ -130,9 +135,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_purge_that_is_held_back_leaves_the_rest_counted() {
+    fn partial_purge_keeps_the_remaining_bytes_counted() {
         assert_eq!(
-            [100, 125, 200].map(|upto| share_gone(800, 100..200, upto)),
+            [100, 125, 200].map(|upto| estimate_purged_bytes(800, 100..200, upto)),
             [0, 200, 800]
         );
     }

@@ -14,12 +14,12 @@
 //! - A proposal is reported as not accepted only if openraft refused it before appending it.
 //! - Stopping waits for a disk that hangs only until its shelf has failed (DESIGN D11).
 
-mod answers;
 mod following;
+mod handlers;
 mod leading;
 mod log;
+mod quiescence;
 mod reads;
-mod rest;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
@@ -33,14 +33,14 @@ use openraft::raft::{Precondition, Raft};
 use openraft::{ChangeMembers, Config, RaftMetrics, ServerState, SnapshotPolicy};
 use shelf::ShelfError;
 
-use self::log::Freed;
-use self::rest::Rest;
-use super::{StartError, Starting};
+use self::log::FreeCheck;
+use self::quiescence::Quiescence;
+use super::{ReplicaSpec, StartError};
 use crate::limits::{
     ADMIT_QUEUED_BYTES_MAX, ELECTION_TIMEOUT_MS_MAX, ELECTION_TIMEOUT_MS_MIN, HEARTBEAT_MS, REPLICATE_ENTRIES_MAX,
     SNAPSHOT_STEP_MS,
 };
-use crate::raft::commit_news::CommitTracker;
+use crate::raft::commit_index::CommitTracker;
 use crate::raft::feed::FeedHub;
 use crate::raft::log_store::{BlobSource, LogStore};
 use crate::raft::machine::Machine;
@@ -102,7 +102,7 @@ pub struct ReplicaStatus {
 }
 
 /// The result of a proposal, as far as the leader knows it.
-pub(crate) enum Proposed {
+pub(crate) enum ProposalResult {
     /// Applied, with the id of the committed entry.
     Applied(RequestOutcome, LogId),
     /// Never appended.
@@ -130,19 +130,19 @@ pub(crate) struct Replica<C: GroupTypes> {
     raft: Raft<C, Machine>,
     machine: Machine,
     place: ReplicaPlace,
-    grown: Arc<AtomicU64>,
-    freed: Mutex<Freed<C>>,
+    appended_bytes: Arc<AtomicU64>,
+    last_free_check: Mutex<FreeCheck<C>>,
     /// The entry at which the members of its group are being compared, and which members these are.
     comparing: Mutex<Option<(LogIndex, Roster)>>,
     /// When a leader's message was last accepted.
-    heard: Mutex<Option<InstantOf<C>>>,
-    committed: Mutex<CommitTracker>,
-    rest: Mutex<Rest>,
+    last_leader_contact: Mutex<Option<InstantOf<C>>>,
+    commit_tracker: Mutex<CommitTracker>,
+    quiescence: Mutex<Quiescence>,
 }
 
 impl<C: GroupTypes> Replica<C> {
-    pub(super) async fn start(one: Starting, around: ReplicaContext) -> Result<Self, StartError> {
-        let Starting { store, place, app } = one;
+    pub(super) async fn start(spec: ReplicaSpec, context: ReplicaContext) -> Result<Self, StartError> {
+        let ReplicaSpec { store, place, app } = spec;
         let (group, id) = (store.group(), store.id());
         let refused = |cause: String| StartError::Raft {
             replica: id,
@@ -153,9 +153,9 @@ impl<C: GroupTypes> Replica<C> {
         let opening = store.shelf().run_io(move || Machine::open(for_machine, app, feeds));
         let machine = opening.await?;
         let grown = Arc::new(AtomicU64::new(0));
-        let log = LogStore::new(store, around.blobs, grown.clone());
+        let log = LogStore::new(store, context.blobs, grown.clone());
         let config = config(group).validate().map_err(|error| refused(error.to_string()))?;
-        let peers = PeerFactory::<C>::new(around.transport, around.seen, log.clone());
+        let peers = PeerFactory::<C>::new(context.transport, context.seen, log.clone());
         let raft = Raft::build(id, Arc::new(config), peers, log, machine.clone()).await;
         let raft = raft.map_err(|error| refused(error.to_string()))?;
         raft.run();
@@ -163,12 +163,12 @@ impl<C: GroupTypes> Replica<C> {
             raft,
             machine,
             place,
-            grown,
-            freed: Mutex::default(),
+            appended_bytes: grown,
+            last_free_check: Mutex::default(),
             comparing: Mutex::default(),
-            heard: Mutex::default(),
-            committed: Mutex::default(),
-            rest: Mutex::default(),
+            last_leader_contact: Mutex::default(),
+            commit_tracker: Mutex::default(),
+            quiescence: Mutex::default(),
         })
     }
 
@@ -280,25 +280,25 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     /// Proposes a command here, if this replica leads.
-    pub(crate) async fn propose(&self, command: LogCommand) -> Proposed {
+    pub(crate) async fn propose(&self, command: LogCommand) -> ProposalResult {
         let queued = self.machine.store().shelf().queued_bytes();
         if queued > ADMIT_QUEUED_BYTES_MAX {
-            return Proposed::Busy(format!("{queued} bytes are queued for the leader's disk"));
+            return ProposalResult::Busy(format!("{queued} bytes are queued for the leader's disk"));
         }
         self.wake().await;
         match self.raft.client_write(command).await {
-            Ok(response) => Proposed::Applied(response.data, response.log_id),
+            Ok(response) => ProposalResult::Applied(response.data, response.log_id),
             Err(RaftError::APIError(ClientWriteError::ForwardToLeader(forward))) => {
-                Proposed::NotLeader(forward.leader_node)
+                ProposalResult::NotLeader(forward.leader_node)
             }
-            Err(error) => Proposed::Unsettled(error.to_string()),
+            Err(error) => ProposalResult::Unsettled(error.to_string()),
         }
     }
 
     /// Reads a blob record, or returns `None` if its entry is not applied yet. Until then the entry may be another leader's, with
     /// a different blob. Blocks on the disk.
     pub(crate) fn blob(&self, index: LogIndex) -> Result<Option<Bytes>, ShelfError> {
-        self.machine.store().shelf().bulk().note_user();
+        self.machine.store().shelf().bulk().record_user_activity();
         match self.has_applied(index) {
             true => self.machine.store().blob(index),
             false => Ok(None),

@@ -32,7 +32,7 @@ fn is_confirmed(vote: &Vote, committed: &LogId, membership: &Membership, votes: 
 /// earlier leaders.
 ///
 /// The inputs may be slightly stale. Voters added since then need this replica's vote to lead, which `last_vote` would show.
-fn is_alone(vote: &Vote, last_vote: Option<Vote>, applied: Option<&LogId>, membership: &Membership) -> bool {
+fn is_sole_voter(vote: &Vote, last_vote: Option<Vote>, applied: Option<&LogId>, membership: &Membership) -> bool {
     let leader = vote.leader_id;
     membership.voter_ids().eq([leader.node_id])
         && last_vote.is_some_and(|last| last.leader_id == leader)
@@ -47,7 +47,7 @@ impl<C: GroupTypes> Replica<C> {
         votes: Vec<(ReplicaId, Vote)>,
     ) -> Result<ReplyRow, Result<Option<ReplicaPlace>, String>> {
         // A shared exchange may have failed because this leader is stuck. Only missing heartbeats make its followers campaign.
-        self.end_rest();
+        self.end_quiescence();
         if let Some(committed) = self.confirm(votes).await {
             return Ok(ReplyRow::At {
                 index: committed.index,
@@ -80,13 +80,13 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     /// The group's acknowledged index, if it is known without asking other replicas. See [`is_sole_voter`].
-    pub(crate) fn acknowledged_alone(&self) -> Option<Token> {
+    pub(crate) fn sole_voter_read_index(&self) -> Option<Token> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let membership = metrics.membership_config.membership();
         let leads = metrics.state == ServerState::Leader;
         let (vote, applied) = (&metrics.vote, metrics.last_applied.as_ref());
-        (leads && is_alone(vote, self.last_vote(), applied, membership)).then(|| self.applied())
+        (leads && is_sole_voter(vote, self.last_vote(), applied, membership)).then(|| self.applied())
     }
 }
 
@@ -95,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_leader_is_confirmed_by_a_majority_that_has_voted_for_nobody_later() {
+    fn leader_is_confirmed_by_a_majority_without_later_votes() {
         let [one, two, three, four, five] = [1, 2, 3, 4, 5].map(ReplicaId);
         let vote = Vote::new_committed(7, one);
         let (own, earlier) = (
@@ -118,12 +118,12 @@ mod tests {
             assert!(!is_confirmed(&vote, &own, &three_of_them, &[(two, other)]), "{other}");
         }
         let (alone, joint) = (voters(&[&[one]]), voters(&[&[one], &[one, two]]));
-        let is_alone = |applied, membership| is_alone(&vote, Some(vote), applied, membership);
+        let is_alone = |applied, membership| is_sole_voter(&vote, Some(vote), applied, membership);
         assert!(is_alone(Some(&own), &alone));
         assert!(!is_alone(Some(&earlier), &alone), "it has just been elected");
         assert!(!is_alone(None, &alone));
         assert!(!is_alone(Some(&own), &joint) && !is_alone(Some(&own), &three_of_them));
-        let voted_for_another = super::is_alone(&vote, Some(Vote::new(8, two)), Some(&own), &alone);
+        let voted_for_another = super::is_sole_voter(&vote, Some(Vote::new(8, two)), Some(&own), &alone);
         assert!(!voted_for_another);
         let joint = voters(&[&[one, two, three], &[one, four, five]]);
         assert!(!is_confirmed(&vote, &own, &joint, &[(two, vote)]));

@@ -12,7 +12,7 @@ use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::{Connection, Endpoint};
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair, date_time_ymd};
 use replication::quic::limits::{HANDSHAKES_MAX, VOTE};
-use replication::quic::{PeerTable, QuicConfig, QuicTransport, Waits, server_name};
+use replication::quic::{PeerTable, QuicConfig, QuicTimeouts, QuicTransport, server_name};
 use replication::{BoxFuture, Class, Handler, Transport, TransportError};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
@@ -21,19 +21,19 @@ use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinHandle;
 
 /// The timeout for calls that must not time out.
-pub(crate) const LONG: Duration = Duration::from_secs(40);
+pub(crate) const LONG_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// Long timeouts for nodes whose peers always answer. A machine that stalls for seconds then loses no connection.
-pub(crate) const PATIENT: Waits = Waits {
+pub(crate) const LONG_TIMEOUTS: QuicTimeouts = QuicTimeouts {
     dial: Duration::from_secs(30),
     handshake: Duration::from_secs(30),
     idle: Duration::from_secs(30),
 };
 
 /// Timeouts for nodes that dial an address that does not answer.
-pub(crate) const SHORT_DIAL: Waits = Waits {
+pub(crate) const SHORT_DIAL: QuicTimeouts = QuicTimeouts {
     dial: Duration::from_secs(5),
-    ..PATIENT
+    ..LONG_TIMEOUTS
 };
 
 const ANY_PORT: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
@@ -46,7 +46,7 @@ pub(crate) fn node_id(number: u8) -> NodeId {
 pub(crate) async fn eventually(what: &str, holds: impl Fn() -> bool) {
     let start = Instant::now();
     while !holds() {
-        assert!(start.elapsed() < LONG, "it never came that {what}");
+        assert!(start.elapsed() < LONG_TIMEOUT, "it never came that {what}");
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
 }
@@ -134,7 +134,7 @@ impl Authority {
 }
 
 /// Does what the first byte of the request says.
-struct Scripted {
+struct ScriptedHandler {
     seen: Seen,
     arrived: watch::Sender<usize>,
     running: Arc<AtomicUsize>,
@@ -152,7 +152,7 @@ impl Drop for Running {
     }
 }
 
-impl Handler for Scripted {
+impl Handler for ScriptedHandler {
     fn handle(&self, from: NodeId, request: Bytes) -> BoxFuture<'_, Bytes> {
         self.running.fetch_add(1, Ordering::SeqCst);
         let running = Running(self.running.clone());
@@ -189,21 +189,21 @@ pub(crate) struct Node {
     number: u8,
     pub(crate) transport: Arc<QuicTransport>,
     pub(crate) peers: PeerTable,
-    handler: Arc<Scripted>,
+    handler: Arc<ScriptedHandler>,
 }
 
 impl Node {
     pub(crate) fn start(ca: &Authority, number: u8) -> Self {
-        Self::waiting(ca, number, PATIENT)
+        Self::with_timeouts(ca, number, LONG_TIMEOUTS)
     }
 
-    pub(crate) fn waiting(ca: &Authority, number: u8, waits: Waits) -> Self {
+    pub(crate) fn with_timeouts(ca: &Authority, number: u8, waits: QuicTimeouts) -> Self {
         Self::at(ANY_PORT, number, &ca.credentials(&[number]), (ca, ca), waits).expect("a free port")
     }
 
     /// A node that trusts servers signed by `calls` and accepts clients signed by `lets_in`.
     pub(crate) fn with(number: u8, credentials: Credentials, calls: &Authority, lets_in: &Authority) -> Self {
-        Self::at(ANY_PORT, number, &credentials, (calls, lets_in), PATIENT).expect("a free port")
+        Self::at(ANY_PORT, number, &credentials, (calls, lets_in), LONG_TIMEOUTS).expect("a free port")
     }
 
     fn at(
@@ -211,9 +211,9 @@ impl Node {
         number: u8,
         credentials: &Credentials,
         (calls, lets_in): (&Authority, &Authority),
-        waits: Waits,
+        waits: QuicTimeouts,
     ) -> Option<Self> {
-        let handler = Arc::new(Scripted {
+        let handler = Arc::new(ScriptedHandler {
             seen: Seen::default(),
             arrived: watch::channel(0).0,
             running: Arc::default(),
@@ -227,7 +227,7 @@ impl Node {
             server: lets_in.server(credentials),
             client: calls.client(credentials),
             reset_key: [number; 32],
-            waits,
+            timeouts: waits,
         };
         let transport = QuicTransport::bind(config, handler.clone()).ok()?;
         Some(Self {
@@ -239,18 +239,18 @@ impl Node {
     }
 
     /// Tells this node where `other` is.
-    pub(crate) fn knows(&self, other: &Self) {
+    pub(crate) fn add_peer(&self, other: &Self) {
         let address = other.transport.local_addr();
         self.peers.set(node_id(other.number), vec![address]);
     }
 
     pub(crate) async fn call(&self, to: u8, class: Class, request: Bytes) -> Result<Bytes, TransportError> {
-        self.transport.call(node_id(to), class, request, LONG).await
+        self.transport.call(node_id(to), class, request, LONG_TIMEOUT).await
     }
 
     pub(crate) fn spawn(&self, to: u8, class: Class, request: Bytes) -> JoinHandle<Result<Bytes, TransportError>> {
         let transport = self.transport.clone();
-        tokio::spawn(async move { transport.call(node_id(to), class, request, LONG).await })
+        tokio::spawn(async move { transport.call(node_id(to), class, request, LONG_TIMEOUT).await })
     }
 
     /// Requests that the handler has seen.
@@ -260,7 +260,7 @@ impl Node {
 
     pub(crate) async fn wait_for_requests(&self, count: usize) {
         let mut arrived = self.handler.arrived.subscribe();
-        let arrival = tokio::time::timeout(LONG, arrived.wait_for(|arrived| *arrived >= count));
+        let arrival = tokio::time::timeout(LONG_TIMEOUT, arrived.wait_for(|arrived| *arrived >= count));
         assert!(arrival.await.is_ok(), "{count} requests never arrived");
     }
 
@@ -295,7 +295,7 @@ impl KillableNode {
             .build()
             .expect("a runtime");
         let inside = runtime.enter();
-        let node = Node::at(bind, number, &ca.credentials(&[number]), (ca, ca), PATIENT).expect("a free port");
+        let node = Node::at(bind, number, &ca.credentials(&[number]), (ca, ca), LONG_TIMEOUTS).expect("a free port");
         drop(inside);
         Self { node, runtime }
     }
@@ -304,7 +304,7 @@ impl KillableNode {
     pub(crate) async fn kill(self) {
         let Self { node, runtime } = self;
         // Stop the tasks first. A transport that is dropped while they run closes gracefully.
-        tokio::task::spawn_blocking(move || runtime.shutdown_timeout(LONG))
+        tokio::task::spawn_blocking(move || runtime.shutdown_timeout(LONG_TIMEOUT))
             .await
             .expect("no panic");
         drop(node);

@@ -5,9 +5,9 @@ use cluster_directory::{PolicyChange, SetPolicy};
 use delivery::undeliverable::expire;
 use mail_model::{Address, StatusCode};
 use mailstore::DeliveryId;
-use mailstore::command::{ClaimOutbound, RecipientResult, Settlement, SomeRecipients, Verdict};
+use mailstore::command::{ClaimOutbound, RecipientResult, RecipientSelection, Settlement, Verdict};
 use mailstore::front::{Delivery, Freshness, Outgoing};
-use mailstore::record::{DsnTarget, Lane, LocalCopy, Originator, RemoteOutcome};
+use mailstore::record::{DsnTarget, LocalCopy, Originator, RemoteOutcome, SubQueue};
 use mailstore::testing::{DATE, N1, ONE, forwarded, mailbox, message, name, uid};
 use node_base::clock::now_ms;
 use node_testing::node_at_forwarding_level;
@@ -15,11 +15,11 @@ use node_testing::node_at_forwarding_level;
 use super::*;
 
 /// Stores a forwarded message as undeliverable for these recipients of one domain. Returns its id.
-async fn keep(context: &DeliveryContext, number: u64, recipients: &[&str]) -> String {
-    keep_mail(context, number, forwarded(recipients)).await
+async fn store_undeliverable(context: &DeliveryContext, number: u64, recipients: &[&str]) -> String {
+    store_undeliverable_mail(context, number, forwarded(recipients)).await
 }
 
-async fn keep_mail(context: &DeliveryContext, number: u64, mut outgoing: Outgoing) -> String {
+async fn store_undeliverable_mail(context: &DeliveryContext, number: u64, mut outgoing: Outgoing) -> String {
     let store = &context.store;
     outgoing.envelope.sender = ReversePath::Mailbox(mailbox("SRS0=old=aa=c.org=Carl@demo.test"));
     let delivery = Delivery {
@@ -37,8 +37,8 @@ async fn keep_mail(context: &DeliveryContext, number: u64, mut outgoing: Outgoin
     let queue = store.outbound(ONE);
     let claim = ClaimOutbound {
         node: N1,
-        lane: Lane::For(N1),
-        stands_in: false,
+        sub_queue: SubQueue::For(N1),
+        is_failover: false,
         recipients_max: 100,
     };
     let (claim, rows) = queue.claim(claim, &mut queue.follow().await.unwrap()).await.unwrap();
@@ -49,7 +49,7 @@ async fn keep_mail(context: &DeliveryContext, number: u64, mut outgoing: Outgoin
     let result = |&recipient: &u16| RecipientResult {
         recipient,
         verdict: Verdict::Failed,
-        words: RemoteOutcome {
+        outcome: RemoteOutcome {
             status: StatusCode(5, 7, 26),
             text: "refused".to_owned(),
             is_reply: false,
@@ -60,18 +60,23 @@ async fn keep_mail(context: &DeliveryContext, number: u64, mut outgoing: Outgoin
         name,
         claim,
         node: Some(N1),
-        told: Vec::new(),
+        completed_dsns: Vec::new(),
         results: places.iter().map(result).collect(),
-        pause_ms: 0,
+        retry_delay_ms: 0,
     };
     queue.settle(vec![settlement.clone()]).await.unwrap();
-    assert!(queue.keep_undeliverable(SomeRecipients { name, places }).await.unwrap());
-    settlement.told.push(0);
+    assert!(
+        queue
+            .retain_undeliverable(RecipientSelection { name, indexes: places })
+            .await
+            .unwrap()
+    );
+    settlement.completed_dsns.push(0);
     queue.settle(vec![settlement]).await.unwrap();
     delivery.id.to_string()
 }
 
-fn kept() -> QueueFilter {
+fn undeliverable_filter() -> QueueFilter {
     QueueFilter {
         reason: Some(QueueReason::Undeliverable),
         ..QueueFilter::default()
@@ -89,7 +94,7 @@ async fn change(
     action: QueueAction,
     filter: QueueFilter,
     redirect: Option<&str>,
-) -> Result<QueueChanged, Fail> {
+) -> Result<QueueChanged, ApiError> {
     let call = ChangeQueue {
         group: ONE.0,
         action,
@@ -100,10 +105,10 @@ async fn change(
 }
 
 #[tokio::test]
-async fn it_is_selected_only_by_its_id_or_reason_and_removed_for_each_recipient() {
+async fn undeliverable_is_selected_by_id_or_reason_and_removed_per_recipient() {
     let node = node_at_forwarding_level(0).await;
     let context = &node.services.delivery;
-    let ids = vec![keep(context, 1, &["x@a.org", "y@a.org"]).await];
+    let ids = vec![store_undeliverable(context, 1, &["x@a.org", "y@a.org"]).await];
     let by_domain = QueueFilter {
         domain: Some("a.org".to_owned()),
         ..QueueFilter::default()
@@ -120,7 +125,7 @@ async fn it_is_selected_only_by_its_id_or_reason_and_removed_for_each_recipient(
         change(context, QueueAction::Remove, one, None).await.unwrap().dropped,
         1
     );
-    let [row] = list(context, kept()).await.try_into().unwrap();
+    let [row] = list(context, undeliverable_filter()).await.try_into().unwrap();
     assert_eq!((&*row.sender, &*row.recipient), ("Carl@c.org", "y@a.org"));
     assert_eq!(row.original_recipient.as_deref(), Some("ann@test.example"));
     assert_eq!(row.last.as_deref(), Some("5.7.26 refused"));
@@ -128,21 +133,24 @@ async fn it_is_selected_only_by_its_id_or_reason_and_removed_for_each_recipient(
 }
 
 #[tokio::test]
-async fn it_is_released_whole_to_an_account_and_stays_if_the_address_is_wrong() {
+async fn undeliverable_is_released_to_an_account_and_kept_on_bad_address() {
     let node = node_at_forwarding_level(1).await;
     let context = &node.services.delivery;
-    keep(context, 1, &["x@a.org", "y@a.org"]).await;
+    store_undeliverable(context, 1, &["x@a.org", "y@a.org"]).await;
     for wrong in ["nobody@demo.test", "root@localhost", "user1"] {
-        let refused = change(context, QueueAction::Release, kept(), Some(wrong)).await;
+        let refused = change(context, QueueAction::Release, undeliverable_filter(), Some(wrong)).await;
         assert_eq!(refused.unwrap_err().kind(), FailureKind::Refused, "{wrong}");
     }
     for recipient in ["x@a.org", "y@a.org"] {
         let recipient = Some(recipient.to_owned());
-        let filter = QueueFilter { recipient, ..kept() };
+        let filter = QueueFilter {
+            recipient,
+            ..undeliverable_filter()
+        };
         let changed = change(context, QueueAction::Release, filter, Some("user1@demo.test")).await;
         assert_eq!(changed.unwrap().delivered, 1);
     }
-    assert_eq!(list(context, kept()).await, []);
+    assert_eq!(list(context, undeliverable_filter()).await, []);
     let route = context
         .directory
         .resolve(&Address::new("user1@demo.test").unwrap())
@@ -152,19 +160,22 @@ async fn it_is_released_whole_to_an_account_and_stays_if_the_address_is_wrong() 
     let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
     assert_eq!(inbox.messages, 1, "one message for both recipients");
     let details = account.details(inbox.id, &[uid(1)], false).await.unwrap().0.remove(0);
-    let stored = account.read(&details, 0..u64::MAX).beginning(usize::MAX).await.unwrap();
+    let stored = account.read(&details, 0..u64::MAX).read_head(usize::MAX).await.unwrap();
     let prefix = b"Return-Path: <Carl@c.org>\r\nDelivered-To: user1@demo.test\r\nReceived: by test.example\r\n";
     assert_eq!(stored, [prefix, &message(1)[..]].concat());
 }
 
 #[tokio::test]
-async fn it_is_released_to_another_site_with_a_new_srs_address_and_would_be_kept_again() {
+async fn release_to_remote_site_uses_new_srs_address_and_is_retained_on_failure() {
     for (redirect, expected) in [(None, "x@a.org"), (Some("New@b.org"), "New@b.org")] {
         let node = node_at_forwarding_level(0).await;
         let context = &node.services.delivery;
-        keep(context, 1, &["x@a.org"]).await;
-        let changed = change(context, QueueAction::Release, kept(), redirect).await;
-        assert_eq!((changed.unwrap().due, list(context, kept()).await), (1, Vec::new()));
+        store_undeliverable(context, 1, &["x@a.org"]).await;
+        let changed = change(context, QueueAction::Release, undeliverable_filter(), redirect).await;
+        assert_eq!(
+            (changed.unwrap().due, list(context, undeliverable_filter()).await),
+            (1, Vec::new())
+        );
         let [entry] = context
             .store
             .outbound(ONE)
@@ -183,16 +194,16 @@ async fn it_is_released_to_another_site_with_a_new_srs_address_and_would_be_kept
             sender.ends_with("=c.org=Carl@demo.test>") && !sender.contains("=old="),
             "{sender}"
         );
-        assert!(matches!(envelope.notices_to, DsnTarget::Unproven(_)));
+        assert!(matches!(envelope.dsn_target, DsnTarget::Unverified(_)));
     }
 }
 
 #[tokio::test]
-async fn the_policy_removes_the_oldest_beyond_its_size_and_a_wrong_clock_removes_nothing() {
+async fn size_limit_drops_oldest_and_wrong_clock_drops_nothing() {
     let node = node_at_forwarding_level(0).await;
     let context = &node.services.delivery;
     for number in 1..=3 {
-        keep(context, number, &["x@a.org"]).await;
+        store_undeliverable(context, number, &["x@a.org"]).await;
     }
     let queue = context.store.outbound(ONE);
     let (all, total) = (
@@ -214,7 +225,7 @@ async fn the_policy_removes_the_oldest_beyond_its_size_and_a_wrong_clock_removes
         (1, all[1..].to_vec())
     );
     assert_eq!(after(PolicyChange::UndeliverableDays(0)).await, (0, Vec::new()));
-    assert_eq!(list(context, kept()).await, []);
+    assert_eq!(list(context, undeliverable_filter()).await, []);
 }
 
 #[tokio::test]
@@ -224,18 +235,18 @@ async fn a_flood_or_a_large_message_does_not_remove_the_mail_of_another_address(
     let mut of_bob = forwarded(&["bob@a.org"]);
     of_bob.envelope.originator = Originator::Forwarding("bob@test.example".to_owned());
     let mut large = of_bob.clone();
-    keep_mail(context, 1, of_bob).await;
+    store_undeliverable_mail(context, 1, of_bob).await;
     for number in 2..=5 {
         // At a catch-all each message has another originator.
         let mut spam = forwarded(&["x@a.org"]);
         spam.envelope.originator = Originator::Forwarding(format!("guess{number}@test.example"));
-        keep_mail(context, number, spam).await;
+        store_undeliverable_mail(context, number, spam).await;
     }
     let all = queue.undeliverable(None).await.unwrap();
     let staying = [0, 3, 4].map(|at| all[at].clone());
     let bytes: u64 = staying.iter().map(|entry| entry.message.bytes).sum();
     large.envelope.prefix = vec![b'x'; usize::try_from(bytes).unwrap()];
-    keep_mail(context, 6, large).await;
+    store_undeliverable_mail(context, 6, large).await;
     let changes = vec![PolicyChange::UndeliverableBytes(bytes)];
     context.directory.change(SetPolicy { changes }).await.unwrap();
     assert_eq!(expire(context, now_ms()).await, 3);

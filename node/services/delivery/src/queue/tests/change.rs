@@ -23,7 +23,7 @@ fn counts(changed: Result<QueueChanged, StoreError>) -> [usize; 3] {
 }
 
 #[tokio::test]
-async fn a_retry_delivers_before_the_time_and_changes_nothing_if_it_fails() {
+async fn manual_retry_delivers_early_and_changes_nothing_on_failure() {
     let (world, bob) = with_names().await;
     enqueue(&world, CARL, bob);
     let queued = || world.cluster.mailstore().queued(THREE, u64::MAX, None);
@@ -37,22 +37,22 @@ async fn a_retry_delivers_before_the_time_and_changes_nothing_if_it_fails() {
 }
 
 #[tokio::test]
-async fn a_retry_beside_the_worker_places_the_message_once() {
+async fn manual_retry_concurrent_with_the_worker_delivers_once() {
     let (world, bob) = with_names().await;
     enqueue(&world, CARL, bob);
-    world.pass(Duration::from_millis(QUEUE_RETRY_MS_MIN));
+    world.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MIN));
     let (changed, ()) = tokio::join!(world.change(QueueAction::Retry), world.work());
     assert_eq!((changed.unwrap().waiting, world.count(1).await), (0, 1));
     world.check();
 }
 
 #[tokio::test]
-async fn m13_a_removed_delivery_leaves_a_notice_and_a_line_in_the_log() {
+async fn m13_removing_a_delivery_sends_a_dsn_and_is_logged() {
     for (sender, told) in [("bob@a.org", 1), ("carl@elsewhere.org", 0), ("", 0)] {
         let (world, bob) = with_names().await;
         enqueue(&world, sender, bob);
         assert_eq!(counts(world.change(QueueAction::Remove).await), [0, 1, 0]);
-        world.work_off().await;
+        world.drain_queues().await;
         assert_eq!(
             (world.count(told).await, world.count(1 - told).await),
             (1, 0),
@@ -67,7 +67,7 @@ async fn m13_a_removed_delivery_leaves_a_notice_and_a_line_in_the_log() {
 }
 
 #[tokio::test]
-async fn m13_a_delivery_stays_until_its_notice_is_placed_and_the_notice_is_there_once() {
+async fn m13_delivery_stays_queued_until_its_dsn_is_stored_once() {
     let (world, bob) = with_names().await;
     enqueue(&world, CARL, bob);
     world.refuse_once(world.accounts[0].group());
@@ -82,7 +82,7 @@ async fn m13_a_delivery_stays_until_its_notice_is_placed_and_the_notice_is_there
 }
 
 #[tokio::test]
-async fn only_what_is_named_is_removed_also_behind_the_first_page() {
+async fn only_selected_deliveries_are_removed_on_all_pages() {
     let (world, bob) = with_names().await;
     for _ in 0..=QUEUE_PAGE {
         enqueue(&world, CARL, bob);

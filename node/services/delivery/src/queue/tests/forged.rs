@@ -5,7 +5,7 @@ use mail_message::Received;
 use super::*;
 
 #[tokio::test]
-async fn a_sender_who_has_not_logged_in_gets_one_notice_a_day() {
+async fn unauthenticated_sender_gets_one_dsn_a_day() {
     for (hello, protocol, each_day) in [
         ("pc", "ESMTPS", 1),
         ("x by y with ESMTPA", "LMTP", 1),
@@ -27,9 +27,9 @@ async fn a_sender_who_has_not_logged_in_gets_one_notice_a_day() {
             for number in 0..3 {
                 enqueue_with(&world, &format!("bob+{number}@a.org"), AccountId(99), &prefix, None);
             }
-            world.work_off().await;
+            world.drain_queues().await;
             assert_eq!(world.count(1).await, day * each_day, "{protocol}");
-            world.pass(Duration::from_hours(24));
+            world.advance_clock(Duration::from_hours(24));
         }
     }
 }

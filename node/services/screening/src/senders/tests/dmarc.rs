@@ -14,7 +14,7 @@ async fn judged(records: &str, author: &str, sender: &str) -> Judged {
 }
 
 #[tokio::test]
-async fn the_walk_finds_the_policy() {
+async fn tree_walk_finds_the_policy() {
     let three = "bank.test p=none; sp=quarantine; np=reject";
     for (records, author, expected) in [
         (three, "BANK.test", "none"),
@@ -66,7 +66,7 @@ async fn domains_are_aligned_within_one_organization() {
 }
 
 #[tokio::test]
-async fn reject_alone_means_junk_and_a_refusal_needs_more() {
+async fn reject_policy_means_junk_unless_the_client_is_suspicious() {
     for (zone, expected) in [
         (format!("{REJECT}{NAMED}"), Action::Junk),
         (format!("{REJECT}out.far.test A 192.0.2.1"), Action::Junk),
@@ -113,7 +113,7 @@ async fn no_form_of_from_gets_past_the_policy() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_silent_dns_harms_no_sender_and_helps_no_forger() {
+async fn dns_timeout_neither_refuses_senders_nor_passes_forgeries() {
     let slow = "DKIM-Signature: v=1; a=rsa-sha256; d=thief.test; s=s; h=from; bh=; b=\r\n".repeat(100) + MESSAGE;
     for (silent, sender, outcome, action) in [
         ("_dmarc.bank.test HANG", "ann@bank.test", "temperror", Action::Pass),
@@ -143,13 +143,13 @@ async fn a_silent_dns_harms_no_sender_and_helps_no_forger() {
 }
 
 #[tokio::test]
-async fn the_address_of_a_relay_says_nothing_of_the_sender() {
+async fn relay_address_is_not_used_for_sender_checks() {
     let zone = Zone::new(&format!("{REJECT}bank.test TXT v=spf1 +all"));
     let mut envelope = envelope("ann@bank.test");
     envelope.is_direct = false;
     let judged = Judged::by(&senders(&zone, &InboundConfig::default()), &envelope, MESSAGE).await;
     assert_eq!((judged.outcome("dmarc"), judged.outcome("spf")), ("none", ""));
-    assert_eq!((judged.action(), zone.questions()), (Action::Pass, 1));
+    assert_eq!((judged.action(), zone.queries()), (Action::Pass, 1));
     assert!(!judged.identity.is_sender_confirmed && !judged.identity.is_author_confirmed);
 }
 

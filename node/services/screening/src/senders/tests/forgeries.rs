@@ -4,7 +4,7 @@ use super::super::ForgedResultsFilter;
 use super::super::limits::RESULTS_NAMED_WITHIN_BYTES;
 use super::domain;
 
-fn kept(message: &str) -> String {
+fn filtered(message: &str) -> String {
     let by_pieces = |piece_bytes| {
         let mut forgeries = ForgedResultsFilter::new(domain("mail.here.test"));
         let pieces = message.as_bytes().chunks(piece_bytes);
@@ -39,8 +39,8 @@ fn our_name_is_found_however_it_is_written() {
     ] {
         let forged = format!("authentication-RESULTS{rest}\r\n");
         let message = format!("{forged}A: b\r\n{forged}{forged}\r\n{forged}");
-        assert_eq!(kept(&message), format!("A: b\r\n\r\n{forged}"), "{rest}");
-        assert_eq!(kept(&format!("A: b\r\n{forged}")), "A: b\r\n");
+        assert_eq!(filtered(&message), format!("A: b\r\n\r\n{forged}"), "{rest}");
+        assert_eq!(filtered(&format!("A: b\r\n{forged}")), "A: b\r\n");
     }
 }
 
@@ -55,7 +55,7 @@ fn the_results_of_others_stay() {
         &format!("Subject: {long}\r\n Authentication-Results: mail.here.test; dkim=pass"),
     ] {
         for message in [format!("{field}\r\nA: b\r\n\r\nc"), format!("A: b\r\n{field}")] {
-            assert_eq!(kept(&message), message);
+            assert_eq!(filtered(&message), message);
         }
     }
 }

@@ -60,20 +60,20 @@ async fn a_signal_turns_the_policy_reject_into_a_refusal() {
 }
 
 #[tokio::test]
-async fn errors_in_a_row_are_trouble_until_an_answer_comes() {
+async fn consecutive_errors_are_reported_until_a_query_succeeds() {
     let zone = "1.2.0.192.secret.bl.test A 127.255.255.254\n_dmarc.bank.test FAIL";
     let (senders, mut envelope) = (with_list(zone, BlockAction::Junk), envelope("ann@bank.test"));
     for _ in 0..ERRORS_IN_A_ROW_MAX {
         for is_trial in [true, false] {
-            assert_eq!(senders.troubles(), [""; 0]);
+            assert_eq!(senders.problems(), [""; 0]);
             envelope.is_trial = is_trial;
             Judged::by(&senders, &envelope, MESSAGE).await;
         }
     }
-    assert_eq!(senders.troubles().len(), 2);
+    assert_eq!(senders.problems().len(), 2);
     envelope.client = "192.0.2.2".parse().ok();
     Judged::by(&senders, &envelope, "From: a@far.test\r\n\r\n").await;
-    assert_eq!(senders.troubles(), [""; 0]);
+    assert_eq!(senders.problems(), [""; 0]);
 }
 
 #[tokio::test]
@@ -111,7 +111,7 @@ async fn no_list_is_asked_about_a_private_address() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_list_with_a_wrong_test_entry_is_trouble() {
+async fn block_list_with_a_wrong_test_entry_is_reported() {
     let (listed, never) = ("2.0.0.127.secret.bl.test", "1.0.0.127.secret.bl.test");
     let mapped = format!("2.0.0.0.0.0.f.7.f.f.f.f.{}secret.bl.test", "0.".repeat(20));
     for (zone, expected) in [
@@ -128,7 +128,7 @@ async fn a_list_with_a_wrong_test_entry_is_trouble() {
         tokio::time::timeout(BLOCK_LIST_PROBE_INTERVAL, probe.work())
             .await
             .unwrap_err();
-        let troubles = probe.0.troubles().concat();
+        let troubles = probe.0.problems().concat();
         assert!(
             troubles.starts_with(expected) && troubles.is_empty() == expected.is_empty(),
             "{troubles}"
@@ -137,7 +137,7 @@ async fn a_list_with_a_wrong_test_entry_is_trouble() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn only_a_name_that_leads_back_is_the_name_of_the_client_and_it_waits_for_no_other_check() {
+async fn client_name_is_forward_confirmed_and_waits_for_no_other_check() {
     let claimed = "1.2.0.192.in-addr.arpa PTR www.bank.test\nbank.test HANG\n";
     for (more, expected) in [(NAMED, Some(domain("out.far.test"))), ("", None)] {
         let senders = senders(&Zone::new(&format!("{claimed}{more}")), &InboundConfig::default());

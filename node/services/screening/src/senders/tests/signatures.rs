@@ -44,7 +44,7 @@ fn signature(start: &str) -> String {
 }
 
 #[tokio::test]
-async fn a_signature_and_its_key_have_to_fit() {
+async fn signature_must_match_its_key() {
     for (tags, key_tags, expected) in [
         ("", "", "pass"),
         (
@@ -85,7 +85,7 @@ async fn a_signature_and_its_key_have_to_fit() {
 }
 
 #[tokio::test]
-async fn nobody_adds_to_a_signed_message_or_sends_it_in_the_name_of_others() {
+async fn extended_or_replayed_signed_message_is_not_trusted() {
     let message = signature("DKIM-Signature: l=11;") + MESSAGE;
     let zone = format!("{NAMED}{REJECT}{}", key("bank.test", ""));
     let action = async |message: String| Judged::of(&zone, "", &message).await.action();
@@ -139,7 +139,7 @@ async fn a_second_subject_above_a_signed_one_counts_as_a_second_from() {
 }
 
 #[tokio::test]
-async fn many_signatures_cost_few_questions_and_the_results_fit() {
+async fn many_signatures_cost_few_queries_and_the_results_field_fits() {
     let long = format!("{}test", format!("{}.", "a".repeat(60)).repeat(4));
     let others = signature(&format!("DKIM-Signature: d={long}; s={long};"));
     let message = others.repeat(SIGNATURES_MAX - 1) + &signature("DKIM-Signature:") + &others.repeat(200) + MESSAGE;
@@ -148,7 +148,7 @@ async fn many_signatures_cost_few_questions_and_the_results_fit() {
     envelope.is_direct = false;
     let judged = Judged::by(&senders(&zone, &InboundConfig::default()), &envelope, &message).await;
     // The walk takes two.
-    assert_eq!((judged.outcome("dkim"), zone.questions() - 2), ("pass", SIGNATURES_MAX));
+    assert_eq!((judged.outcome("dkim"), zone.queries() - 2), ("pass", SIGNATURES_MAX));
     assert!(judged.findings[0].fields.len() <= RESULTS_BYTES_MAX);
 }
 
@@ -250,7 +250,7 @@ async fn a_forwarders_key_for_testing_does_not_break_the_chain() {
 }
 
 #[tokio::test]
-async fn a_chain_that_was_touched_vouches_for_nobody() {
+async fn modified_arc_chain_is_not_trusted() {
     let message = sealed(&[("thief.test", "spf=none"), ("list.test", PASSED)]);
     for (old, new) in [
         ("some  text", "other text"),

@@ -1,8 +1,9 @@
 //! Deliveries and duplicate detection, including attempts that come from queues.
 
-use super::words::{INBOX, MINUTE_MS, deliver, ensure, id, inline, recent, stored, thread_key, to};
+use super::builders::{INBOX, MINUTE_MS, deliver, ensure, id, inline, recent, stored, thread_key, to};
 use crate::command::{
-    CloseDeliveries, ClosedDelivery, Deliver, DeliverTo, Reach, RecipientOutcome, SetQuota, Spanning, Sweep,
+    CloseDeliveries, CloseScope, ClosedDelivery, CrossGroupDelivery, Deliver, DeliverTo, RecipientOutcome, SetQuota,
+    Sweep,
 };
 use crate::limits::{
     CLOSES_PER_COMMAND, EPISODE_MS, KNOWN_MAX, PREFIX_BYTES_MAX, RECIPIENTS_PER_COMMAND, REDELIVERY_MS,
@@ -20,7 +21,7 @@ pub(super) fn script(log: &mut Recorder) {
     sent_again(log);
     windows(log);
     out_of_queues(log);
-    many_episodes(log);
+    many_dedup_windows(log);
 }
 
 fn recipients(log: &mut Recorder) {
@@ -61,40 +62,40 @@ fn recipients(log: &mut Recorder) {
     let heard_ms = None;
     for (number, spanning) in (9..).zip([
         None,
-        Some(Spanning::Direct),
-        Some(Spanning::Queued {
-            heard_ms,
-            heeds_quota: true,
+        Some(CrossGroupDelivery::Direct),
+        Some(CrossGroupDelivery::Queued {
+            acknowledged_ms: heard_ms,
+            enforces_quota: true,
         }),
-        Some(Spanning::Queued {
-            heard_ms,
-            heeds_quota: false,
+        Some(CrossGroupDelivery::Queued {
+            acknowledged_ms: heard_ms,
+            enforces_quota: false,
         }),
     ]) {
         log.done_with_blob(Deliver {
-            spanning,
+            cross_group: spanning,
             ..deliver(number, inline("no room"), vec![to(BOB, None)])
         });
     }
     log.done(recent(INBOX));
 }
 
-fn send(log: &mut Recorder, number: u64, key: u64, spanning: Option<Spanning>) -> bool {
+fn send(log: &mut Recorder, number: u64, key: u64, spanning: Option<CrossGroupDelivery>) -> bool {
     let command = Deliver {
-        spanning,
+        cross_group: spanning,
         ..deliver(number, inline("the same"), vec![to(ANN, Some(key))])
     };
     let outcomes = log.done_with_blob(command).outcomes;
     matches!(outcomes[..], [RecipientOutcome::Stored { .. }])
 }
 
-fn closed(key: u64, delivery: u64, reach: Reach, heard_ms: u64) -> ClosedDelivery {
+fn closed(key: u64, delivery: u64, reach: CloseScope, heard_ms: u64) -> ClosedDelivery {
     ClosedDelivery {
         account: ANN,
         key: DeliveryKey(id(key)),
         delivery: DeliveryId(id(delivery)),
-        reach,
-        heard_ms,
+        scope: reach,
+        acknowledged_ms: heard_ms,
     }
 }
 
@@ -108,10 +109,10 @@ fn sent_again(log: &mut Recorder) {
     log.about("what is sent again is stored once, until its client knows of it");
     assert!(send(log, 20, 3, None));
     assert!(!send(log, 21, 3, None));
-    assert!(!send(log, 21, 3, Some(Spanning::Direct)));
-    close(log, closed(3, 21, Reach::Alone, 21));
+    assert!(!send(log, 21, 3, Some(CrossGroupDelivery::Direct)));
+    close(log, closed(3, 21, CloseScope::TargetOnly, 21));
     assert!(!send(log, 22, 3, None), "that closed another one");
-    close(log, closed(3, 20, Reach::Alone, 20));
+    close(log, closed(3, 20, CloseScope::TargetOnly, 20));
     assert!(send(log, 23, 3, None));
     log.about("the same for two accounts, of which one has it");
     log.done_with_blob(deliver(
@@ -120,10 +121,10 @@ fn sent_again(log: &mut Recorder) {
         vec![to(ANN, Some(3)), to(BOB, Some(3))],
     ));
     log.about("closed deliveries that nobody knows, none, and too many");
-    close(log, closed(50, 50, Reach::Alone, 50));
-    close(log, closed(50, 50, Reach::Source, 50));
+    close(log, closed(50, 50, CloseScope::TargetOnly, 50));
+    close(log, closed(50, 50, CloseScope::Source, 50));
     log.done(CloseDeliveries { deliveries: Vec::new() });
-    let deliveries = |count| vec![closed(51, 51, Reach::Alone, 51); count];
+    let deliveries = |count| vec![closed(51, 51, CloseScope::TargetOnly, 51); count];
     let many = deliveries(CLOSES_PER_COMMAND);
     log.done(CloseDeliveries { deliveries: many });
     let deliveries = deliveries(CLOSES_PER_COMMAND + 1);
@@ -143,8 +144,8 @@ fn windows(log: &mut Recorder) {
     log.done(Sweep);
     assert!(send(log, 103, 4, None), "it is forgotten");
     log.about("what a queue may hold is known for a day longer");
-    assert!(send(log, 110, 5, Some(Spanning::Direct)));
-    close(log, closed(5, 110, Reach::Target, 110));
+    assert!(send(log, 110, 5, Some(CrossGroupDelivery::Direct)));
+    close(log, closed(5, 110, CloseScope::Target, 110));
     log.wait(EPISODE_MS - 1);
     log.done(Sweep);
     assert!(!send(log, 109, 5, None));
@@ -154,14 +155,19 @@ fn windows(log: &mut Recorder) {
 }
 
 fn out_of_queues(log: &mut Recorder) {
-    let queued = |heard_ms, heeds_quota| Some(Spanning::Queued { heard_ms, heeds_quota });
+    let queued = |heard_ms, heeds_quota| {
+        Some(CrossGroupDelivery::Queued {
+            acknowledged_ms: heard_ms,
+            enforces_quota: heeds_quota,
+        })
+    };
     log.about("an attempt comes out of a queue after it was heard of");
-    close(log, closed(6, 205, Reach::Target, 205));
+    close(log, closed(6, 205, CloseScope::Target, 205));
     assert!(send(log, 205, 6, queued(None, false)));
     assert!(send(log, 206, 6, None), "sent on purpose");
     assert!(!send(log, 205, 6, queued(Some(205), false)));
-    close(log, closed(6, 206, Reach::Target, 206));
-    assert!(!send(log, 206, 6, Some(Spanning::Direct)));
+    close(log, closed(6, 206, CloseScope::Target, 206));
+    assert!(!send(log, 206, 6, Some(CrossGroupDelivery::Direct)));
     log.about("a later message is open when an earlier one comes");
     assert!(send(log, 309, 7, None));
     assert!(send(log, 301, 7, queued(Some(301), true)));
@@ -172,22 +178,22 @@ fn out_of_queues(log: &mut Recorder) {
     assert!(send(log, 403, 8, None));
     log.about("times at the end of all time");
     assert!(send(log, u64::MAX, 11, None));
-    close(log, closed(11, u64::MAX, Reach::Target, u64::MAX));
+    close(log, closed(11, u64::MAX, CloseScope::Target, u64::MAX));
     assert!(send(log, 1, 11, queued(Some(0), true)));
     log.about("attempts of one episode in another order");
-    close(log, closed(9, 503, Reach::Target, 503));
-    close(log, closed(9, 509, Reach::Target, 509));
+    close(log, closed(9, 503, CloseScope::Target, 503));
+    close(log, closed(9, 509, CloseScope::Target, 509));
     let placed = [502, 509, 503, 501].map(|received| send(log, received, 9, queued(None, false)));
     assert_eq!(placed, [true, true, false, false]);
 }
 
-fn many_episodes(log: &mut Recorder) {
+fn many_dedup_windows(log: &mut Recorder) {
     log.about("of messages that look the same so many are remembered, and the oldest are forgotten");
     let count = KNOWN_MAX as u64 + 3;
     for number in 0..count {
         let received = 1_000 + 10 * number;
-        send(log, received, 10, Some(Spanning::Direct));
-        close(log, closed(10, received, Reach::Target, received + 5));
+        send(log, received, 10, Some(CrossGroupDelivery::Direct));
+        close(log, closed(10, received, CloseScope::Target, received + 5));
         log.wait(MINUTE_MS);
     }
     for number in [0, 1, 2, 3, 4, count - 1] {

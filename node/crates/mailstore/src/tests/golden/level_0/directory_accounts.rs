@@ -1,21 +1,21 @@
 //! The directory: the lifecycle of an account, from creation to erasure.
 
-use mail_model::AccountId;
-
-use super::words::MINUTE_MS;
-use crate::tests::golden::recorder::Recorder;
 use cluster_directory::limits::{CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, SCHEME_BYTES_MAX};
-use cluster_directory::testing::{address, credential, domain, founding};
+use cluster_directory::testing::{address, bootstrap_command, credential, domain};
 use cluster_directory::{
     ActivateAccount, AddAccount, AddAddress, AddDomain, BeginErasure, Credential, DirectoryCommand, DisableAccount,
     EnableAccount, EndErasure, RemoveAccount, RemoveDomain, RestoreAccount, SetCredentials, SetQuota,
 };
+use mail_model::AccountId;
+
+use super::builders::MINUTE_MS;
+use crate::tests::golden::recorder::Recorder;
 
 const ANN: AccountId = AccountId(1);
 
 pub(super) fn script(log: &mut Recorder) {
     log.about("a cluster with a domain");
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.changed(AddDomain {
         domain: domain("a.org"),
     });
@@ -153,13 +153,16 @@ fn removed(log: &mut Recorder) {
 
 fn erased(log: &mut Recorder) {
     let (account, kept_ms) = (AccountId(2), 60 * MINUTE_MS);
-    let begin = BeginErasure { account, kept_ms };
+    let begin = BeginErasure {
+        account,
+        retention_ms: kept_ms,
+    };
     log.about("mail is erased once its time is over");
     log.unchanged(begin.clone());
     log.unchanged(EndErasure { account });
     log.unchanged(BeginErasure {
         account: AccountId(99),
-        kept_ms: 0,
+        retention_ms: 0,
     });
     log.changed(RemoveAccount { account });
     log.wait(kept_ms - 1);
@@ -184,10 +187,10 @@ fn erased(log: &mut Recorder) {
     log.changed(RemoveAccount { account: AccountId(3) });
     log.changed(BeginErasure {
         account: AccountId(3),
-        kept_ms: 0,
+        retention_ms: 0,
     });
     log.unchanged(BeginErasure {
         account: ANN,
-        kept_ms: u64::MAX,
+        retention_ms: u64::MAX,
     });
 }

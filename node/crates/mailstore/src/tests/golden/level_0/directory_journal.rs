@@ -1,13 +1,13 @@
 //! The directory: the journal of what happens to the cluster.
 
-use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
-
-use crate::tests::golden::recorder::{Recorder, Sealed};
 use cluster_directory::limits::{
     EVENT_EVIDENCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX, EVENTS_AT_ONCE_MAX, EVENTS_KEPT, EVENTS_LOOKED_BACK,
 };
-use cluster_directory::testing::founding;
-use cluster_directory::{Event, NoteEvents, Subject};
+use cluster_directory::testing::bootstrap_command;
+use cluster_directory::{AppendEvents, Event, Subject};
+use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
+
+use crate::tests::golden::recorder::{EncodedCommand, Recorder};
 
 fn event(time_ms: u64) -> Event {
     Event {
@@ -22,9 +22,9 @@ fn event(time_ms: u64) -> Event {
 
 pub(super) fn script(log: &mut Recorder) {
     log.about("there is no cluster yet");
-    let one = NoteEvents { events: vec![event(0)] };
+    let one = AppendEvents { events: vec![event(0)] };
     log.unchanged(one.clone());
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.about("events are noted once, whatever they are about");
     log.changed(one.clone());
     log.changed(one);
@@ -36,8 +36,8 @@ pub(super) fn script(log: &mut Recorder) {
     ];
     let of = |subject| Event { subject, ..event(1) };
     let events = subjects.into_iter().chain([subjects[0]]).map(of).collect();
-    log.changed(NoteEvents { events });
-    log.changed(NoteEvents { events: Vec::new() });
+    log.changed(AppendEvents { events });
+    log.changed(AppendEvents { events: Vec::new() });
     log.about("what is too long is cut between letters");
     let long = Event {
         kind: "k".repeat(EVENT_KIND_BYTES_MAX + 1),
@@ -45,13 +45,13 @@ pub(super) fn script(log: &mut Recorder) {
         evidence: vec!["\u{1f4ec}".repeat(EVENT_LINE_BYTES_MAX); EVENT_EVIDENCE_MAX + 1],
         ..event(2)
     };
-    log.changed(NoteEvents {
+    log.changed(AppendEvents {
         events: vec![long.clone()],
     });
-    log.changed(NoteEvents { events: vec![long] });
+    log.changed(AppendEvents { events: vec![long] });
     log.about("so many at once and no more");
     let most = EVENTS_AT_ONCE_MAX as u64;
-    let some = |from: u64, count| NoteEvents {
+    let some = |from: u64, count| AppendEvents {
         events: (from..from + count).map(event).collect(),
     };
     log.unchanged(some(100, most + 1));
@@ -63,10 +63,10 @@ pub(super) fn script(log: &mut Recorder) {
     log.changed(some(100, most));
     log.about("the oldest events go when there are too many");
     let notes: Vec<_> = (0..EVENTS_KEPT / most)
-        .map(|number| Sealed::directory(some(10_000 + number * most, most)))
+        .map(|number| EncodedCommand::directory(some(10_000 + number * most, most)))
         .collect();
     notes
         .chunks(125)
-        .for_each(|some| drop(log.together(some.iter().cloned())));
+        .for_each(|some| drop(log.apply_batch(some.iter().cloned())));
     log.changed(some(100_000, 3));
 }

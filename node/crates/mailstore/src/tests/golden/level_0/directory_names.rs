@@ -1,15 +1,16 @@
 //! The directory: domains, addresses, aliases, catch-alls, and policy.
 
-use crate::tests::golden::recorder::{Recorder, Sealed};
 use cluster_directory::limits::{
     ACCOUNT_ADDRESSES_MAX, ALIAS_TARGETS_MAX, EXPANSION_DEPTH_MAX, EXPANSION_RECIPIENTS_MAX, PAGE_ROWS_MAX,
 };
-use cluster_directory::testing::{address, credential, domain, founding, names};
+use cluster_directory::testing::{address, address_targets, bootstrap_command, credential, domain};
 use cluster_directory::{
     AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, DirectoryCommand, DisableAccount, PolicyChange,
     RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, SetCatchAll, SetPolicy, Target,
 };
 use mail_model::AccountId;
+
+use crate::tests::golden::recorder::{EncodedCommand, Recorder};
 
 const ANN: AccountId = AccountId(1);
 const BOB: AccountId = AccountId(2);
@@ -34,7 +35,7 @@ pub(super) fn script(log: &mut Recorder) {
     ] {
         log.unchanged(command);
     }
-    log.changed(founding());
+    log.changed(bootstrap_command());
     domains(log);
     addresses(log);
     aliases(log);
@@ -72,12 +73,12 @@ fn remove_address(account: AccountId, name: &str) -> DirectoryCommand {
 }
 
 fn alias(name: &str, targets: &[&str]) -> DirectoryCommand {
-    let (address, targets) = (address(name), names(targets));
+    let (address, targets) = (address(name), address_targets(targets));
     AddAlias { address, targets }.into()
 }
 
 fn remove_alias(name: &str, targets: &[&str]) -> DirectoryCommand {
-    let (address, targets) = (address(name), names(targets));
+    let (address, targets) = (address(name), address_targets(targets));
     RemoveAlias { address, targets }.into()
 }
 
@@ -152,7 +153,7 @@ fn addresses(log: &mut Recorder) {
     log.changed(remove_address(ANN, "ann@a.org"));
     log.changed(add_address(ANN, "ann@a.org"));
     log.about("an address that no front node lets through is taken as it comes");
-    log.apply(Sealed::directory(add_address(BOB, "odd@a.org")).with(b"odd", b"ODD"));
+    log.apply(EncodedCommand::directory(add_address(BOB, "odd@a.org")).with(b"odd", b"ODD"));
 }
 
 fn aliases(log: &mut Recorder) {
@@ -188,7 +189,7 @@ fn aliases(log: &mut Recorder) {
 
 fn catch_alls_and_policy(log: &mut Recorder) {
     log.about("catch-alls and the postmaster name somebody");
-    let named = |name: &str| Some(names(&[name]).remove(0));
+    let named = |name: &str| Some(address_targets(&[name]).remove(0));
     for target in [
         named("ann@b.org"),
         Some(Target::Account(BOB)),
@@ -264,7 +265,7 @@ fn removals(log: &mut Recorder) {
 fn bounds(log: &mut Recorder) {
     log.about("an account has so many addresses and no more");
     let addresses = (1..ACCOUNT_ADDRESSES_MAX).map(|number| add_address(ANN, &format!("a{number}@a.org")));
-    let replies = log.together(addresses.map(Sealed::directory).collect::<Vec<_>>());
+    let replies = log.apply_batch(addresses.map(EncodedCommand::directory).collect::<Vec<_>>());
     assert_eq!(replies.len(), ACCOUNT_ADDRESSES_MAX - 1);
     log.unchanged(add_address(ANN, "one.more@a.org"));
     log.about("so many aliases stand behind each other and no more");
@@ -278,10 +279,13 @@ fn bounds(log: &mut Recorder) {
         .map(|number| format!("p{number}@a.org"))
         .collect();
     let people: Vec<_> = people.iter().map(String::as_str).collect();
-    let accounts: Vec<_> = people.iter().map(|name| Sealed::directory(add_account(name))).collect();
+    let accounts: Vec<_> = people
+        .iter()
+        .map(|name| EncodedCommand::directory(add_account(name)))
+        .collect();
     accounts
         .chunks(200)
-        .for_each(|some| drop(log.together(some.iter().cloned())));
+        .for_each(|some| drop(log.apply_batch(some.iter().cloned())));
     log.unchanged(alias("all@a.org", &people));
     log.changed(alias("all@a.org", &people[1..]));
     log.unchanged(alias("all@a.org", &people[..1]));
@@ -295,11 +299,13 @@ fn bounds(log: &mut Recorder) {
         let own: Vec<_> = (0..ALIAS_TARGETS_MAX)
             .map(|person| format!("q{number}.{person}@a.org"))
             .collect();
-        let aliases = own.iter().map(|name| Sealed::directory(alias(name, &["ann@a.org"])));
+        let aliases = own
+            .iter()
+            .map(|name| EncodedCommand::directory(alias(name, &["ann@a.org"])));
         let aliases: Vec<_> = aliases.collect();
         aliases
             .chunks(500)
-            .for_each(|some| drop(log.together(some.iter().cloned())));
+            .for_each(|some| drop(log.apply_batch(some.iter().cloned())));
         let own: Vec<_> = own.iter().map(String::as_str).collect();
         log.changed(alias(&format!("q{number}@a.org"), &own));
     }

@@ -1,15 +1,15 @@
 //! The directory: cluster bootstrap, and the lifecycles of shelves and replicas.
 
+use cluster_directory::limits::{FOUND_REPLICAS_MAX, FOUND_ROWS_MAX, NAME_BYTES_MAX, SEALED_KEY_BYTES_MAX};
+use cluster_directory::testing::{address, bootstrap_command, domain};
+use cluster_directory::{
+    AddAccount, AddDomain, AdvanceReplica, BootstrapCluster, ChangeReply, DirectoryCommand, DrainShelf, NewNode,
+    NewReplica, NewShelf, RecoverFromReplica, RemoveAccount, ReplaceReplica, RetireReplicas,
+};
 use mail_model::{ClusterId, GroupId, NodeId, ReplicaId, ShelfId};
 use placement::Stage;
 
 use crate::tests::golden::recorder::Recorder;
-use cluster_directory::limits::{FOUND_REPLICAS_MAX, FOUND_ROWS_MAX, NAME_BYTES_MAX, SEALED_KEY_BYTES_MAX};
-use cluster_directory::testing::{address, domain, founding};
-use cluster_directory::{
-    AddAccount, AddDomain, AdvanceReplica, ChangeReply, DirectoryCommand, DrainShelf, Found, GoOnFrom, NewNode,
-    NewReplica, NewShelf, RemoveAccount, ReplaceReplica, RetireReplicas,
-};
 
 pub(super) fn script(log: &mut Recorder) {
     log.about("there is no cluster yet");
@@ -18,11 +18,11 @@ pub(super) fn script(log: &mut Recorder) {
         advance(1, Stage::Member),
         replace(1, 2),
         retire(&[1], true),
-        GoOnFrom { replica: ReplicaId(1) }.into(),
+        RecoverFromReplica { replica: ReplicaId(1) }.into(),
     ] {
         log.unchanged(command);
     }
-    founded(log);
+    bootstrap(log);
     shelves(log);
     successors(log);
     retired(log);
@@ -63,8 +63,8 @@ fn retire(replicas: &[u64], accept_data_loss: bool) -> DirectoryCommand {
 }
 
 /// Four shelves, and a replica without a vote.
-fn larger() -> Found {
-    let mut found = founding();
+fn larger() -> BootstrapCluster {
+    let mut found = bootstrap_command();
     found.shelves.push(NewShelf {
         id: shelf(4),
         node: NodeId([3; 16]),
@@ -79,9 +79,9 @@ fn larger() -> Found {
     found
 }
 
-fn founded(log: &mut Recorder) {
+fn bootstrap(log: &mut Recorder) {
     log.about("what a cluster cannot be founded with");
-    let wrong: [fn(&mut Found); 17] = [
+    let wrong: [fn(&mut BootstrapCluster); 17] = [
         |found| found.nodes = vec![found.nodes[0].clone(); FOUND_ROWS_MAX + 1],
         |found| found.replicas = vec![found.replicas[0].clone(); FOUND_REPLICAS_MAX + 1],
         |found| found.sealed_authority_key = Some("k".repeat(SEALED_KEY_BYTES_MAX + 1)),
@@ -115,9 +115,12 @@ fn founded(log: &mut Recorder) {
     }
     log.about("a cluster is founded once");
     log.changed(larger());
-    log.changed(founding());
+    log.changed(bootstrap_command());
     let cluster = ClusterId([8; 16]);
-    log.unchanged(Found { cluster, ..founding() });
+    log.unchanged(BootstrapCluster {
+        cluster,
+        ..bootstrap_command()
+    });
 }
 
 fn shelves(log: &mut Recorder) {
@@ -192,7 +195,7 @@ fn alone(log: &mut Recorder) {
     log.wait(1_000);
     for replica in [2, 2, 3] {
         let replica = ReplicaId(replica);
-        log.changed(GoOnFrom { replica });
+        log.changed(RecoverFromReplica { replica });
     }
     log.outcome(add("ann@a.org"));
     log.outcome(replace(7, 4));
@@ -201,7 +204,7 @@ fn alone(log: &mut Recorder) {
 /// A cluster without mail groups.
 pub(super) fn system_group_alone(log: &mut Recorder) {
     log.about("no group can hold an account");
-    let mut found = founding();
+    let mut found = bootstrap_command();
     found.groups.truncate(1);
     found.replicas.truncate(3);
     found.sealed_authority_key = None;

@@ -2,26 +2,26 @@
 
 use mail_model::{AccountId, SpecialUse, SystemFlags};
 
-use super::words::{
+use super::builders::{
     INBOX, append, copy, create, deliver, ensure, expunge, id, inline, item, item_with_uidl, move_to, set, store,
     stored, thread_key, to,
 };
 use crate::command::{
-    AppendMessages, CloseDeliveries, ClosedDelivery, CopyMessages, CreateMailbox, DeleteMailbox, EraseAccount, GoOn,
-    LockMaildrop, MoveMessages, Reach, RecipientOutcome, StoreMode, Sweep,
+    AppendMessages, CloseDeliveries, CloseScope, ClosedDelivery, CopyMessages, CreateMailbox, DeleteMailbox,
+    EraseAccount, LockMaildrop, MoveMessages, RecipientOutcome, ResumeAfterRecovery, StoreMode, Sweep,
 };
 use crate::limits::{ERASED_ROWS, NUMBERS_SKIPPED, TOMBSTONE_MS};
 use crate::rejection::{LimitKind, Rejection};
 use crate::testing::{ANN, BOB, name};
-use crate::tests::golden::recorder::{Recorder, Sealed};
+use crate::tests::golden::recorder::{EncodedCommand, Recorder};
 use crate::{DeliveryId, DeliveryKey, LockId};
 
 pub(super) fn script(log: &mut Recorder) {
     log.about("a group without accounts goes on");
-    log.done(GoOn);
+    log.done(ResumeAfterRecovery);
     with_everything(log);
     erased(log);
-    going_on(log);
+    forced_recovery(log);
     last_uids(log);
 }
 
@@ -59,14 +59,14 @@ fn erased(log: &mut Recorder) {
     log.done_with_blob(deliver(3, inline("to both"), vec![to(ANN, Some(1)), to(BOB, Some(2))]));
     log.done_with_blob(deliver(4, inline("to both"), vec![to(ANN, Some(3)), to(BOB, Some(1))]));
     log.about("nothing is made for it any more");
-    for reach in [Reach::Alone, Reach::Target] {
+    for reach in [CloseScope::TargetOnly, CloseScope::Target] {
         for key in [1, 9] {
             let closed = ClosedDelivery {
                 account: ANN,
                 key: DeliveryKey(id(key)),
                 delivery: DeliveryId(id(1)),
-                reach,
-                heard_ms: 9,
+                scope: reach,
+                acknowledged_ms: 9,
             };
             log.done(CloseDeliveries {
                 deliveries: vec![closed],
@@ -89,16 +89,16 @@ fn erased(log: &mut Recorder) {
     assert!(log.done(erase(account, ERASED_ROWS + 1)));
 }
 
-fn going_on(log: &mut Recorder) {
+fn forced_recovery(log: &mut Recorder) {
     log.about("all numbers go on far above");
     log.done(ensure(AccountId(79), Some(5)));
-    log.done(GoOn);
+    log.done(ResumeAfterRecovery);
     log.done_with_blob(deliver(
         10,
         inline("after that"),
         vec![to(BOB, None), to(AccountId(79), None)],
     ));
-    log.done(GoOn);
+    log.done(ResumeAfterRecovery);
 }
 
 fn last_uids(log: &mut Recorder) {
@@ -109,10 +109,12 @@ fn last_uids(log: &mut Recorder) {
         log.done(DeleteMailbox { account: BOB, name });
     }
     let times = u32::MAX / NUMBERS_SKIPPED + 1;
-    let goings = (0..times).map(|_| Sealed::mail(GoOn)).collect::<Vec<_>>();
+    let goings = (0..times)
+        .map(|_| EncodedCommand::mail(ResumeAfterRecovery))
+        .collect::<Vec<_>>();
     goings
         .chunks(1_000)
-        .for_each(|some| drop(log.together(some.iter().cloned())));
+        .for_each(|some| drop(log.apply_batch(some.iter().cloned())));
     let outcomes = log
         .done_with_blob(deliver(20, inline("too late"), vec![to(BOB, None)]))
         .outcomes;

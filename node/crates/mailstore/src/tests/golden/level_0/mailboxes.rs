@@ -2,21 +2,21 @@
 
 use mail_model::{AccountId, MailboxId, SystemFlags};
 
-use super::words::{
+use super::builders::{
     INBOX, append, copy, create, delete, ensure, inline, item, move_to, recent, rename, set, store, subscribe,
 };
 use crate::command::{CreateMailbox, SetQuota, StoreMode};
 use crate::rejection::{LimitKind, Rejection};
 use crate::testing::{ANN, BOB};
-use crate::tests::golden::recorder::{Recorder, Sealed};
+use crate::tests::golden::recorder::{EncodedCommand, Recorder};
 
 pub(super) fn script(log: &mut Recorder) {
     accounts(log);
     names(log);
-    hollow_mailboxes(log);
+    noselect_mailboxes(log);
     special_uses(log);
     renames(log);
-    odd_names(log);
+    invalid_names(log);
     subscriptions(log);
     last_numbers(log);
 }
@@ -73,7 +73,7 @@ fn names(log: &mut Recorder) {
     log.done(create("Caf\u{e9}"));
 }
 
-fn hollow_mailboxes(log: &mut Recorder) {
+fn noselect_mailboxes(log: &mut Recorder) {
     log.about("a mailbox with others below it leaves its name");
     log.message(INBOX, "to be copied");
     let full = log.done(create("Hollow"));
@@ -150,7 +150,7 @@ fn renames(log: &mut Recorder) {
     log.refused(Rejection::MailboxExists, rename("INBOX", "Old/inbox"));
 }
 
-fn odd_names(log: &mut Recorder) {
+fn invalid_names(log: &mut Recorder) {
     log.about("names that no front node lets through");
     let odd: [(&str, &[u8]); 5] = [
         ("a__b", b"a//b"),
@@ -161,10 +161,19 @@ fn odd_names(log: &mut Recorder) {
     ];
     for (text, is) in odd {
         let was = text.as_bytes();
-        log.refused_as(Rejection::Malformed, Sealed::mail(create(text)).with(was, is));
-        log.refused_as(Rejection::Malformed, Sealed::mail(subscribe(text, true)).with(was, is));
-        log.refused_as(Rejection::Malformed, Sealed::mail(rename("Office", text)).with(was, is));
-        log.refused_as(Rejection::NoSuchMailbox, Sealed::mail(delete(text)).with(was, is));
+        log.refused_as(Rejection::Malformed, EncodedCommand::mail(create(text)).with(was, is));
+        log.refused_as(
+            Rejection::Malformed,
+            EncodedCommand::mail(subscribe(text, true)).with(was, is),
+        );
+        log.refused_as(
+            Rejection::Malformed,
+            EncodedCommand::mail(rename("Office", text)).with(was, is),
+        );
+        log.refused_as(
+            Rejection::NoSuchMailbox,
+            EncodedCommand::mail(delete(text)).with(was, is),
+        );
     }
 }
 

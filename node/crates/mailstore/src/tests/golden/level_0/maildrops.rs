@@ -2,7 +2,7 @@
 
 use mail_model::{MailboxId, UidValidity};
 
-use super::words::{INBOX, append, create, delete, ensure, id, item, quit, set, stored};
+use super::builders::{INBOX, append, create, delete, ensure, id, item, quit, set, stored};
 use crate::LockId;
 use crate::command::{LockMaildrop, UnlockMaildrop};
 use crate::limits::MAILDROP_LEASE_MS;

@@ -2,7 +2,7 @@
 
 use mail_model::{MailboxId, SystemFlags};
 
-use super::words::{
+use super::builders::{
     ARCHIVE, INBOX, SENT, TRASH, append, copy, create, delete, ensure, expunge, item, move_to, quit, rename, set,
     store, stored, subscribe,
 };
@@ -13,7 +13,7 @@ use crate::limits::{
 };
 use crate::rejection::{LimitKind, Rejection};
 use crate::testing::{ANN, uid};
-use crate::tests::golden::recorder::{Recorder, Sealed};
+use crate::tests::golden::recorder::{EncodedCommand, Recorder};
 use crate::uid_set::UidSet;
 
 /// The UIDs from `from` to `to`.
@@ -27,7 +27,7 @@ pub(super) fn messages(log: &mut Recorder) {
     log.done(ensure(ANN, None));
     let body = log.message(INBOX, "one of many");
     let uid_validity = log.done(append(INBOX, 1, vec![item(stored(body)); 9])).uid_validity;
-    log.together(vec![Sealed::mail(copy(INBOX, range(1, 10), ARCHIVE)); 100]);
+    log.apply_batch(vec![EncodedCommand::mail(copy(INBOX, range(1, 10), ARCHIVE)); 100]);
     log.done(copy(INBOX, set(&[1]), ARCHIVE));
     log.about("so many messages are changed by one command and no more");
     let many = Rejection::Limit(LimitKind::Messages);
@@ -46,8 +46,8 @@ pub(super) fn messages(log: &mut Recorder) {
     log.wait(KEPT_BODY_MS);
     while log.done(Sweep).more {}
     log.about("so many messages are copied by one command and no more");
-    let doubled = Sealed::mail(copy(INBOX, range(1, MESSAGES_PER_COPY), INBOX));
-    log.together(vec![doubled; 10]);
+    let doubled = EncodedCommand::mail(copy(INBOX, range(1, MESSAGES_PER_COPY), INBOX));
+    log.apply_batch(vec![doubled; 10]);
     log.done(copy(INBOX, range(1, MESSAGES_PER_COPY), TRASH));
     log.refused(many, copy(INBOX, range(1, MESSAGES_PER_COPY + 1), TRASH));
     log.refused(many, quit(INBOX, uid_validity, range(1, MESSAGES_PER_COPY + 1), 1));
@@ -55,7 +55,7 @@ pub(super) fn messages(log: &mut Recorder) {
     log.about("the rows of a large mailbox go step by step");
     log.done(delete("Trash"));
     log.done(Sweep);
-    log.together(vec![Sealed::mail(Sweep); 30]);
+    log.apply_batch(vec![EncodedCommand::mail(Sweep); 30]);
     assert!(!log.done(Sweep).more);
     log.about("all of INBOX is moved at once");
     log.done(quit(
@@ -71,7 +71,7 @@ pub(super) fn messages(log: &mut Recorder) {
         assert!(!log.done(EraseAccount { account, rows }));
     }
     let rows = ERASED_ROWS;
-    log.together(vec![Sealed::mail(EraseAccount { account, rows }); 100]);
+    log.apply_batch(vec![EncodedCommand::mail(EraseAccount { account, rows }); 100]);
     assert!(log.done(EraseAccount { account, rows }));
 }
 
@@ -100,10 +100,13 @@ fn subscriptions(log: &mut Recorder) {
     log.about("subscriptions have a bound");
     // Those of a new account are there.
     let names: Vec<_> = (6..SUBSCRIPTIONS_MAX).map(|name| format!("s{name}")).collect();
-    let commands: Vec<_> = names.iter().map(|name| Sealed::mail(subscribe(name, true))).collect();
+    let commands: Vec<_> = names
+        .iter()
+        .map(|name| EncodedCommand::mail(subscribe(name, true)))
+        .collect();
     commands
         .chunks(500)
-        .for_each(|some| drop(log.together(some.iter().cloned())));
+        .for_each(|some| drop(log.apply_batch(some.iter().cloned())));
     log.refused(Rejection::Limit(LimitKind::Subscriptions), subscribe("one more", true));
     log.done(subscribe("s6", false));
     log.done(subscribe("one more", true));
@@ -115,11 +118,11 @@ fn mailboxes(log: &mut Recorder) {
     // Six are there, and each command makes 32.
     let left = MAILBOXES_MAX - 6;
     let commands: Vec<_> = (0..left / 32)
-        .map(|number| Sealed::mail(create(&deep(number))))
+        .map(|number| EncodedCommand::mail(create(&deep(number))))
         .collect();
     commands
         .chunks(50)
-        .for_each(|some| drop(log.together(some.iter().cloned())));
+        .for_each(|some| drop(log.apply_batch(some.iter().cloned())));
     log.refused(Rejection::Limit(LimitKind::Mailboxes), create(&deep(1_000)));
     for number in 0..left % 32 {
         log.done(create(&format!("last{number}")));

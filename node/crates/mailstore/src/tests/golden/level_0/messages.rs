@@ -2,7 +2,7 @@
 
 use mail_model::{InternalDate, MailboxId, SystemFlags};
 
-use super::words::{
+use super::builders::{
     ARCHIVE, INBOX, SENT, TRASH, append, copy, ensure, expunge, facts, inline, item, item_with_uidl, move_to, recent,
     set, store, stored, structure, thread_key,
 };
@@ -14,7 +14,7 @@ use crate::limits::{
 };
 use crate::rejection::{LimitKind, Rejection};
 use crate::testing::{ANN, BOB, flags, uid};
-use crate::tests::golden::recorder::{Recorder, Sealed};
+use crate::tests::golden::recorder::{EncodedCommand, Recorder};
 use crate::uid_set::UidSet;
 
 pub(super) fn script(log: &mut Recorder) {
@@ -22,7 +22,7 @@ pub(super) fn script(log: &mut Recorder) {
     log.refused_with_blob(Rejection::NoSuchAccount, append(INBOX, 1, vec![item(inline("early"))]));
     log.done(ensure(ANN, None));
     appends(log);
-    bodies_that_are_none(log);
+    invalid_bodies(log);
     flags_and_keywords(log);
     uidls(log);
     copies_and_moves(log);
@@ -78,7 +78,7 @@ fn appends(log: &mut Recorder) {
     );
 }
 
-fn bodies_that_are_none(log: &mut Recorder) {
+fn invalid_bodies(log: &mut Recorder) {
     log.about("the blob is missing, or wanted twice, or left over");
     log.refused(Rejection::Malformed, append(INBOX, 30, vec![item(inline("no blob"))]));
     let twice = vec![item(inline("once")), item(inline("twice"))];
@@ -135,10 +135,10 @@ fn flags_and_keywords(log: &mut Recorder) {
     log.refused(too_many, store(INBOX, &[4], StoreMode::Replace, seen, &words));
     log.refused(too_many, store(INBOX, &[4], StoreMode::Add, seen, &["one-more"]));
     log.done(store(INBOX, &[3], StoreMode::Add, seen, &["twice", "TWICE"]));
-    let odd = Sealed::mail(store(INBOX, &[1], StoreMode::Add, seen, &["no_atom"]));
+    let odd = EncodedCommand::mail(store(INBOX, &[1], StoreMode::Add, seen, &["no_atom"]));
     log.refused_as(Rejection::Malformed, odd.with(b"no_atom", b"no atom"));
     log.about("bits of flags that mean nothing are taken as they come");
-    let odd = Sealed::mail(store(INBOX, &[3], StoreMode::Add, SystemFlags::NONE, &[]));
+    let odd = EncodedCommand::mail(store(INBOX, &[3], StoreMode::Add, SystemFlags::NONE, &[]));
     log.apply(odd.with(&[0x82, 0, 0x80], &[0x82, 0x18, 0xFF, 0x80]));
     log.about("keywords are known by their numbers in each mailbox");
     log.done(store(INBOX, &[1], StoreMode::Add, seen, &["first-here"]));
@@ -198,15 +198,15 @@ fn copies_and_moves(log: &mut Recorder) {
     for (uids, was, is) in turned.into_iter().chain(touching) {
         log.refused_as(
             Rejection::Malformed,
-            Sealed::mail(expunge(INBOX, uids.clone())).with(was, is),
+            EncodedCommand::mail(expunge(INBOX, uids.clone())).with(was, is),
         );
         log.refused_as(
             Rejection::Malformed,
-            Sealed::mail(copy(INBOX, uids.clone(), SENT)).with(was, is),
+            EncodedCommand::mail(copy(INBOX, uids.clone(), SENT)).with(was, is),
         );
         log.refused_as(
             Rejection::Malformed,
-            Sealed::mail(move_to(INBOX, uids, SENT)).with(was, is),
+            EncodedCommand::mail(move_to(INBOX, uids, SENT)).with(was, is),
         );
     }
     let odd = |ranges: usize| -> UidSet {

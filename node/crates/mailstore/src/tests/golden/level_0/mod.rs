@@ -1,7 +1,7 @@
 //! The scripts of level 0: one per log, by topic, so that the name of a failing log shows where the program has changed.
 
+pub(crate) mod builders;
 mod deliveries;
-mod dice;
 mod directory_accounts;
 mod directory_journal;
 mod directory_names;
@@ -14,9 +14,9 @@ mod messages;
 pub(super) mod queue;
 mod random_directory;
 mod random_mail;
+mod rng;
 mod unreadable;
 mod uploads;
-pub(crate) mod words;
 
 use super::Script;
 use super::log::Machine::{Directory, Mail};

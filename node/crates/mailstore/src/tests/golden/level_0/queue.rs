@@ -2,9 +2,9 @@
 
 use mail_model::{AccountId, GroupId};
 
-use super::words::{INBOX, append, ensure, expunge, id, inline, item, set, store, stored};
+use super::builders::{INBOX, append, ensure, expunge, id, inline, item, set, store, stored};
 use crate::command::{
-    CloseDeliveries, ClosedDelivery, CompleteQueued, Enqueue, EnqueueFor, QueueName, Reach, Retry, RetryQueued,
+    CloseDeliveries, CloseScope, ClosedDelivery, CompleteQueued, Enqueue, EnqueueFor, QueueEntryId, Retry, RetryQueued,
     StoreMode, Sweep,
 };
 use crate::limits::{
@@ -19,7 +19,7 @@ pub(super) fn script(log: &mut Recorder) {
     queued(log);
     bounds(log);
     attempts(log);
-    heard(log);
+    acknowledged(log);
     bodies(log);
 }
 
@@ -42,14 +42,14 @@ pub(in crate::tests::golden) fn to(account: AccountId, key: u64) -> EnqueueFor {
         prefix: b"Delivered-To: x\r\n".to_vec(),
         key: DeliveryKey(id(key)),
         recipient: format!("{account}@test.example"),
-        heeds_quota: false,
-        asked: None,
+        enforces_quota: false,
+        requested_dsn: None,
         is_junk: false,
     }
 }
 
-fn name(key: u64, delivery: u64) -> QueueName {
-    QueueName {
+fn name(key: u64, delivery: u64) -> QueueEntryId {
+    QueueEntryId {
         key: DeliveryKey(id(key)),
         delivery: DeliveryId(id(delivery)),
     }
@@ -69,7 +69,7 @@ fn queued(log: &mut Recorder) {
     log.refused(Rejection::BodyGone, enqueue(3, stored(1_000), vec![to(ANN, 1)]));
     log.about("from nobody, without a Message-ID, for somebody who has no room");
     let patient = EnqueueFor {
-        heeds_quota: true,
+        enforces_quota: true,
         recipient: "J\u{f6}rg@b\u{fc}cher.example".to_owned(),
         ..to(BOB, 4)
     };
@@ -149,15 +149,15 @@ fn attempts(log: &mut Recorder) {
     log.done(Sweep);
 }
 
-fn heard(log: &mut Recorder) {
+fn acknowledged(log: &mut Recorder) {
     log.about("the client knows of what began up to then");
     log.done(enqueue(50, stored(2), vec![to(ANN, 1)]));
     let closed = |heard_ms| ClosedDelivery {
         account: ANN,
         key: DeliveryKey(id(1)),
         delivery: DeliveryId(id(2)),
-        reach: Reach::Source,
-        heard_ms,
+        scope: CloseScope::Source,
+        acknowledged_ms: heard_ms,
     };
     for heard_ms in [0, 2, 3, 50] {
         log.done(CloseDeliveries {

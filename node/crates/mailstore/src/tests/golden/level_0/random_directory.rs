@@ -1,18 +1,18 @@
 //! A random history of the directory. It uses every command, with few names and the newest accounts, so that commands interact.
 
+use cluster_directory::testing::{address, bootstrap_command, credential, domain};
+use cluster_directory::{
+    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, AdvanceReplica, AppendEvents,
+    BeginErasure, ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount, EndErasure, Event,
+    PolicyChange, RecoverFromReplica, RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias,
+    ReplaceReplica, RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota, Subject, Target,
+};
 use mail_model::{AccountId, Address, Domain, NodeId, ReplicaId, ShelfId};
 use placement::Stage;
 
-use super::dice::Dice;
-use super::words::MINUTE_MS;
+use super::builders::MINUTE_MS;
+use super::rng::SplitMix64;
 use crate::tests::golden::recorder::Recorder;
-use cluster_directory::testing::{address, credential, domain, founding};
-use cluster_directory::{
-    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, AdvanceReplica, BeginErasure,
-    ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount, EndErasure, Event, GoOnFrom, NoteEvents,
-    PolicyChange, RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias, ReplaceReplica,
-    RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota, Subject, Target,
-};
 
 const ENTRIES: usize = 3_000;
 
@@ -21,9 +21,9 @@ const LOCALS: [&str; 6] = ["ann", "ann+x", "bob", "carl", "info", "postmaster"];
 
 pub(super) fn script(log: &mut Recorder) {
     log.about("a seed decides what comes next");
-    log.changed(founding());
-    let mut drawn = Drawn {
-        dice: Dice(66),
+    log.changed(bootstrap_command());
+    let mut drawn = CommandGenerator {
+        dice: SplitMix64(66),
         last_account: 1,
     };
     for _ in 0..ENTRIES {
@@ -34,15 +34,15 @@ pub(super) fn script(log: &mut Recorder) {
         }
     }
     log.about("the directory goes on from one replica");
-    log.changed(GoOnFrom { replica: ReplicaId(1) });
+    log.changed(RecoverFromReplica { replica: ReplicaId(1) });
 }
 
-struct Drawn {
-    dice: Dice,
+struct CommandGenerator {
+    dice: SplitMix64,
     last_account: u64,
 }
 
-impl Drawn {
+impl CommandGenerator {
     fn command(&mut self) -> DirectoryCommand {
         match self.dice.below(10) {
             0..3 => self.of_accounts(),
@@ -110,7 +110,11 @@ impl Drawn {
             }
             7 => {
                 let kept_ms = self.dice.one_of(&[0, 10 * MINUTE_MS]);
-                BeginErasure { account, kept_ms }.into()
+                BeginErasure {
+                    account,
+                    retention_ms: kept_ms,
+                }
+                .into()
             }
             _ => EndErasure { account }.into(),
         }
@@ -191,7 +195,7 @@ impl Drawn {
                     text: "drawn by lot".to_owned(),
                     evidence: Vec::new(),
                 };
-                NoteEvents { events: vec![event] }.into()
+                AppendEvents { events: vec![event] }.into()
             }
         }
     }

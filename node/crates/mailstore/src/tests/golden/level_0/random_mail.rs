@@ -2,18 +2,18 @@
 
 use mail_model::{AccountId, GroupId, MailboxId, SystemFlags, UidValidity};
 
-use super::dice::Dice;
-use super::words::{
+use super::builders::{
     MINUTE_MS, append, deliver, ensure, facts, id, inline, item, item_with_uidl, set, stored, structure, thread_key, to,
 };
+use super::rng::SplitMix64;
 use crate::command::{
-    AbortUpload, AdvanceRecent, AppendItem, AppendMessages, CloseDeliveries, ClosedDelivery, CompleteQueued,
-    CopyMessages, CreateMailbox, DeleteMailbox, Deliver, Enqueue, EnqueueFor, EraseAccount, Expunge, GoOn,
-    LockMaildrop, MoveMessages, Pop3Quit, QueueName, Reach, RenameMailbox, Retry, RetryQueued, SetQuota,
-    SetSubscription, Spanning, StoreFlags, StoreMode, Sweep, UnlockMaildrop, UploadPiece,
+    AbortUpload, AdvanceRecent, AppendItem, AppendMessages, CloseDeliveries, CloseScope, ClosedDelivery,
+    CompleteQueued, CopyMessages, CreateMailbox, CrossGroupDelivery, DeleteMailbox, Deliver, Enqueue, EnqueueFor,
+    EraseAccount, Expunge, LockMaildrop, MoveMessages, Pop3Quit, QueueEntryId, RenameMailbox, ResumeAfterRecovery,
+    Retry, RetryQueued, SetQuota, SetSubscription, StoreFlags, StoreMode, Sweep, UnlockMaildrop, UploadPiece,
 };
 use crate::testing::{DATE, flags, name};
-use crate::tests::golden::recorder::{Recorder, Sealed};
+use crate::tests::golden::recorder::{EncodedCommand, Recorder};
 use crate::uid_set::UidSet;
 use crate::{BodySource, DeliveryId, DeliveryKey, LockId, UploadId};
 
@@ -29,7 +29,7 @@ const TEXTS: [&str; 4] = ["", "short", "a longer text\r\n", "another\nwith bare 
 
 pub(super) fn script(log: &mut Recorder) {
     log.about("a seed decides what comes next");
-    let mut dice = Dice(66);
+    let mut dice = SplitMix64(66);
     for account in 1..=3 {
         log.done(ensure(AccountId(account), None));
     }
@@ -43,10 +43,10 @@ pub(super) fn script(log: &mut Recorder) {
         log.apply(command);
     }
     log.about("the group goes on without its last entries");
-    log.done(GoOn);
+    log.done(ResumeAfterRecovery);
 }
 
-fn any_command(log: &Recorder, dice: &mut Dice) -> Sealed {
+fn any_command(log: &Recorder, dice: &mut SplitMix64) -> EncodedCommand {
     match dice.below(100) {
         0..15 => any_delivery(log, dice),
         15..30 => any_append(log, dice),
@@ -55,32 +55,32 @@ fn any_command(log: &Recorder, dice: &mut Dice) -> Sealed {
         76..80 => of_maildrops(dice),
         80..86 => of_uploads(dice),
         86..94 => of_queue(log, dice),
-        94..99 => Sealed::mail(Sweep),
+        94..99 => EncodedCommand::mail(Sweep),
         _ if log.index > LAST_THIRD => erase(),
-        _ => Sealed::mail(ensure(account(dice), None)),
+        _ => EncodedCommand::mail(ensure(account(dice), None)),
     }
 }
 
-fn account(dice: &mut Dice) -> AccountId {
+fn account(dice: &mut SplitMix64) -> AccountId {
     AccountId(1 + dice.below(3))
 }
 
-fn mailbox(dice: &mut Dice) -> MailboxId {
+fn mailbox(dice: &mut SplitMix64) -> MailboxId {
     MailboxId(dice.one_of(&[1, 1, 1, 3, 5, 6, 7, 8, 9]))
 }
 
-fn uids(dice: &mut Dice) -> UidSet {
+fn uids(dice: &mut SplitMix64) -> UidSet {
     let from = u32::try_from(dice.below(60)).expect("small") + 1;
     let wanted: Vec<u32> = (from..from + 12).filter(|_| !dice.once_in(3)).collect();
     set(&wanted)
 }
 
-fn key(dice: &mut Dice) -> u64 {
+fn key(dice: &mut SplitMix64) -> u64 {
     dice.below(8)
 }
 
 /// A body that comes with the command, or an older one, or one that is an upload.
-fn source(log: &Recorder, dice: &mut Dice) -> BodySource {
+fn source(log: &Recorder, dice: &mut SplitMix64) -> BodySource {
     match dice.below(6) {
         0 | 1 => {
             let mut known = log.live_blobs(12);
@@ -97,25 +97,25 @@ fn source(log: &Recorder, dice: &mut Dice) -> BodySource {
     }
 }
 
-fn any_delivery(log: &Recorder, dice: &mut Dice) -> Sealed {
+fn any_delivery(log: &Recorder, dice: &mut SplitMix64) -> EncodedCommand {
     let recipients = (0..=dice.below(3)).map(|_| {
         let key = (!dice.once_in(4)).then(|| key(dice));
         to(account(dice), key)
     });
     let recipients = recipients.collect();
-    let queued = Spanning::Queued {
-        heard_ms: dice.once_in(2).then(|| log.index.saturating_sub(dice.below(30))),
-        heeds_quota: dice.once_in(2),
+    let queued = CrossGroupDelivery::Queued {
+        acknowledged_ms: dice.once_in(2).then(|| log.index.saturating_sub(dice.below(30))),
+        enforces_quota: dice.once_in(2),
     };
     let command = Deliver {
-        spanning: dice.one_of(&[None, Some(Spanning::Direct), Some(queued)]),
+        cross_group: dice.one_of(&[None, Some(CrossGroupDelivery::Direct), Some(queued)]),
         received_ms: log.index.saturating_sub(dice.below(9)),
         ..deliver(log.index, source(log, dice), recipients)
     };
-    Sealed::mail(command).with_blob()
+    EncodedCommand::mail(command).with_blob()
 }
 
-fn any_append(log: &Recorder, dice: &mut Dice) -> Sealed {
+fn any_append(log: &Recorder, dice: &mut SplitMix64) -> EncodedCommand {
     let first = source(log, dice);
     let mut messages = vec![match dice.below(8) {
         0 => item_with_uidl(first, dice.one_of(&["u1", "u2", "u3"]), Some(1)),
@@ -135,28 +135,28 @@ fn any_append(log: &Recorder, dice: &mut Dice) -> Sealed {
         account: account(dice),
         ..append(mailbox(dice), log.index, messages)
     };
-    Sealed::mail(command).with_blob()
+    EncodedCommand::mail(command).with_blob()
 }
 
-fn of_messages(dice: &mut Dice) -> Sealed {
+fn of_messages(dice: &mut SplitMix64) -> EncodedCommand {
     let (account, mailbox, to, uids) = (account(dice), mailbox(dice), mailbox(dice), uids(dice));
     let from = mailbox;
     match dice.below(8) {
-        0 => Sealed::mail(CopyMessages {
+        0 => EncodedCommand::mail(CopyMessages {
             account,
             from,
             uids,
             to,
         }),
-        1 => Sealed::mail(MoveMessages {
+        1 => EncodedCommand::mail(MoveMessages {
             account,
             from,
             uids,
             to,
         }),
-        2 | 3 => Sealed::mail(Expunge { account, mailbox, uids }),
-        4 => Sealed::mail(AdvanceRecent { account, mailbox }),
-        _ => Sealed::mail(StoreFlags {
+        2 | 3 => EncodedCommand::mail(Expunge { account, mailbox, uids }),
+        4 => EncodedCommand::mail(AdvanceRecent { account, mailbox }),
+        _ => EncodedCommand::mail(StoreFlags {
             account,
             mailbox,
             uids,
@@ -169,39 +169,39 @@ fn of_messages(dice: &mut Dice) -> Sealed {
     }
 }
 
-fn of_mailboxes(dice: &mut Dice) -> Sealed {
+fn of_mailboxes(dice: &mut SplitMix64) -> EncodedCommand {
     let account = account(dice);
     let (text, other) = (name(dice.one_of(&NAMES)), name(dice.one_of(&NAMES)));
     match dice.below(6) {
-        0 | 1 => Sealed::mail(CreateMailbox { account, name: text }),
-        2 => Sealed::mail(DeleteMailbox { account, name: text }),
-        3 => Sealed::mail(RenameMailbox {
+        0 | 1 => EncodedCommand::mail(CreateMailbox { account, name: text }),
+        2 => EncodedCommand::mail(DeleteMailbox { account, name: text }),
+        3 => EncodedCommand::mail(RenameMailbox {
             account,
             from: text,
             to: other,
         }),
-        4 => Sealed::mail(SetSubscription {
+        4 => EncodedCommand::mail(SetSubscription {
             account,
             name: text,
             subscribed: dice.once_in(2),
         }),
-        _ => Sealed::mail(SetQuota {
+        _ => EncodedCommand::mail(SetQuota {
             account,
             quota_bytes: dice.one_of(&[None, None, None, None, Some(500), Some(5_000)]),
         }),
     }
 }
 
-fn of_maildrops(dice: &mut Dice) -> Sealed {
+fn of_maildrops(dice: &mut SplitMix64) -> EncodedCommand {
     let (account, holder) = (account(dice), LockId(id(dice.below(2))));
     match dice.below(4) {
         0 | 1 => {
             let renew = dice.once_in(3);
-            Sealed::mail(LockMaildrop { account, holder, renew })
+            EncodedCommand::mail(LockMaildrop { account, holder, renew })
         }
-        2 => Sealed::mail(UnlockMaildrop { account, holder }),
+        2 => EncodedCommand::mail(UnlockMaildrop { account, holder }),
         // What the first mailbox of an account made at the beginning has.
-        _ => Sealed::mail(Pop3Quit {
+        _ => EncodedCommand::mail(Pop3Quit {
             account,
             mailbox: MailboxId(1),
             uid_validity: UidValidity::new(1_800_000_001).expect("not zero"),
@@ -211,10 +211,10 @@ fn of_maildrops(dice: &mut Dice) -> Sealed {
     }
 }
 
-fn of_uploads(dice: &mut Dice) -> Sealed {
+fn of_uploads(dice: &mut SplitMix64) -> EncodedCommand {
     let upload = UploadId(id(dice.below(4)));
     if dice.once_in(6) {
-        return Sealed::mail(AbortUpload { upload });
+        return EncodedCommand::mail(AbortUpload { upload });
     }
     let piece = UploadPiece {
         upload,
@@ -222,13 +222,13 @@ fn of_uploads(dice: &mut Dice) -> Sealed {
         plain_len: 5,
         value: facts(b"piece").root,
     };
-    Sealed::mail(piece).with_blob()
+    EncodedCommand::mail(piece).with_blob()
 }
 
-fn of_queue(log: &Recorder, dice: &mut Dice) -> Sealed {
+fn of_queue(log: &Recorder, dice: &mut SplitMix64) -> EncodedCommand {
     let key = DeliveryKey(id(key(dice)));
     let delivery = DeliveryId(id(dice.below(4)));
-    let (name, account) = (QueueName { key, delivery }, account(dice));
+    let (name, account) = (QueueEntryId { key, delivery }, account(dice));
     let group = GroupId(2);
     match dice.below(7) {
         0..3 => {
@@ -238,8 +238,8 @@ fn of_queue(log: &Recorder, dice: &mut Dice) -> Sealed {
                 prefix: b"P: x\r\n".to_vec(),
                 key,
                 recipient: "x@y.example".to_owned(),
-                heeds_quota: dice.once_in(2),
-                asked: None,
+                enforces_quota: dice.once_in(2),
+                requested_dsn: None,
                 is_junk: false,
             };
             let command = Enqueue {
@@ -251,23 +251,23 @@ fn of_queue(log: &Recorder, dice: &mut Dice) -> Sealed {
                 recipients: vec![to],
                 received_ms: log.index,
             };
-            Sealed::mail(command).with_blob()
+            EncodedCommand::mail(command).with_blob()
         }
         3 => {
             let attempts = u32::try_from(dice.below(3)).expect("small");
             let retries = vec![Retry { name, attempts, group }];
-            Sealed::mail(RetryQueued { retries })
+            EncodedCommand::mail(RetryQueued { retries })
         }
-        4 => Sealed::mail(CompleteQueued { done: vec![name] }),
+        4 => EncodedCommand::mail(CompleteQueued { done: vec![name] }),
         _ => {
             let closed = ClosedDelivery {
                 account,
                 key,
                 delivery: DeliveryId(id(log.index.saturating_sub(dice.below(20)))),
-                reach: dice.one_of(&[Reach::Alone, Reach::Target, Reach::Source]),
-                heard_ms: log.index.saturating_sub(dice.below(20)),
+                scope: dice.one_of(&[CloseScope::TargetOnly, CloseScope::Target, CloseScope::Source]),
+                acknowledged_ms: log.index.saturating_sub(dice.below(20)),
             };
-            Sealed::mail(CloseDeliveries {
+            EncodedCommand::mail(CloseDeliveries {
                 deliveries: vec![closed],
             })
         }
@@ -275,8 +275,8 @@ fn of_queue(log: &Recorder, dice: &mut Dice) -> Sealed {
 }
 
 /// Erases only the last account, so that the others survive.
-fn erase() -> Sealed {
-    Sealed::mail(EraseAccount {
+fn erase() -> EncodedCommand {
+    EncodedCommand::mail(EraseAccount {
         account: AccountId(3),
         rows: 5,
     })

@@ -1,13 +1,14 @@
 //! Payloads that no program of level 0 sends: truncated, of other versions, from newer programs, or not commands at all.
 
-use super::words::{INBOX, ensure};
+use cluster_directory::testing::{bootstrap_command, domain};
+use cluster_directory::{AddDomain, DirectoryCommand};
+
+use super::builders::{INBOX, ensure};
 use crate::codec;
 use crate::command::{EnsureAccount, SetQuota, Sweep};
 use crate::rejection::Rejection;
 use crate::testing::ANN;
-use crate::tests::golden::recorder::{Recorder, Sealed};
-use cluster_directory::testing::{domain, founding};
-use cluster_directory::{AddDomain, DirectoryCommand};
+use crate::tests::golden::recorder::{EncodedCommand, Recorder};
 
 /// Derives payloads that are invalid for both machines from a valid command.
 fn broken(sealed: &[u8]) -> Vec<Vec<u8>> {
@@ -43,17 +44,17 @@ fn broken(sealed: &[u8]) -> Vec<Vec<u8>> {
 pub(super) fn mail(log: &mut Recorder) {
     log.about("bytes that are no command are refused, and their blobs freed");
     log.done(ensure(ANN, None));
-    let quota = Sealed::mail(SetQuota {
+    let quota = EncodedCommand::mail(SetQuota {
         account: ANN,
         quota_bytes: Some(1_000),
     });
     for payload in broken(quota.payload()) {
-        log.refused_as(Rejection::Malformed, Sealed::bytes(payload.clone()));
-        log.refused_as(Rejection::Malformed, Sealed::bytes(payload).with_blob());
+        log.refused_as(Rejection::Malformed, EncodedCommand::bytes(payload.clone()));
+        log.refused_as(Rejection::Malformed, EncodedCommand::bytes(payload).with_blob());
     }
     log.about("what follows a command, and fields of a newer program, are passed over");
-    log.apply(Sealed::bytes([quota.payload(), b"more"].concat()));
-    let mut quota = |fields: &[u8]| log.apply(Sealed::bytes([&[1, 0x82, 17, 0x81], fields].concat()));
+    log.apply(EncodedCommand::bytes([quota.payload(), b"more"].concat()));
+    let mut quota = |fields: &[u8]| log.apply(EncodedCommand::bytes([&[1, 0x82, 17, 0x81], fields].concat()));
     quota(&[0x84, 11, 5, 0x18, 99, 0x63, b'n', b'e', b'w']);
     quota(&[0x82, 11, 0xF6]);
     quota(&[0x81, 11]);
@@ -65,29 +66,29 @@ pub(super) fn mail(log: &mut Recorder) {
         account,
         quota_bytes: None,
     };
-    log.apply(Sealed::mail(again).with_blob());
-    log.apply(Sealed::mail(Sweep).with_blob());
+    log.apply(EncodedCommand::mail(again).with_blob());
+    log.apply(EncodedCommand::mail(Sweep).with_blob());
     log.message(INBOX, "still well");
 }
 
 pub(super) fn directory(log: &mut Recorder) {
     log.about("bytes that are no command are refused in words, and their blobs freed");
     let domain = domain("a.org");
-    let sealed = codec::seal(&DirectoryCommand::from(AddDomain { domain }));
+    let sealed = codec::encode(&DirectoryCommand::from(AddDomain { domain }));
     for founded in [false, true] {
         for payload in broken(&sealed) {
-            log.apply(Sealed::bytes(payload));
+            log.apply(EncodedCommand::bytes(payload));
         }
         if !founded {
-            log.changed(founding());
+            log.changed(bootstrap_command());
         }
     }
-    log.apply(Sealed::bytes([0xFF; 9]).with_blob());
+    log.apply(EncodedCommand::bytes([0xFF; 9]).with_blob());
     log.about("what follows a command, and fields of a newer program, are passed over");
-    log.apply(Sealed::bytes([&sealed, &b"more"[..]].concat()));
-    log.apply(Sealed::bytes(*b"\x01\x82\x01\x81\x82\x65b.org\x05"));
-    log.apply(Sealed::bytes(*b"\x01\x82\x01\x81\x9f\x65c.org\xff").with_blob());
+    log.apply(EncodedCommand::bytes([&sealed, &b"more"[..]].concat()));
+    log.apply(EncodedCommand::bytes(*b"\x01\x82\x01\x81\x82\x65b.org\x05"));
+    log.apply(EncodedCommand::bytes(*b"\x01\x82\x01\x81\x9f\x65c.org\xff").with_blob());
     log.about("names that no front node lets through are taken as they come");
-    log.apply(Sealed::bytes(*b"\x01\x82\x01\x81\x81\x65D.Org"));
-    log.apply(Sealed::bytes(*b"\x01\x82\x01\x81\x81\x61 "));
+    log.apply(EncodedCommand::bytes(*b"\x01\x82\x01\x81\x81\x65D.Org"));
+    log.apply(EncodedCommand::bytes(*b"\x01\x82\x01\x81\x81\x61 "));
 }

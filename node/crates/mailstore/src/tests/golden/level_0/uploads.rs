@@ -1,15 +1,15 @@
 //! Uploads in pieces, and the cleanup of unfinished ones.
 
 use mail_model::limits::MESSAGE_BYTES_MAX;
-use replication::piece::{PiecePlace, encode};
+use replication::piece::{PiecePosition, encode};
 
-use super::words::{INBOX, MINUTE_MS, append, deliver, ensure, facts, id, item, structure, to};
-use crate::command::{AbortUpload, Deliver, Spanning, Sweep, UploadPiece};
+use super::builders::{INBOX, MINUTE_MS, append, deliver, ensure, facts, id, item, structure, to};
+use crate::command::{AbortUpload, CrossGroupDelivery, Deliver, Sweep, UploadPiece};
 use crate::limits::{PIECES_MAX, UPLOAD_IDLE_MS};
 use crate::record::BodyFacts;
 use crate::rejection::{LimitKind, Rejection};
 use crate::testing::{ANN, BOB, noise};
-use crate::tests::golden::recorder::{Recorder, Sealed};
+use crate::tests::golden::recorder::{EncodedCommand, Recorder};
 use crate::{BodySource, UploadId};
 
 const PIECE: usize = replication::PIECE_BYTES;
@@ -62,9 +62,9 @@ fn pieces(upload: u64, plain: &[u8]) -> Vec<UploadPiece> {
     let is_one = chunks.len() == 1;
     let piece = |(number, chunk): (u32, &[u8])| {
         let place = if is_one {
-            PiecePlace::Whole
+            PiecePosition::Whole
         } else {
-            PiecePlace::Part(number)
+            PiecePosition::Part(number)
         };
         let summary = encode(chunk, place).expect("a piece").summary;
         UploadPiece {
@@ -138,14 +138,19 @@ fn deliveries(log: &mut Recorder) {
     let body = one(log, 4);
     log.done(deliver(4, body, vec![to(ANN, None)]));
     log.about("nobody gets it: it goes, unless it may be queued");
-    let queued = |heeds_quota| Spanning::Queued {
-        heard_ms: None,
-        heeds_quota,
+    let queued = |heeds_quota| CrossGroupDelivery::Queued {
+        acknowledged_ms: None,
+        enforces_quota: heeds_quota,
     };
-    for (upload, spanning) in (5..).zip([None, Some(Spanning::Direct), Some(queued(false)), Some(queued(true))]) {
+    for (upload, spanning) in (5..).zip([
+        None,
+        Some(CrossGroupDelivery::Direct),
+        Some(queued(false)),
+        Some(queued(true)),
+    ]) {
         let source = one(log, upload);
         log.done(Deliver {
-            spanning,
+            cross_group: spanning,
             ..deliver(upload, source, vec![to(BOB, None)])
         });
     }
@@ -156,5 +161,8 @@ fn deliveries(log: &mut Recorder) {
         [&[0x58, 32][..], &value].concat(),
         [&[0x58, 31][..], &value[1..]].concat(),
     );
-    log.refused_as(Rejection::Malformed, Sealed::mail(piece).with(&was, &is).with_blob());
+    log.refused_as(
+        Rejection::Malformed,
+        EncodedCommand::mail(piece).with(&was, &is).with_blob(),
+    );
 }

@@ -4,13 +4,13 @@ use mail_model::SpecialUse::{Archive, Drafts, Sent, Trash};
 use mail_model::{MailboxId, SystemFlags};
 use replication::PIECE_BYTES;
 
-use crate::command::{ChooseUse, CopyStep, CreateWithUses, EraseAccount, SetQuota, StoreMode, Sweep};
+use crate::command::{AssignSpecialUse, CopyStep, CreateWithUses, EraseAccount, SetQuota, StoreMode, Sweep};
 use crate::limits::{ERASED_ROWS, KEPT_BODY_MS, MESSAGES_PER_ACCOUNT, MESSAGES_PER_MAILBOX};
 use crate::record::Amount;
 use crate::rejection::{LimitKind, Rejection};
 use crate::testing::{ANN, ARCHIVE, TRASH, name, uid};
 use crate::tests::golden::Script;
-use crate::tests::golden::level_0::words::{
+use crate::tests::golden::level_0::builders::{
     INBOX, append, copy, create, delete, deliver, ensure, expunge, inline, item, move_to, rename, store, stored,
     subscribe, to,
 };
@@ -20,7 +20,7 @@ use crate::uid_set::UidSet;
 
 pub(super) const SCRIPTS: &[Script] = &[
     ("level-3/mail-special-uses", Mail, special_uses),
-    ("level-3/mail-room", Mail, room),
+    ("level-3/mail-room", Mail, quota_limits),
     ("level-3/mail-kept", Mail, kept),
 ];
 
@@ -47,7 +47,7 @@ pub(in crate::tests::golden) fn remove(log: &mut Recorder, mailbox: MailboxId, f
 }
 
 fn special_uses(log: &mut Recorder) {
-    let choose = |special, text: Option<&str>| ChooseUse {
+    let choose = |special, text: Option<&str>| AssignSpecialUse {
         account: ANN,
         special,
         mailbox: text.map(name),
@@ -80,10 +80,10 @@ fn special_uses(log: &mut Recorder) {
     }
 }
 
-fn room(log: &mut Recorder) {
+fn quota_limits(log: &mut Recorder) {
     let step = |to, messages, only_to_delete| CopyStep {
         copy: copy(INBOX, between(1, 1), to),
-        later: Amount { messages, bytes: 0 },
+        later_steps: Amount { messages, bytes: 0 },
         only_to_delete,
     };
     log.done(ensure(ANN, None));

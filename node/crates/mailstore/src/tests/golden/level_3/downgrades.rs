@@ -3,7 +3,7 @@
 use crate::state::INBOX;
 use crate::testing::{ANN, BOB, uids};
 use crate::tests::golden::Script;
-use crate::tests::golden::level_0::words::{append, copy, deliver, ensure, inline, item, to};
+use crate::tests::golden::level_0::builders::{append, copy, deliver, ensure, inline, item, to};
 use crate::tests::golden::log::Machine::Mail;
 use crate::tests::golden::recorder::Recorder;
 

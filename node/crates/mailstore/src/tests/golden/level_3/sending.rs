@@ -4,10 +4,10 @@ use cluster_directory::limits::{
     FOREIGN_FROM_BYTES_MAX, FOREIGN_FROM_RENEWED_MS, FOREIGN_FROMS_MAX, POLICY_TEXT_BYTES_MAX, SEND_AS_HOSTS_MAX,
     SEND_AS_RIGHTS_MAX,
 };
-use cluster_directory::testing::{address, domain, founding, mark};
+use cluster_directory::testing::{address, bootstrap_command, domain, mark};
 use cluster_directory::{
-    AddAccount, AddDomain, FirstPolicy, Found, NoteForeignFrom, PolicyChange, RemoveAccount, SendAs, SetPolicy,
-    SetSendAs,
+    AddAccount, AddDomain, BootstrapCluster, InitialPolicy, PolicyChange, RecordForeignFrom, RemoveAccount, SendAs,
+    SetPolicy, SetSendAs,
 };
 use mail_model::AccountId;
 
@@ -21,16 +21,16 @@ pub(super) const SCRIPTS: &[Script] = &[
     ("level-3/directory-senders", Directory, senders),
 ];
 
-fn found(level: u32, time_zone: &str) -> Found {
-    let policy = FirstPolicy {
+fn found(level: u32, time_zone: &str) -> BootstrapCluster {
+    let policy = InitialPolicy {
         default_quota_bytes: Some(1 << 30),
         time_zone: Some(time_zone.to_owned()),
         refuses_foreign_from: true,
     };
-    Found {
+    BootstrapCluster {
         level: mark(level),
         policy: Some(policy),
-        ..founding()
+        ..bootstrap_command()
     }
 }
 
@@ -74,12 +74,12 @@ fn senders(log: &mut Recorder) {
         allowed,
     };
     let whole_domain = |number| set(SendAs::Domain(domain(&format!("d{number}.org"))), true);
-    let note = |from| NoteForeignFrom {
+    let note = |from| RecordForeignFrom {
         account,
         from,
         peer: "192.0.2.7".to_owned(),
     };
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.changed(AddDomain {
         domain: domain("a.org"),
     });

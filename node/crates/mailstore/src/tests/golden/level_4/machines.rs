@@ -1,6 +1,6 @@
 //! The script of level 4 in which nodes and shelves are added and removed.
 
-use cluster_directory::testing::{founding, newcomer};
+use cluster_directory::testing::{add_node_command, bootstrap_command};
 use cluster_directory::{AddNode, AddShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
 
 use crate::tests::golden::Script;
@@ -10,10 +10,10 @@ use crate::tests::golden::recorder::Recorder;
 pub(super) const SCRIPTS: &[Script] = &[("level-4/directory-machines", Directory, machines)];
 
 fn machines(log: &mut Recorder) {
-    let id = |n| newcomer(n).node;
+    let id = |n| add_node_command(n).node;
     let address = |n| SetAddress {
         node: id(n),
-        address: newcomer(n).address,
+        address: add_node_command(n).address,
     };
     let drain = |n| DrainNode {
         node: id(n),
@@ -26,14 +26,14 @@ fn machines(log: &mut Recorder) {
         is_refused: give_up,
     };
     let remove_shelf = |n| RemoveShelf {
-        shelf: newcomer(n).shelves[0].id,
+        shelf: add_node_command(n).shelves[0].id,
         give_up: false,
     };
     let shelf = |n| AddShelf {
         node: id(1),
-        shelf: newcomer(n).shelves.remove(0),
+        shelf: add_node_command(n).shelves.remove(0),
     };
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.about("a founding node describes itself, and gets a second shelf");
     log.changed(address(1));
     log.changed(shelf(1));
@@ -48,10 +48,10 @@ fn machines(log: &mut Recorder) {
     log.unchanged(remove_shelf(1));
     log.unchanged(second);
     log.about("a node is added and refused");
-    log.changed(newcomer(4));
-    log.changed(newcomer(4));
+    log.changed(add_node_command(4));
+    log.changed(add_node_command(4));
     log.changed(remove(4, true));
-    log.unchanged(newcomer(4));
+    log.unchanged(add_node_command(4));
     log.unchanged(address(4));
     log.unchanged(drain(4));
     log.about("a replacement gives up replicas, and a second loss would take the majority");
@@ -59,7 +59,7 @@ fn machines(log: &mut Recorder) {
     log.changed(AddNode {
         name: "n3".to_owned(),
         replaces: Some(id(3)),
-        ..newcomer(5)
+        ..add_node_command(5)
     });
     log.unchanged(remove(2, true));
 }

@@ -1,9 +1,9 @@
 //! The scripts of level 4. Older ones that have other effects now are recorded again.
 
+mod deletion_limits;
 mod machines;
 mod rebalance;
 mod recent;
-mod remains;
 mod seats;
 
 use super::{Script, level_0};
@@ -13,6 +13,6 @@ pub(super) const SCRIPTS: &[&[Script]] = &[
     rebalance::SCRIPTS,
     seats::SCRIPTS,
     recent::SCRIPTS,
-    remains::SCRIPTS,
+    deletion_limits::SCRIPTS,
     level_0::AT_LEVEL_4,
 ];

@@ -1,8 +1,8 @@
 //! The script of level 4 for the row of the rebalance.
 
-use cluster_directory::testing::founding;
+use cluster_directory::testing::bootstrap_command;
 use cluster_directory::{AdvanceReplica, ChangeReply, ReplaceReplica, RetireReplicas, SteerRebalance};
-use placement::Steer::{Finish, Pause, Resume, Start, StartAutomatic, Stop};
+use placement::RebalanceCommand::{Finish, Pause, Resume, Start, StartAutomatic, Stop};
 use placement::{Pace, Stage};
 
 use crate::tests::golden::Script;
@@ -13,7 +13,7 @@ pub(super) const SCRIPTS: &[Script] = &[("level-4/directory-rebalance", Director
 
 fn rebalance(log: &mut Recorder) {
     log.unchanged(SteerRebalance { steer: Pause });
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.about("each change after each other; a finish counts only if it names the time of the last change");
     let starts = [None, Some(Pace::Slow), Some(Pace::Normal), Some(Pace::Fast)].map(Start);
     let changes = [[Resume, Stop, StartAutomatic, Pause], starts].concat();
@@ -28,7 +28,7 @@ fn rebalance(log: &mut Recorder) {
         }
     }
     log.about("a new member counts once, and only while a rebalance runs");
-    for (steer, lost) in [Start(None), Pause, Stop].into_iter().zip(founding().replicas) {
+    for (steer, lost) in [Start(None), Pause, Stop].into_iter().zip(bootstrap_command().replicas) {
         log.changed(SteerRebalance { steer });
         log.changed(RetireReplicas {
             replicas: vec![lost.id],

@@ -4,10 +4,10 @@ use crate::command::AppendToSelected;
 use crate::rejection::Rejection;
 use crate::testing::{ANN, ARCHIVE};
 use crate::tests::golden::Script;
+use crate::tests::golden::builders::{INBOX, append, ensure, item, stored};
 use crate::tests::golden::level_3::accounts::quota;
 use crate::tests::golden::log::Machine::Mail;
 use crate::tests::golden::recorder::Recorder;
-use crate::tests::golden::words::{INBOX, append, ensure, item, stored};
 
 pub(super) const SCRIPTS: &[Script] = &[("level-4/mail-recent", Mail, recent)];
 

@@ -1,8 +1,8 @@
 //! The script of level 4 for seats and new groups.
 
-use cluster_directory::testing::{address, domain, founding};
+use cluster_directory::testing::{address, bootstrap_command, domain};
 use cluster_directory::{
-    AddAccount, AddDomain, AdvanceReplica, ChangeSeats, GoOnFrom, ReplaceReplica, RetireReplicas, SetSeats,
+    AddAccount, AddDomain, AdvanceReplica, ChangeSeats, RecoverFromReplica, ReplaceReplica, RetireReplicas, SetSeats,
 };
 use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
 use placement::{ReplicaPlace, SeatGoal, SeatStep, Stage};
@@ -73,7 +73,7 @@ fn add_account(log: &mut Recorder, name: &str) {
 }
 
 fn seats(log: &mut Recorder) {
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.changed(AddDomain {
         domain: domain("a.org"),
     });
@@ -131,7 +131,7 @@ fn seats(log: &mut Recorder) {
 }
 
 fn forming(log: &mut Recorder) {
-    log.changed(founding());
+    log.changed(bootstrap_command());
     log.changed(set(None, Some(3), false));
     let first = ChangeSeats {
         group: GroupId(3),
@@ -139,6 +139,6 @@ fn forming(log: &mut Recorder) {
     };
     log.changed(first.clone());
     log.about("a recovered directory forgets a forming group, and gives its number to no other");
-    log.changed(GoOnFrom { replica: ReplicaId(1) });
+    log.changed(RecoverFromReplica { replica: ReplicaId(1) });
     log.unchanged(first);
 }

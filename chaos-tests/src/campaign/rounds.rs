@@ -1,0 +1,320 @@
+//! The rounds of a campaign. Each injects a fault, checks that unaffected clients are still served, and ends the fault.
+//!
+//! Invariant: at the end of a round its damage is repaired, and every group has all its replicas.
+
+use std::collections::BTreeMap;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use rand::rngs::StdRng;
+use rand::seq::IndexedRandom;
+use rand::{RngExt, SeedableRng};
+
+use super::harm::FaultKind;
+use super::limits::{ACCOUNTS, DOWN_MS_MAX, HANG_MS_MAX, LOOKS, NODES, SHELVES, UP_MS_MAX, UP_MS_MIN};
+use super::witness::Witness;
+use super::world::{NodeSession, World};
+use super::{Report, Violation, verify};
+use crate::fault_fs::{Calls, Fault, FileKind, Files, LinkError, Listing, Loss};
+use crate::process::{Cluster, PrivateNetwork};
+
+/// While writes are being corrupted, one write in this many is affected.
+const WRITES_PER_FLIP: u32 = 10;
+
+/// When clients send at their full pace.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Load {
+    Always,
+    /// From the start of a round until the other nodes have served requests after its fault.
+    AroundFaults,
+}
+
+/// Runs the rounds of one campaign.
+pub(super) struct Rounds<'r> {
+    world: &'r World,
+    cluster: &'r mut Cluster,
+    /// Present if the run includes partitions.
+    network: Option<&'r PrivateNetwork>,
+    report: &'r mut Report,
+    load: Load,
+    rng: StdRng,
+    witnesses: Vec<Witness>,
+    /// The longest pause in the current round.
+    longest_pause: Duration,
+}
+
+impl<'r> Rounds<'r> {
+    pub(super) fn new(
+        world: &'r World,
+        cluster: &'r mut Cluster,
+        network: Option<&'r PrivateNetwork>,
+        report: &'r mut Report,
+        load: Load,
+    ) -> Self {
+        Self {
+            rng: StdRng::seed_from_u64(world.seed),
+            witnesses: Vec::new(),
+            longest_pause: Duration::ZERO,
+            world,
+            cluster,
+            network,
+            report,
+            load,
+        }
+    }
+
+    /// Runs `rounds` rounds, each with one of `harms`. Every fault is used once before any repeats.
+    pub(super) fn run(mut self, rounds: u32, harms: &[FaultKind]) -> Result<(), Violation> {
+        for node in self.cluster.nodes() {
+            self.witnesses
+                .extend(Witness::of_node(self.world, node, &mut self.rng)?);
+        }
+        let mut struck: BTreeMap<FaultKind, u32> = BTreeMap::new();
+        for round in 1..=rounds {
+            // After losing many shelves within minutes, a cluster waits for an operator, which would stall the campaign.
+            let may_strike =
+                |harm: &&FaultKind| **harm != FaultKind::Rot || harms.len() == 1 || !struck.contains_key(harm);
+            let times = |harm: &FaultKind| struck.get(harm).copied().unwrap_or(0);
+            let left = harms.iter().filter(may_strike);
+            let fewest = left.clone().map(times).min().unwrap_or(0);
+            let next: Vec<FaultKind> = left.filter(|harm| times(harm) == fewest).copied().collect();
+            let harm = *next.choose(&mut self.rng).expect("there is one at least");
+            let times = struck.entry(harm).or_default();
+            *times += 1;
+            let strikes_all = harm.all_nodes_period().is_some_and(|every| times.is_multiple_of(every));
+            self.world.begin_round(round);
+            self.pause(UP_MS_MIN..UP_MS_MAX);
+            self.longest_pause = Duration::ZERO;
+            // Replicas lost to the last fault may still be rebuilding. A cluster does not promise to survive two faults at once.
+            self.cluster.wait_until_fully_replicated();
+            self.inject_fault(harm, strikes_all)
+                .map_err(|Violation(what)| Violation(format!("{harm}: {what}")))?;
+            let (times, pause) = self.report.harms.entry(harm).or_default();
+            (*times, *pause) = (*times + 1, self.longest_pause.max(*pause));
+            self.spot_check_accounts()?;
+        }
+        Ok(())
+    }
+
+    fn inject_fault(&mut self, harm: FaultKind, strikes_all: bool) -> Result<(), Violation> {
+        let all: Vec<u16> = self.cluster.nodes().collect();
+        let victims = match strikes_all {
+            true => all,
+            false => all.sample(&mut self.rng, 1).copied().collect(),
+        };
+        match harm {
+            FaultKind::Kill => {
+                self.mark_down(&victims);
+                self.cluster.kill_all(&victims);
+                self.check_survivors_and_restart(&victims)
+            }
+            FaultKind::PowerCut => {
+                self.mark_down(&victims);
+                let loss = match self.rng.random() {
+                    true => Loss::Everything,
+                    false => Loss::Some {
+                        seed: self.rng.random(),
+                    },
+                };
+                self.report.lost += self.cluster.cut_power(&victims, loss);
+                self.check_survivors_and_restart(&victims)
+            }
+            FaultKind::Rot => self.corrupt_shelf(victims[0]),
+            FaultKind::Partition => self.cut_off(&victims),
+            FaultKind::LinkCut | FaultKind::LyingLink | FaultKind::Hang | FaultKind::Full | FaultKind::NoPermission => {
+                self.inject_shelf_fault(harm, victims[0])
+            }
+        }
+    }
+
+    /// Marks these nodes as down, so that nothing is expected of them.
+    fn mark_down(&mut self, victims: &[u16]) {
+        victims.iter().for_each(|node| self.world.mark_down(*node));
+        self.witnesses.retain(|witness| !victims.contains(&witness.node()));
+    }
+
+    /// Checks that all other nodes serve while the victims are down, then restarts the victims.
+    fn check_survivors_and_restart(&mut self, victims: &[u16]) -> Result<(), Violation> {
+        self.check_witnesses()?;
+        self.pause(0..DOWN_MS_MAX);
+        let started = Instant::now();
+        victims.iter().for_each(|node| self.cluster.start_node(*node));
+        for node in victims {
+            self.cluster.wait_until_up(*node);
+            self.world.mark_up(*node);
+        }
+        self.cluster.wait_for_leaders();
+        self.report.longest_restart = self.report.longest_restart.max(started.elapsed());
+        self.open_witnesses(victims)
+    }
+
+    /// Opens witness sessions at nodes that are back.
+    fn open_witnesses(&mut self, nodes: &[u16]) -> Result<(), Violation> {
+        for node in nodes {
+            self.witnesses
+                .extend(Witness::of_node(self.world, *node, &mut self.rng)?);
+        }
+        Ok(())
+    }
+
+    /// Partitions nodes from all others in both directions, then reconnects them.
+    fn cut_off(&mut self, victims: &[u16]) -> Result<(), Violation> {
+        let network = self.network.expect("the cluster is in a network of its own");
+        self.mark_down(victims);
+        let port = |node: u16| self.cluster.port(node, 900);
+        for victim in victims {
+            for other in self.cluster.nodes().filter(|other| other != victim) {
+                network.cut(port(*victim), port(other));
+                network.cut(port(other), port(*victim));
+            }
+        }
+        self.check_witnesses()?;
+        self.pause(0..DOWN_MS_MAX);
+        network.heal();
+        let returned = Instant::now();
+        for node in victims {
+            verify::spot_check(
+                self.world,
+                NodeSession::at(self.world, *node),
+                World::any_account(&mut self.rng),
+            )?;
+            self.world.mark_up(*node);
+        }
+        self.report.longest_recovery = self.report.longest_recovery.max(returned.elapsed());
+        self.open_witnesses(victims)
+    }
+
+    /// Injects a fault into a shelf and checks that it causes no temporary failures for clients. Then ends the fault and checks
+    /// that the shelf is used again. The node keeps running throughout.
+    fn inject_shelf_fault(&mut self, harm: FaultKind, node: u16) -> Result<(), Violation> {
+        let fault = fault(harm, &mut self.rng);
+        let number = self.rng.random_range(1..=SHELVES);
+        let spoilt = self.cluster.shelf(node, number).inject(fault);
+        self.check_witnesses()?;
+        self.cluster.wait_for_leaders();
+        self.spot_check_accounts()?;
+        if matches!(fault, Fault::LinkCut(_) | Fault::ReadOnly) {
+            // The shelf may not have received a request yet.
+            self.cluster.wait_for_shelf(node, number, &["link-down"]);
+        }
+        self.pause(
+            0..if harm == FaultKind::Hang {
+                HANG_MS_MAX
+            } else {
+                DOWN_MS_MAX
+            },
+        );
+        self.cluster.shelf(node, number).end(spoilt);
+        let returned = Instant::now();
+        self.cluster.wait_for_shelf(node, number, &["suspect", "healthy"]);
+        self.report.longest_recovery = self.report.longest_recovery.max(returned.elapsed());
+        self.check_witnesses()
+    }
+
+    /// Corrupts a file of a shelf while its node is down, or the shelf's writes while it is up. Checks that every group is
+    /// complete in the end.
+    fn corrupt_shelf(&mut self, node: u16) -> Result<(), Violation> {
+        let kinds = [
+            FileKind::Blob,
+            FileKind::Sst,
+            FileKind::Wal,
+            FileKind::Manifest,
+            FileKind::Current,
+        ];
+        let kind = *kinds.choose(&mut self.rng).expect("there are some");
+        let number = self.rng.random_range(1..=SHELVES);
+        let is_on_its_way = self.rng.random();
+        if is_on_its_way {
+            let flipped = Fault::FlippedWrites {
+                files: Files::All,
+                one_in: WRITES_PER_FLIP,
+            };
+            self.cluster.shelf(node, number).inject(flipped);
+            self.check_witnesses()?;
+            self.pause(UP_MS_MIN..UP_MS_MAX);
+        }
+        self.mark_down(&[node]);
+        self.cluster.kill(node);
+        let shelf = self.cluster.shelf(node, number);
+        if is_on_its_way {
+            shelf.heal();
+        } else {
+            let rotten = shelf.rot(Files::Of(kind), 1, self.rng.random());
+            rotten.map_err(|error| Violation(format!("no file can rot: {error}")))?;
+        }
+        self.check_survivors_and_restart(&[node])?;
+        let started = Instant::now();
+        self.cluster.wait_until_scrubbed(node, number);
+        self.cluster.wait_until_fully_replicated();
+        self.report.longest_repair = self.report.longest_repair.max(started.elapsed());
+        Ok(())
+    }
+
+    /// Checks that existing sessions are still served.
+    fn check_witnesses(&mut self) -> Result<(), Violation> {
+        for witness in &mut self.witnesses {
+            let waited = witness.probe(self.world, &mut self.rng)?;
+            self.longest_pause = self.longest_pause.max(waited);
+        }
+        if self.load == Load::AroundFaults {
+            self.world.reduce_load();
+        }
+        Ok(())
+    }
+
+    /// Checks a few accounts at random nodes.
+    fn spot_check_accounts(&mut self) -> Result<(), Violation> {
+        for _ in 0..LOOKS {
+            let visit = NodeSession::at(self.world, self.rng.random_range(1..=NODES));
+            verify::spot_check(self.world, visit, self.rng.random_range(1..=ACCOUNTS))?;
+        }
+        self.world.verdict()
+    }
+
+    /// Sleeps for a duration drawn from the seed, as part of the schedule.
+    fn pause(&mut self, ms: std::ops::Range<u64>) {
+        thread::sleep(Duration::from_millis(self.rng.random_range(ms)));
+    }
+}
+
+/// Chooses the file system fault for this round.
+fn fault(harm: FaultKind, rng: &mut StdRng) -> Fault {
+    let errors = [LinkError::NotConnected, LinkError::Io, LinkError::Stale];
+    let error = *errors.choose(rng).expect("there are some");
+    let flipped = |one_in| Fault::FlippedReads {
+        files: Files::All,
+        one_in,
+    };
+    let lies = [
+        flipped(2),
+        flipped(20),
+        Fault::ShortReads { one_in: 2 },
+        Fault::Missing { one_in: 3 },
+        Fault::Listings(Listing::Garbled),
+        Fault::Listings(Listing::Empty),
+        Fault::Flapping {
+            up: Duration::from_millis(300),
+            down: Duration::from_millis(200),
+            error,
+        },
+    ];
+    let hang = |calls| Fault::Hang { calls, lasting: None };
+    let slow = |calls, ms| Fault::Slow {
+        calls,
+        by: Duration::from_millis(ms),
+    };
+    let kinds: &[Fault] = match harm {
+        FaultKind::LyingLink => &lies,
+        FaultKind::Full => &[Fault::Full],
+        FaultKind::Hang => &[
+            hang(Calls::All),
+            hang(Calls::Syncs),
+            slow(Calls::All, 20),
+            slow(Calls::Syncs, 200),
+            slow(Calls::Syncs, 1_500),
+        ],
+        FaultKind::NoPermission => &[Fault::ReadOnly, Fault::NoPermission],
+        _ => &[Fault::LinkCut(error)],
+    };
+    *kinds.choose(rng).expect("there are some")
+}

@@ -1,0 +1,219 @@
+//! The cluster's certificate authority and the certificates that it signs, at bootstrap and later (DESIGN D22). ECDSA P-256
+//! throughout.
+//!
+//! Invariants
+//! - The CA signs end-entity certificates only (path length 0).
+//! - A node's certificate is for server and client authentication, an administrator's for client authentication only. The one for
+//!   mail clients is for server authentication only, and has none of the names that identify cluster members.
+//! - The serial number of a node's certificate exceeds that of its currently registered one, regardless of the clock.
+//!
+//! Must not know: files.
+
+use std::net::IpAddr;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use cluster_config::dns::is_within_zone;
+use cluster_config::keys::KeyEntry;
+use cluster_config::{ClusterConfig, Name, tls};
+use mail_model::NodeId;
+use rcgen::{
+    BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose,
+    PKCS_ECDSA_P256_SHA256, SanType, date_time_ymd,
+};
+
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject;
+
+use super::BootstrapError;
+
+const DAY: Duration = Duration::from_secs(86_400);
+/// Certificates are backdated by a day, for machines whose clocks are behind.
+const BACKDATED: Duration = DAY;
+const AUTHORITY_DAYS: u32 = 20 * 365;
+const MEMBER_DAYS: u32 = 10 * 365;
+/// The longest validity that mail clients accept, even from a manually added CA.
+const SERVICE_DAYS: u32 = 825;
+
+const _: () = assert!(SERVICE_DAYS < MEMBER_DAYS && MEMBER_DAYS < AUTHORITY_DAYS);
+
+/// A certificate with its key.
+pub struct IssuedCertificate {
+    /// The certificate, PEM.
+    pub certificate_pem: String,
+    /// Its private key, PEM (PKCS #8).
+    pub key_pem: String,
+}
+
+/// The cluster's own CA.
+pub struct Authority {
+    issuer: Issuer<'static, KeyPair>,
+    certificate_pem: String,
+}
+
+impl Authority {
+    /// Creates a CA with a new key.
+    ///
+    /// # Errors
+    /// When random bytes are unavailable, or the time is outside the range of X.509.
+    pub fn generate(cluster: &Name, now: SystemTime) -> Result<Self, BootstrapError> {
+        const WHAT: &str = "the CA";
+        let mut params = params(format!("Holdfast cluster {cluster} CA"), AUTHORITY_DAYS, now);
+        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+        params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+        let key = key(WHAT)?;
+        let certificate = params.self_signed(&key).map_err(|error| pki_error(WHAT, &error))?;
+        Ok(Self {
+            issuer: Issuer::new(params, key),
+            certificate_pem: certificate.pem(),
+        })
+    }
+
+    /// Loads an existing CA from its certificate (PEM) and its key (PKCS #8).
+    ///
+    /// # Errors
+    /// When they cannot be parsed, or do not match.
+    pub fn restore(certificate_pem: &str, key_der: &[u8]) -> Result<Self, BootstrapError> {
+        const WHAT: &str = "certificates";
+        let key = KeyPair::try_from(key_der).map_err(|error| pki_error(WHAT, &error))?;
+        let certificate =
+            CertificateDer::from_pem_slice(certificate_pem.as_bytes()).map_err(|_| BootstrapError::OtherAuthority)?;
+        let public = key.public_key_raw();
+        // Only the certificate of this key contains its public point.
+        if !certificate.windows(public.len()).any(|part| part == public) {
+            return Err(BootstrapError::OtherAuthority);
+        }
+        let issuer = Issuer::from_ca_cert_der(&certificate, key).map_err(|error| pki_error(WHAT, &error))?;
+        Ok(Self {
+            issuer,
+            certificate_pem: certificate_pem.to_owned(),
+        })
+    }
+
+    /// Its certificate, PEM.
+    #[must_use]
+    pub fn certificate_pem(&self) -> &str {
+        &self.certificate_pem
+    }
+
+    /// Its private key (PKCS #8), which must never be stored unencrypted.
+    #[must_use]
+    pub fn key_der(&self) -> &[u8] {
+        self.issuer.key().serialized_der()
+    }
+
+    /// Its public key, a point of P-256.
+    #[must_use]
+    pub fn public_key(&self) -> &[u8] {
+        self.issuer.key().public_key_raw()
+    }
+
+    /// Issues a certificate for a node, which also covers the node's host. It supersedes `registered_key`.
+    ///
+    /// # Errors
+    /// When it cannot be signed.
+    pub fn node(
+        &self,
+        node: NodeId,
+        host: &str,
+        registered_key: Option<&KeyEntry>,
+        now: SystemTime,
+    ) -> Result<IssuedCertificate, BootstrapError> {
+        use ExtendedKeyUsagePurpose::{ClientAuth, ServerAuth};
+        let names = vec![tls::node_name(node), host.to_owned()];
+        let now_ms = now.duration_since(UNIX_EPOCH).unwrap_or_default().as_millis();
+        let min_serial = registered_key.map_or(1, |key| key.admission.saturating_add(1));
+        let serial = u64::try_from(now_ms).unwrap_or(0).max(min_serial);
+        let usage = [ServerAuth, ClientAuth];
+        self.issue("a node's certificate", names, &usage, Some(serial), MEMBER_DAYS, now)
+    }
+
+    /// A certificate for an administrator.
+    ///
+    /// # Errors
+    /// When it cannot be signed.
+    pub fn admin(&self, name: &Name, now: SystemTime) -> Result<IssuedCertificate, BootstrapError> {
+        let names = vec![tls::admin_name(name)];
+        let usage = [ExtendedKeyUsagePurpose::ClientAuth];
+        self.issue("the administrator's certificate", names, &usage, None, MEMBER_DAYS, now)
+    }
+
+    /// A certificate for mail clients, for all names of the service and of its MTA-STS policy, and the hosts of its nodes.
+    ///
+    /// # Errors
+    /// When it cannot be signed.
+    pub fn service(&self, config: &ClusterConfig, now: SystemTime) -> Result<IssuedCertificate, BootstrapError> {
+        let service = &config.service;
+        let own = [service.certificate_names(), service.policy_hosts()].concat();
+        let mut names = Vec::from_iter(own.iter().map(ToString::to_string));
+        // The policy may also name third-party hosts, which this CA must not certify.
+        let exchangers = service.mta_sts.iter().flat_map(|policy| {
+            let is_own = |host: &&String| policy.domains.iter().any(|domain| is_within_zone(host, domain));
+            policy.mx.iter().filter(|host| !host.starts_with('*')).filter(is_own)
+        });
+        for name in exchangers.chain(config.nodes.iter().map(|node| &node.host)) {
+            if !names.contains(name) {
+                names.push(name.clone());
+            }
+        }
+        let usage = [ExtendedKeyUsagePurpose::ServerAuth];
+        self.issue(
+            "the certificate for mail clients",
+            names,
+            &usage,
+            None,
+            SERVICE_DAYS,
+            now,
+        )
+    }
+
+    fn issue(
+        &self,
+        what: &'static str,
+        names: Vec<String>,
+        usage: &[ExtendedKeyUsagePurpose],
+        serial: Option<u64>,
+        days: u32,
+        now: SystemTime,
+    ) -> Result<IssuedCertificate, BootstrapError> {
+        let mut params = params(names.first().cloned().unwrap_or_default(), days, now);
+        for name in names {
+            params.subject_alt_names.push(match name.parse::<IpAddr>() {
+                Ok(address) => SanType::IpAddress(address),
+                Err(_) => SanType::DnsName(name.try_into().map_err(|error| pki_error(what, &error))?),
+            });
+        }
+        params.serial_number = serial.map(Into::into);
+        params.use_authority_key_identifier_extension = true;
+        params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+        params.extended_key_usages = usage.to_vec();
+        let key = key(what)?;
+        let certificate = params
+            .signed_by(&key, &self.issuer)
+            .map_err(|error| pki_error(what, &error))?;
+        Ok(IssuedCertificate {
+            certificate_pem: certificate.pem(),
+            key_pem: key.serialize_pem(),
+        })
+    }
+}
+
+fn key(what: &'static str) -> Result<KeyPair, BootstrapError> {
+    KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256).map_err(|error| pki_error(what, &error))
+}
+
+fn params(common_name: String, days: u32, now: SystemTime) -> CertificateParams {
+    // RFC 5280 bounds a common name to 64 characters.
+    let common_name: String = common_name.chars().take(64).collect();
+    let mut params = CertificateParams::default();
+    params.distinguished_name = rcgen::DistinguishedName::new();
+    params.distinguished_name.push(DnType::CommonName, common_name);
+    let since_1970 = now.duration_since(UNIX_EPOCH).unwrap_or_default();
+    params.not_before = date_time_ymd(1970, 1, 1) + since_1970.saturating_sub(BACKDATED);
+    params.not_after = date_time_ymd(1970, 1, 1) + since_1970 + DAY * days;
+    params
+}
+
+fn pki_error(what: &'static str, error: &rcgen::Error) -> BootstrapError {
+    let detail = error.to_string();
+    BootstrapError::Pki { what, detail }
+}

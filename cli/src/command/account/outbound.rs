@@ -1,0 +1,154 @@
+//! `holdfast account forward` and `account allowance`: forwarding and outbound rate limits.
+
+use anyhow::ensure;
+use clap::Args;
+use cluster_config::admin::{Allowance, ListOutboundSettings, OutboundSettingsRow, SetAllowance, SetForwarding};
+
+use super::{call_for_account, report_change};
+use crate::admin_client::AdminClient;
+use crate::command::Global;
+use crate::output::{self, Cell, Rows};
+
+/// Forward the mail of an account to local or external addresses; without arguments, list all forwarding
+#[derive(Args)]
+#[command(
+    after_help = "Examples:\n  holdfast account forward ann@example.org ann@example.net\n  \
+    holdfast account forward ann@example.org bob@example.org --no-copy\n  \
+    holdfast account forward ann@example.org --stop\n  holdfast account forward\n\n\
+    The targets replace those that the account had. A disabled account forwards nothing."
+)]
+pub(in crate::command) struct Forward {
+    /// An address of the account
+    address: Option<String>,
+    /// The addresses to forward to
+    targets: Vec<String>,
+    /// Do not keep the mail in the account
+    #[arg(long, requires = "targets")]
+    no_copy: bool,
+    /// End the forwarding
+    #[arg(long, requires = "address", conflicts_with = "targets")]
+    stop: bool,
+}
+
+/// Set an account's rate limit for external recipients; without arguments, list the overrides
+#[derive(Args)]
+#[command(
+    after_help = "Examples:\n  holdfast account allowance news@example.org 20000 50000\n  \
+    holdfast account allowance news@example.org --default\n  holdfast account allowance\n\n\
+    Mail over the limit is held. Mail that is already held waits for holdfast queue release."
+)]
+pub(in crate::command) struct AllowanceArgs {
+    /// An address of the account
+    address: Option<String>,
+    /// Recipients per hour; 0 holds all its mail to other sites
+    #[arg(requires = "per_day")]
+    per_hour: Option<u32>,
+    /// Recipients per day
+    per_day: Option<u32>,
+    /// Go back to recipients_per_hour and recipients_per_day of the cluster file
+    #[arg(long, requires = "address", conflicts_with = "per_hour")]
+    default: bool,
+}
+
+pub(super) fn forward(global: &Global, client: &AdminClient, command: &Forward) -> anyhow::Result<()> {
+    let Some(address) = &command.address else {
+        let header = &["ACCOUNT", "FORWARDED TO"];
+        return list(global, client, header, forwarding, "no account forwards its mail");
+    };
+    ensure!(
+        command.stop || !command.targets.is_empty(),
+        "give the forwarding targets of {address}, or end its forwarding with --stop"
+    );
+    let call = SetForwarding {
+        address: address.clone(),
+        targets: command.targets.clone(),
+        keeps_copy: !command.no_copy,
+    };
+    global.block_on(client.call_any(&call))??;
+    match command.stop {
+        true => report_change(global, address, "forwarding ended", "forwards nothing"),
+        false => {
+            let text = format!(
+                "forwards its mail to {}",
+                format_targets(&call.targets, call.keeps_copy)
+            );
+            report_change(global, address, "forwarding set", &text)
+        }
+    }
+}
+
+pub(super) fn set_allowance(global: &Global, client: &AdminClient, command: &AllowanceArgs) -> anyhow::Result<()> {
+    let Some(address) = &command.address else {
+        let header = &["ACCOUNT", "ALLOWANCE"];
+        return list(
+            global,
+            client,
+            header,
+            allowance,
+            "no account has an allowance of its own",
+        );
+    };
+    let numbers = command.per_hour.zip(command.per_day);
+    let allowance = numbers.map(|(per_hour, per_day)| Allowance { per_hour, per_day });
+    ensure!(
+        command.default || allowance.is_some(),
+        "give the recipients per hour and per day, or --default"
+    );
+    ensure!(
+        numbers.is_none_or(|(per_hour, per_day)| per_hour <= per_day),
+        "the hourly limit must not exceed the daily limit"
+    );
+    let call = SetAllowance {
+        address: address.clone(),
+        allowance,
+    };
+    call_for_account(global, client, &call)?;
+    let text = match allowance {
+        Some(allowance) => format!("may write to {}", format_allowance(allowance)),
+        None => "has the default allowance from the cluster file".to_owned(),
+    };
+    report_change(global, address, "allowance set", &text)
+}
+
+/// Where the mail of an account goes, if it is forwarded.
+pub(super) fn forwarding(row: &OutboundSettingsRow) -> Option<String> {
+    (!row.forwarded_to.is_empty()).then(|| format_targets(&row.forwarded_to, row.keeps_copy))
+}
+
+/// The account's own rate limit, if it has one.
+pub(super) fn allowance(row: &OutboundSettingsRow) -> Option<String> {
+    row.allowance.map(format_allowance)
+}
+
+fn format_targets(targets: &[String], keeps_copy: bool) -> String {
+    let copy = if keeps_copy { "keeps a copy" } else { "keeps no copy" };
+    format!("{}, and {copy}", targets.join(" "))
+}
+
+fn format_allowance(Allowance { per_hour, per_day }: Allowance) -> String {
+    format!("{per_hour} recipients at other sites in an hour, and {per_day} in a day")
+}
+
+/// Lists the accounts for which `describe` returns a text.
+fn list(
+    global: &Global,
+    client: &AdminClient,
+    header: &[&str],
+    describe: fn(&OutboundSettingsRow) -> Option<String>,
+    none: &str,
+) -> anyhow::Result<()> {
+    let mut all = global.block_on(client.call_any(&ListOutboundSettings {}))??;
+    all.retain(|row| describe(row).is_some());
+    if global.json {
+        return output::json(&all);
+    }
+    let row = |row: &OutboundSettingsRow| -> Vec<Cell> {
+        vec![row.address.clone().into(), describe(row).unwrap_or_default().into()]
+    };
+    Ok(output::rows(&Rows {
+        kind: None,
+        header,
+        rows: &all.iter().map(row).collect::<Vec<_>>(),
+        empty_text: none,
+    })?)
+}

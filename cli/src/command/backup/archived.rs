@@ -1,0 +1,48 @@
+//! Compares an archive with what the cluster reports to have written. This detects missing final files that have no receipts.
+
+use backup_archive::place::Address;
+use backup_archive::{CheckReport, Fault, Flaw};
+use cluster_config::admin::{BackupGroupRow, GetBackup};
+use mail_model::GroupId;
+use tokio::time::timeout;
+
+use crate::admin_client::AdminClient;
+use crate::command::Global;
+use crate::limits::STATUS_WITHIN;
+
+/// How far each group was archived before the archive was read.
+pub(super) struct ArchivedPositions(Vec<BackupGroupRow>);
+
+impl ArchivedPositions {
+    /// Returns an empty list if the cluster does not answer, or writes to another location.
+    pub(super) async fn fetch(global: &Global, place: &Address) -> Self {
+        let ask = async {
+            let client = AdminClient::new(global.cluster().ok()?).ok()?;
+            let report = timeout(STATUS_WITHIN, client.call_any(&GetBackup {}))
+                .await
+                .ok()?
+                .ok()?;
+            (report.place? == place.to_string()).then_some(report.groups)
+        };
+        Self(ask.await.unwrap_or_default())
+    }
+
+    /// Adds a fault for each group whose archive ends too early, unless another fault or an open gap explains that.
+    pub(super) fn compare(&self, checked: &mut CheckReport) {
+        for row in &self.0 {
+            let latest = checked.latest.get(&GroupId(row.group));
+            let (Some(latest), Some(last)) = (latest, row.archived_index) else {
+                continue;
+            };
+            let folder = format!("groups/{}/", row.group);
+            let is_explained = row.gap.is_some_and(|gap| gap.until_ms.is_none())
+                || checked.faults.iter().any(|fault| fault.file.starts_with(&folder));
+            // After a recovery a later state may have a lower index.
+            if !is_explained && latest.entry.index.0 < last && Some(latest.time_ms) <= row.archived_ms {
+                let (file, first) = (format!("{folder}log"), latest.entry.index.0 + 1);
+                let flaw = Flaw::LacksEntries { first, last };
+                checked.faults.push(Fault { file, flaw });
+            }
+        }
+    }
+}

@@ -1,0 +1,794 @@
+//! Tests of bootstrap: the files that it writes, whom they authenticate, and what it never does.
+
+use std::fs;
+use std::io::Write;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output, Stdio};
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use cli::bootstrap;
+use cli::bootstrap::{BootstrapError, NodeLocations, PlannedCluster};
+use cluster_config::keys::{KeyEntry, Lineage};
+use cluster_config::{BootstrapPlan, ClusterConfig, MailRole, check_service_certificate, demo, tls};
+use mail_model::NodeId;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, ServerName};
+use rustls::{ClientConfig, ClientConnection, HandshakeKind, ServerConfig, ServerConnection};
+
+/// A cluster file in a directory of its own.
+struct Site {
+    dir: tempfile::TempDir,
+    config: ClusterConfig,
+}
+
+impl Site {
+    fn new() -> Self {
+        Self::of(3, 2)
+    }
+
+    fn of(nodes: u16, shelves: u16) -> Self {
+        let shape = demo::DemoShape {
+            nodes,
+            shelves,
+            groups: 4,
+            base_port: 20_000,
+        };
+        let dir = tempfile::tempdir().unwrap();
+        let file = dir.path().join("cluster.toml");
+        fs::write(&file, demo::cluster_file(&shape).unwrap()).unwrap();
+        let config = ClusterConfig::load(&file).unwrap();
+        Self { dir, config }
+    }
+
+    fn bootstrapped() -> (Self, BootstrapPlan) {
+        let site = Self::new();
+        let plan = site.prepare(&[]).unwrap().write().unwrap();
+        (site, plan)
+    }
+
+    fn prepare(&self, here: &[String]) -> Result<PlannedCluster, BootstrapError> {
+        let bundles = self.path("bundles");
+        let places = NodeLocations {
+            local_nodes: here,
+            bundles: &bundles,
+        };
+        bootstrap::prepare(&self.config, places, None, SystemTime::now())
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.dir.path().join(name)
+    }
+
+    fn member(&self, node: &str) -> tls::Credentials {
+        let node = self.config.node(node).unwrap();
+        tls::Credentials::load(&node.node_certificate(), &node.authority()).unwrap()
+    }
+
+    fn admin(&self) -> tls::Credentials {
+        tls::Credentials::load(&self.config.admin_certificate(), &self.config.admin_authority()).unwrap()
+    }
+
+    fn holdfast(&self, args: &[&str]) -> Output {
+        let dir = self.dir.path().to_str().unwrap();
+        let holdfast = env!("CARGO_BIN_EXE_holdfast");
+        Command::new(holdfast).args(["--dir", dir]).args(args).output().unwrap()
+    }
+
+    /// Runs the tool with `input` on standard input.
+    fn holdfast_with_stdin(&self, input: &str, args: &[&str]) -> Output {
+        let mut tool = Command::new(env!("CARGO_BIN_EXE_holdfast"))
+            .env("TZ", "Asia/Tokyo")
+            .arg("--dir")
+            .arg(self.dir.path())
+            .args(args)
+            .current_dir(self.dir.path())
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap();
+        // A command that does not read it may have exited already.
+        let _ = tool.stdin.take().unwrap().write_all(input.as_bytes());
+        tool.wait_with_output().unwrap()
+    }
+
+    /// Every path below, sorted.
+    fn all_paths(&self) -> Vec<PathBuf> {
+        let (mut all, mut left) = (Vec::new(), vec![self.dir.path().to_owned()]);
+        while let Some(dir) = left.pop() {
+            for entry in fs::read_dir(dir).unwrap() {
+                let path = entry.unwrap().path();
+                if path.is_dir() {
+                    left.push(path.clone());
+                }
+                all.push(path);
+            }
+        }
+        all.sort();
+        all
+    }
+}
+
+/// Runs a handshake in memory. Returns both ends if both accept it.
+fn handshake(
+    client: ClientConfig,
+    name: NodeId,
+    server: ServerConfig,
+) -> Result<(ClientConnection, ServerConnection), rustls::Error> {
+    handshake_with(client, tls::server_name(name), server)
+}
+
+fn handshake_with(
+    client: ClientConfig,
+    name: ServerName<'static>,
+    server: ServerConfig,
+) -> Result<(ClientConnection, ServerConnection), rustls::Error> {
+    let mut client = ClientConnection::new(Arc::new(client), name)?;
+    let mut server = ServerConnection::new(Arc::new(server))?;
+    while client.is_handshaking() || server.is_handshaking() || client.wants_write() || server.wants_write() {
+        let mut bytes = Vec::new();
+        while client.wants_write() {
+            client.write_tls(&mut bytes).unwrap();
+        }
+        server.read_tls(&mut bytes.as_slice()).unwrap();
+        server.process_new_packets()?;
+        bytes.clear();
+        while server.wants_write() {
+            server.write_tls(&mut bytes).unwrap();
+        }
+        client.read_tls(&mut bytes.as_slice()).unwrap();
+        client.process_new_packets()?;
+    }
+    Ok((client, server))
+}
+
+fn mode(path: &Path) -> u32 {
+    fs::metadata(path).unwrap().permissions().mode() & 0o777
+}
+
+#[test]
+fn nodes_authenticate_each_other_by_certificate() {
+    let (site, plan) = Site::bootstrapped();
+    let (one, two) = (site.member("n1"), site.member("n2"));
+    let ids = ["n1", "n2"].map(|name| plan.node(name).unwrap().id);
+    let (client, server) = handshake(
+        tls::node_client_config(&one).unwrap(),
+        ids[1],
+        tls::node_server_config(&two).unwrap(),
+    )
+    .unwrap();
+    assert_eq!(tls::peer_node(server.peer_certificates().unwrap()).unwrap(), ids[0]);
+    assert_eq!(tls::peer_node(client.peer_certificates().unwrap()).unwrap(), ids[1]);
+    assert_eq!(server.alpn_protocol(), Some(tls::NODE_PROTOCOL));
+    assert!(tls::peer_admin(server.peer_certificates().unwrap()).is_err());
+    assert_eq!(one.node().unwrap(), ids[0]);
+}
+
+#[test]
+fn node_with_another_nodes_certificate_is_refused() {
+    let (site, plan) = Site::bootstrapped();
+    let refused = handshake(
+        tls::node_client_config(&site.member("n1")).unwrap(),
+        plan.node("n3").unwrap().id,
+        tls::node_server_config(&site.member("n2")).unwrap(),
+    );
+    let error = refused.err().unwrap();
+    assert!(matches!(error, rustls::Error::InvalidCertificate(_)), "{error:?}");
+}
+
+#[test]
+fn members_of_another_cluster_are_refused_at_both_ends() {
+    let ((ours, plan), (theirs, _)) = (Site::bootstrapped(), Site::bootstrapped());
+    let to = plan.node("n2").unwrap().id;
+    let client = |site: &Site| tls::node_client_config(&site.member("n1")).unwrap();
+    let server = |site: &Site| tls::node_server_config(&site.member("n2")).unwrap();
+    handshake(client(&ours), to, server(&ours)).unwrap();
+    // Their server, at our client.
+    assert!(handshake(client(&ours), to, server(&theirs)).is_err());
+    // Their client, made to trust our CA, at our server.
+    let n1 = theirs.config.node("n1").unwrap();
+    let spy = tls::Credentials::load(&n1.node_certificate(), &ours.config.node("n1").unwrap().authority()).unwrap();
+    let error = handshake(tls::node_client_config(&spy).unwrap(), to, server(&ours))
+        .err()
+        .unwrap();
+    assert!(matches!(error, rustls::Error::InvalidCertificate(_)), "{error:?}");
+}
+
+#[test]
+fn admin_certificate_is_not_accepted_as_a_node() {
+    let (site, plan) = Site::bootstrapped();
+    let id = plan.node("n1").unwrap().id;
+    let (_, server) = handshake(
+        tls::admin_client_config(&site.admin()).unwrap(),
+        id,
+        tls::admin_server_config(&site.member("n1")).unwrap(),
+    )
+    .unwrap();
+    let chain = server.peer_certificates().unwrap();
+    assert_eq!(tls::peer_admin(chain).unwrap(), "founder");
+    assert!(tls::peer_node(chain).is_err());
+    let posing = tls::admin_server_config(&site.admin()).unwrap();
+    assert!(handshake(tls::admin_client_config(&site.admin()).unwrap(), id, posing).is_err());
+}
+
+#[test]
+fn sign_in_pass_must_be_unexpired_and_from_this_clusters_admin() {
+    let (site, other) = (Site::bootstrapped().0, Site::bootstrapped().0);
+    let checker = tls::SignInTokenVerifier::new(&site.member("n1")).unwrap();
+    let now_s = SystemTime::UNIX_EPOCH.elapsed().unwrap().as_secs();
+    let pass = site.admin().sign_in_token(now_s + 60).unwrap();
+    let good = checker.check(&pass, now_s).unwrap();
+    assert_eq!((good.administrator.as_str(), good.left_s), ("founder", 60));
+    assert_eq!(checker.check(&pass, now_s + 60), None);
+    // The first ten letters encode the expiry time, except for its last four bits.
+    let later = site.admin().sign_in_token(now_s + 600).unwrap();
+    for (what, wrong) in [
+        ("prolonged", format!("{}{}", &later[..10], &pass[10..])),
+        ("cut", pass[..pass.len() - 4].to_owned()),
+        ("for days", site.admin().sign_in_token(now_s + 2 * 86_400).unwrap()),
+        ("of a node", site.member("n2").sign_in_token(now_s + 60).unwrap()),
+        ("of another cluster", other.admin().sign_in_token(now_s + 60).unwrap()),
+    ] {
+        assert_eq!(checker.check(&wrong, now_s), None, "{what}");
+    }
+}
+
+/// A client that trusts the cluster's CA and has no certificate.
+fn anonymous(site: &Site) -> ClientConfig {
+    let mut roots = rustls::RootCertStore::empty();
+    roots
+        .add(CertificateDer::from_pem_file(site.config.admin_authority()).unwrap())
+        .unwrap();
+    ClientConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()))
+        .with_safe_default_protocol_versions()
+        .unwrap()
+        .with_root_certificates(roots)
+        .with_no_client_auth()
+}
+
+#[test]
+fn tls_session_resumes_after_many_other_clients() {
+    let (site, _) = Site::bootstrapped();
+    let server = tls::service_config(&site.config.service_certificate(site.config.node("n1").unwrap())).unwrap();
+    let name = ServerName::try_from(site.config.service.names[0].to_string()).unwrap();
+    let connect = |client| {
+        handshake_with(client, name.clone(), server.clone())
+            .unwrap()
+            .0
+            .handshake_kind()
+    };
+    let phone = anonymous(&site);
+    connect(phone.clone());
+    // More than rustls keeps in memory.
+    (0..300).for_each(|_| assert_eq!(connect(anonymous(&site)), Some(HandshakeKind::Full)));
+    assert_eq!(connect(phone), Some(HandshakeKind::Resumed));
+}
+
+#[test]
+fn a_client_without_a_certificate_is_refused() {
+    let (site, plan) = Site::bootstrapped();
+    let config = anonymous(&site);
+    let server = tls::node_server_config(&site.member("n2")).unwrap();
+    let error = handshake(config, plan.node("n2").unwrap().id, server).err().unwrap();
+    assert_eq!(error, rustls::Error::NoCertificatesPresented);
+}
+
+#[test]
+fn service_certificate_covers_service_names_but_no_member_names() {
+    let (site, plan) = Site::bootstrapped();
+    let node = site.config.node("n1").unwrap();
+    let files = site.config.service_certificate(node);
+    let names = &site.config.service.names;
+    let now = SystemTime::now();
+    let left = check_service_certificate(&files, names, now).unwrap();
+    assert!(left > Duration::from_secs(820 * 86_400) && left < Duration::from_secs(826 * 86_400));
+    tls::service_config(&files).unwrap();
+
+    let elsewhere = [
+        names.clone(),
+        vec![mail_model::Domain::new("mail.example.org").unwrap()],
+    ]
+    .concat();
+    let wrong = check_service_certificate(&files, &elsewhere, now + Duration::from_secs(900 * 86_400)).unwrap_err();
+    let shown: Vec<String> = wrong.iter().map(ToString::to_string).collect();
+    assert_eq!(shown.len(), 2, "{shown:?}");
+    assert!(
+        shown[0].ends_with("does not cover mail.example.org") && shown[1].ends_with("has expired"),
+        "{shown:?}"
+    );
+    let early = check_service_certificate(&files, names, now - Duration::from_secs(3 * 86_400)).unwrap_err();
+    assert!(early[0].to_string().ends_with("is not valid yet"));
+    let mixed = tls::CertificateFiles {
+        key: node.node_certificate().key,
+        ..files.clone()
+    };
+    let wrong = check_service_certificate(&mixed, names, now).unwrap_err();
+    assert!(wrong.len() == 1 && wrong[0].to_string().contains("does not match the certificate"));
+
+    let posing = tls::Credentials::load(&files, &node.authority()).unwrap();
+    assert!(posing.node().is_err());
+    let posing = tls::node_server_config(&posing).unwrap();
+    let id = plan.node("n1").unwrap().id;
+    assert!(handshake(tls::node_client_config(&site.member("n2")).unwrap(), id, posing).is_err());
+}
+
+#[test]
+fn i15_a_certificate_that_lacks_the_name_of_a_role_fails_the_check() {
+    let with_imap_name = |site: &mut Site| {
+        let names = vec![mail_model::Domain::new("imap.example.org").unwrap()];
+        site.config.service.role_names.insert(MailRole::Imap, names);
+    };
+    let check_as_own = |site: &mut Site| {
+        site.config.service.certificate = Some(site.config.service_certificate(&site.config.nodes[0]));
+        site.config.check_certificate(SystemTime::now())
+    };
+    let (mut before, _) = Site::bootstrapped();
+    with_imap_name(&mut before);
+    let said = check_as_own(&mut before).unwrap_err().to_string();
+    assert!(said.contains("does not cover imap.example.org"), "{said}");
+
+    let mut after = Site::new();
+    with_imap_name(&mut after);
+    after.prepare(&[]).unwrap().write().unwrap();
+    check_as_own(&mut after).unwrap();
+}
+
+#[test]
+fn only_the_recovery_key_decrypts_the_ca_key() {
+    let site = Site::new();
+    let founding = site.prepare(&[]).unwrap();
+    let written = founding.recovery_key().to_string();
+    let plan = founding.write().unwrap();
+    let key: bootstrap::RecoveryKey = written.parse().unwrap();
+    let opened = key.open(plan.cluster, &plan.sealed_authority_key).unwrap();
+    let signer = rcgen::KeyPair::try_from(opened.as_slice()).unwrap();
+    let ca = fs::read_to_string(site.config.admin_authority()).unwrap();
+    // A certificate signed with the decrypted key is accepted wherever the CA is trusted.
+    let issuer = rcgen::Issuer::from_ca_cert_pem(&ca, signer).unwrap();
+    let own = rcgen::KeyPair::generate().unwrap();
+    let mut params = rcgen::CertificateParams::new(vec![tls::node_name(NodeId([5; 16]))]).unwrap();
+    params.extended_key_usages = vec![rcgen::ExtendedKeyUsagePurpose::ServerAuth];
+    let added = tls::CertificateFiles::named(site.dir.path(), "added");
+    fs::write(&added.chain, params.signed_by(&own, &issuer).unwrap().pem()).unwrap();
+    fs::write(&added.key, own.serialize_pem()).unwrap();
+    let added = tls::Credentials::load(&added, &site.config.admin_authority()).unwrap();
+    let server = tls::node_server_config(&added).unwrap();
+    handshake(
+        tls::node_client_config(&site.member("n1")).unwrap(),
+        NodeId([5; 16]),
+        server,
+    )
+    .unwrap();
+
+    let other = bootstrap::RecoveryKey::generate().unwrap();
+    let refused = other.open(plan.cluster, &plan.sealed_authority_key);
+    assert_eq!(refused, Err(bootstrap::RecoveryError::WrongKey));
+}
+
+#[test]
+fn every_node_has_the_plan_and_nobody_else_can_read_secrets() {
+    let (site, plan) = Site::bootstrapped();
+    assert_eq!((plan.nodes.len(), plan.groups.len()), (3, 5));
+    for node in &site.config.nodes {
+        assert_eq!(BootstrapPlan::load(&node.state_dir).unwrap(), plan);
+        assert_eq!(mode(&node.state_dir), 0o700);
+        for (file, wanted) in [
+            ("founding.toml", 0o600),
+            ("node.key", 0o600),
+            ("service.key", 0o600),
+            ("node.pem", 0o644),
+            ("ca.pem", 0o644),
+        ] {
+            assert_eq!(mode(&node.state_dir.join(file)), wanted, "{file}");
+        }
+    }
+    assert_eq!(
+        (mode(&site.path("admin")), mode(&site.path("admin/admin.key"))),
+        (0o700, 0o600)
+    );
+    // The CA key is never stored unencrypted: the only private keys are those in the named key files.
+    for path in site.all_paths().iter().filter(|path| path.is_file()) {
+        let secret = fs::read_to_string(path).unwrap().contains("PRIVATE KEY");
+        assert_eq!(
+            secret,
+            path.extension().is_some_and(|end| end == "key"),
+            "{}",
+            path.display()
+        );
+        assert_ne!(path.file_name().unwrap(), "ca.key");
+    }
+}
+
+#[test]
+fn second_bootstrap_is_refused_and_changes_nothing() {
+    let (site, _) = Site::bootstrapped();
+    let before: Vec<_> = site
+        .all_paths()
+        .iter()
+        .map(|path| (path.clone(), fs::read(path).ok()))
+        .collect();
+    match site.prepare(&[]) {
+        Err(BootstrapError::Exists(there)) => {
+            for expected in ["admin/ca.pem", "n1/founding.toml", "n3/node.key"] {
+                assert!(there.contains(&site.path(expected)), "{expected} is not in {there:?}");
+            }
+        }
+        Err(other) => panic!("{other}"),
+        Ok(_) => panic!("founded twice"),
+    }
+    let after: Vec<_> = site
+        .all_paths()
+        .iter()
+        .map(|path| (path.clone(), fs::read(path).ok()))
+        .collect();
+    assert_eq!(before, after);
+}
+
+#[test]
+fn conflicting_files_are_reported_and_nothing_is_written() {
+    for (path, named) in [
+        ("n2/node.key", "n2/node.key"),
+        ("n2/node.key.new", "n2/node.key.new"),
+        ("n3/shelf2/db", "n3/shelf2/db"),
+    ] {
+        let site = Site::new();
+        let path = site.path(path);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(&path, "precious").unwrap();
+        let before = site.all_paths();
+        let error = site.prepare(&[]).err().unwrap().to_string();
+        assert!(error.contains(named), "{error}");
+        assert_eq!(site.all_paths(), before);
+        assert_eq!(fs::read_to_string(&path).unwrap(), "precious");
+    }
+}
+
+#[test]
+fn shared_state_dir_is_refused_and_an_empty_one_is_restricted() {
+    let site = Site::new();
+    fs::create_dir_all(site.path("n1/lost+found")).unwrap();
+    fs::write(site.path("n1/note"), "").unwrap();
+    fs::set_permissions(site.path("n1"), fs::Permissions::from_mode(0o755)).unwrap();
+    let error = site.prepare(&[]).err().unwrap();
+    assert!(
+        matches!(&error, BootstrapError::InsecureDirectory(dir) if *dir == site.path("n1")),
+        "{error}"
+    );
+    fs::remove_file(site.path("n1/note")).unwrap();
+    site.prepare(&[]).unwrap().write().unwrap();
+    assert_eq!(mode(&site.path("n1")), 0o700);
+}
+
+#[test]
+fn failed_bootstrap_leaves_no_files() {
+    let site = Site::new();
+    let founding = site.prepare(&[]).unwrap();
+    let before = site.all_paths();
+    let in_the_way = site.path("n3");
+    std::os::unix::fs::symlink(site.path("nowhere"), &in_the_way).unwrap();
+    assert!(founding.write().is_err());
+    fs::remove_file(&in_the_way).unwrap();
+    assert_eq!(site.all_paths(), before);
+}
+
+#[test]
+fn files_of_remote_nodes_are_bundled() {
+    let site = Site::new();
+    let founding = site.prepare(&["n1".to_owned()]).unwrap();
+    let bundled: Vec<String> = founding.bundles().iter().map(|(name, _)| name.to_string()).collect();
+    assert_eq!(bundled, ["n2", "n3"]);
+    let plan = founding.write().unwrap();
+    assert!(site.path("n1/founding.toml").is_file() && !site.path("n2").exists());
+    assert_eq!(BootstrapPlan::load(&site.path("bundles/n2")).unwrap(), plan);
+    assert_eq!(mode(&site.path("bundles/n2")), 0o700);
+    assert!(matches!(site.prepare(&["n9".to_owned()]), Err(BootstrapError::NoNode(name)) if name == "n9"));
+}
+
+#[test]
+fn multi_host_bootstrap_requires_naming_the_local_nodes() {
+    let mut site = Site::new();
+    site.config.nodes[1].host = "elsewhere".to_owned();
+    assert!(matches!(site.prepare(&[]), Err(BootstrapError::SeveralMachines)));
+    assert!(site.prepare(&["n1".to_owned()]).is_ok());
+}
+
+#[test]
+fn init_shows_a_valid_recovery_key_and_config_check_passes() {
+    let site = Site::new();
+    let checked = site.holdfast(&["config", "check"]);
+    let shown = String::from_utf8(checked.stdout).unwrap();
+    assert!(checked.status.success(), "{shown}");
+    assert!(
+        shown.contains("3 nodes, 6 shelves, 4 mail groups with 3 replicas each"),
+        "{shown}"
+    );
+
+    let made = site.holdfast_with_stdin("", &["init"]);
+    let shown = String::from_utf8(made.stdout).unwrap();
+    assert!(made.status.success(), "{shown}");
+    let plan = BootstrapPlan::load(&site.path("n1")).unwrap();
+    assert!(shown.contains(&plan.cluster.to_string()), "{shown}");
+    assert!(
+        shown.contains("default quota: 10.0 GiB; time zone: Asia/Tokyo;"),
+        "{shown}"
+    );
+    assert_eq!(plan.policy.unwrap().default_quota_bytes, Some(10 << 30));
+    let keys: Vec<bootstrap::RecoveryKey> = shown.lines().filter_map(|line| line.parse().ok()).collect();
+    assert_eq!(keys.len(), 1, "{shown}");
+    keys[0].open(plan.cluster, &plan.sealed_authority_key).unwrap();
+
+    let again = site.holdfast(&["init"]);
+    let told = String::from_utf8(again.stderr).unwrap();
+    assert!(!again.status.success() && again.stdout.is_empty(), "{told}");
+    assert!(
+        told.starts_with("holdfast: the cluster was not created: these exist already"),
+        "{told}"
+    );
+}
+
+#[test]
+fn check_says_which_loss_would_not_be_survived() {
+    let warnings = |nodes, shelves| {
+        let site = Site::of(nodes, shelves);
+        let shown = String::from_utf8(site.holdfast(&["config", "check"]).stdout).unwrap();
+        shown
+            .lines()
+            .filter(|line| line.starts_with("warning: "))
+            .map(str::to_owned)
+            .collect::<Vec<_>>()
+    };
+    let (one, two) = (warnings(1, 2), warnings(2, 2));
+    assert!(
+        one.len() == 1 && one[0].contains("cannot survive the loss of a shelf"),
+        "{one:?}"
+    );
+    assert!(
+        two.len() == 1 && two[0].contains("survives the loss of a shelf, but may not survive that of a machine"),
+        "{two:?}"
+    );
+    assert!(warnings(3, 1).is_empty());
+}
+
+#[test]
+fn check_warns_of_an_mta_sts_policy_without_a_public_certificate() {
+    let site = Site::of(3, 1);
+    let text = fs::read_to_string(&site.config.file).unwrap();
+    for (domains, has_warning) in [("['demo.test']", false), ("['example.org']", true)] {
+        fs::write(&site.config.file, text.replacen("[\"demo.test\"]", domains, 1)).unwrap();
+        let checked = site.holdfast(&["config", "check"]);
+        assert!(checked.status.success());
+        let shown = String::from_utf8(checked.stdout).unwrap();
+        assert_eq!(
+            shown.contains("warning: other servers cannot fetch the MTA-STS policy"),
+            has_warning,
+            "{shown}"
+        );
+    }
+}
+
+#[test]
+fn config_check_reports_all_errors_and_differences_from_the_plan() {
+    let (site, _) = Site::bootstrapped();
+    let text = fs::read_to_string(&site.config.file).unwrap();
+    let renamed = text.replacen("name = \"shelf2\"", "name = \"shelf9\"", 1);
+    fs::write(&site.config.file, renamed).unwrap();
+    let shown = String::from_utf8(site.holdfast(&["config", "check"]).stdout).unwrap();
+    assert!(
+        shown.contains("warning: shelf n1/shelf9 is only in the file"),
+        "{shown}"
+    );
+
+    fs::write(&site.config.file, text.replacen("groups = 4", "groups = 32", 1)).unwrap();
+    let shown = String::from_utf8(site.holdfast(&["config", "check"]).stdout).unwrap();
+    assert!(
+        shown.contains("the cluster was bootstrapped with 4 mail groups"),
+        "{shown}"
+    );
+
+    let certified = text.replacen("[service]", "[service]\ncertificate = \"no.pem\"\nkey = \"no.key\"", 1);
+    fs::write(&site.config.file, certified).unwrap();
+    let told = String::from_utf8(site.holdfast(&["config", "check"]).stderr).unwrap();
+    assert!(
+        told.contains("cluster.toml: service: certificate: read certificate from") && told.contains("no.pem"),
+        "{told}"
+    );
+
+    fs::write(
+        &site.config.file,
+        text.replace("base_port = 22000", "base_port = 21000")
+            .replace("\"demo\"", "\"De mo\""),
+    )
+    .unwrap();
+    let checked = site.holdfast(&["config", "check"]);
+    let told = String::from_utf8(checked.stderr).unwrap();
+    assert!(!checked.status.success() && told.lines().count() > 2, "{told}");
+    assert!(
+        told.contains("cluster.toml:4: cluster: name: \"De mo\" is not a name"),
+        "{told}"
+    );
+    assert!(
+        told.contains("node n1 is on 127.0.0.1 too, and uses the same 14 ports"),
+        "{told}"
+    );
+}
+
+/// Runs a command on the state directory of n1, with a recovery key as a user would type it.
+fn make(site: &Site, recovery_key: &str, args: &[&str]) -> Result<(), String> {
+    let from = &site.config.node("n1").unwrap().state_dir;
+    let args = [args, &["--from", from.to_str().unwrap()]].concat();
+    let output = site.holdfast_with_stdin(&format!("{recovery_key}\n"), &args);
+    if output.status.success() {
+        Ok(())
+    } else {
+        Err(String::from_utf8(output.stderr).unwrap())
+    }
+}
+
+fn issue(site: &Site, recovery_key: &str, args: &[&str]) -> Result<(), String> {
+    make(site, recovery_key, &[&["ca", "issue"], args].concat())
+}
+
+#[test]
+fn bare_directory_name_is_relative_to_the_current_directory() {
+    let site = Site::new();
+    let founding = site.prepare(&[]).unwrap();
+    let key = founding.recovery_key().to_string();
+    founding.write().unwrap();
+    issue(&site, &key, &["--admin", "ann", "--out", "new-admin"]).unwrap();
+    assert!(site.dir.path().join("new-admin/admin.pem").is_file());
+}
+
+#[test]
+fn i04_restored_node_keeps_its_identity() {
+    let site = Site::new();
+    let founding = site.prepare(&[]).unwrap();
+    let key = founding.recovery_key().to_string();
+    let plan = founding.write().unwrap();
+    let node = site.config.node("n2").unwrap();
+    // The ports in this cluster file are not the test's own, so the tool must not try them.
+    let restore = ["node", "restore", "n2", "--new-shelf", "shelf2", "--accept-risk"];
+    let in_the_way = make(&site, &key, &restore).unwrap_err();
+    assert!(in_the_way.contains("has the files of n2 already"), "{in_the_way}");
+
+    fs::remove_dir_all(&node.state_dir).unwrap();
+    let taken = &node.shelves[1].path;
+    fs::create_dir_all(taken).unwrap();
+    fs::set_permissions(&node.state_dir, fs::Permissions::from_mode(0o700)).unwrap();
+    fs::write(taken.join("mail"), "somebody's").unwrap();
+    let before = site.all_paths();
+    let not_empty = make(&site, &key, &restore).unwrap_err();
+    assert!(not_empty.contains("shelf2/mail"), "{not_empty}");
+    let unknown = make(&site, &key, &["node", "restore", "n2", "--new-shelf", "shelf9"]).unwrap_err();
+    assert!(unknown.contains("node n2 has no shelf shelf9"), "{unknown}");
+    assert_eq!(site.all_paths(), before);
+
+    fs::remove_file(taken.join("mail")).unwrap();
+    make(&site, &key, &restore).unwrap();
+    assert_eq!(BootstrapPlan::load(&node.state_dir).unwrap(), plan);
+    assert!(node.state_dir.join("shelves-made").exists() && !node.shelves[0].path.exists());
+    let id = plan.node("n2").unwrap().id;
+    let (client, _) = handshake(
+        tls::node_client_config(&site.member("n1")).unwrap(),
+        id,
+        tls::node_server_config(&site.member("n2")).unwrap(),
+    )
+    .unwrap();
+    assert_eq!(tls::peer_node(client.peer_certificates().unwrap()).unwrap(), id);
+}
+
+#[test]
+fn reissued_certificates_identify_the_same_members() {
+    let site = Site::new();
+    let founding = site.prepare(&[]).unwrap();
+    let recovery_key = founding.recovery_key().to_string();
+    let plan = founding.write().unwrap();
+    for (args, name) in [
+        (&["--node", "n2"][..], "node"),
+        (&["--admin", "ann"], "admin"),
+        (&["--service"], "service"),
+    ] {
+        let out = site.path("new").join(name);
+        let args = [args, &["--out", out.to_str().unwrap()]].concat();
+        issue(&site, &recovery_key.to_lowercase(), &args).unwrap();
+        assert_eq!(mode(&out.join(format!("{name}.key"))), 0o600);
+        let again = issue(&site, &recovery_key, &args).unwrap_err();
+        assert!(again.contains("exist already and are not overwritten"), "{again}");
+    }
+    let at = |name: &str| {
+        let files = tls::CertificateFiles::named(&site.path("new").join(name), name);
+        tls::Credentials::load(&files, &site.path("new").join(name).join("ca.pem")).unwrap()
+    };
+    let id = plan.node("n2").unwrap().id;
+    let (_, server) = handshake(
+        tls::admin_client_config(&at("admin")).unwrap(),
+        id,
+        tls::admin_server_config(&at("node")).unwrap(),
+    )
+    .unwrap();
+    assert_eq!(tls::peer_admin(server.peer_certificates().unwrap()).unwrap(), "ann");
+    let (client, _) = handshake(
+        tls::node_client_config(&site.member("n1")).unwrap(),
+        id,
+        tls::node_server_config(&at("node")).unwrap(),
+    )
+    .unwrap();
+    assert_eq!(tls::peer_node(client.peer_certificates().unwrap()).unwrap(), id);
+    let service = tls::CertificateFiles::named(&site.path("new/service"), "service");
+    check_service_certificate(&service, &site.config.service.names, SystemTime::now()).unwrap();
+}
+
+#[test]
+fn wrong_recovery_key_is_reported_and_issues_nothing() {
+    let (site, _) = Site::bootstrapped();
+    let out = site.path("new");
+    let args = ["--node", "n2", "--out", out.to_str().unwrap()];
+    let other = bootstrap::RecoveryKey::generate().unwrap().to_string();
+    let misread = other.replacen(|c| c != '-', if other.starts_with('X') { "Y" } else { "X" }, 1);
+    let before = site.all_paths();
+    for (key, told) in [
+        (
+            other.as_str(),
+            "the recovery key does not open the key of this cluster's CA",
+        ),
+        (&misread, "one of them was misread"),
+        (
+            "ABCD",
+            "a recovery key has 36 characters besides dashes and spaces, this has 4",
+        ),
+        ("", "no recovery key on standard input"),
+    ] {
+        let error = issue(&site, key, &args).unwrap_err();
+        assert!(error.contains(told), "{error}");
+    }
+    let unknown = issue(&site, &other, &["--node", "n9", "--out", "x"]).unwrap_err();
+    assert!(unknown.contains("has no node n9"), "{unknown}");
+    assert_eq!(site.all_paths(), before);
+}
+
+#[test]
+fn expired_node_and_admin_certificates_are_rejected() {
+    let (site, plan) = Site::bootstrapped();
+    let id = plan.node("n1").unwrap().id;
+    let name = &site.config.name;
+    // The CA is valid for longer than the certificates that it issues.
+    let then = SystemTime::now() - Duration::from_secs(11 * 365 * 86_400);
+    let authority = bootstrap::Authority::generate(name, then).unwrap();
+    let credentials = |file: &str, issued: bootstrap::IssuedCertificate| {
+        let files = tls::CertificateFiles::named(site.dir.path(), file);
+        fs::write(&files.chain, issued.certificate_pem).unwrap();
+        fs::write(&files.key, issued.key_pem).unwrap();
+        let root = site.path("expired-ca.pem");
+        fs::write(&root, authority.certificate_pem()).unwrap();
+        tls::Credentials::load(&files, &root).unwrap()
+    };
+    let now = SystemTime::now();
+    let node = credentials("good-node", authority.node(id, "127.0.0.1", None, now).unwrap());
+    let admin = |when| credentials("admin-then", authority.admin(name, when).unwrap());
+    let reach = |admin: &tls::Credentials, node: &tls::Credentials| {
+        let server = tls::admin_server_config(node).unwrap();
+        handshake(tls::admin_client_config(admin).unwrap(), id, server).map(drop)
+    };
+    reach(&admin(now), &node).unwrap();
+    let refused = reach(&admin(then), &node).unwrap_err();
+    assert!(refused.to_string().contains("expired"), "{refused}");
+    let old_node = credentials("old-node", authority.node(id, "127.0.0.1", None, then).unwrap());
+    let refused = reach(&admin(now), &old_node).unwrap_err();
+    assert!(refused.to_string().contains("expired"), "{refused}");
+}
+
+#[test]
+fn new_certificate_supersedes_registered_key_despite_slow_clock() {
+    let (site, plan) = Site::bootstrapped();
+    let (id, now) = (plan.node("n1").unwrap().id, SystemTime::now());
+    let authority = bootstrap::Authority::generate(&site.config.name, now).unwrap();
+    let entry = |entered: Option<&KeyEntry>, when| {
+        let issued = authority.node(id, "127.0.0.1", entered, when).unwrap();
+        let chain = [PemObject::from_pem_slice(issued.certificate_pem.as_bytes()).unwrap()];
+        Lineage::of(&chain).unwrap().entry()
+    };
+    let first = entry(None, now);
+    assert!(entry(None, now + Duration::from_millis(1)).rank() > first.rank());
+    assert!(entry(Some(&first), now - Duration::from_secs(86_400)).rank() > first.rank());
+}

@@ -1,0 +1,32 @@
+//! Detects weak new passwords. The tool and the account owners' page use the same check.
+
+use zxcvbn::{Score, zxcvbn};
+
+use crate::limits::PASSWORD_LENGTH_MIN;
+
+/// Returns why this password of `address` could be guessed within a million attempts, as the predicate of a sentence.
+#[must_use]
+pub fn password_weakness(password: &str, address: &str) -> Option<String> {
+    if password.chars().count() < PASSWORD_LENGTH_MIN {
+        return Some(format!("has fewer than {PASSWORD_LENGTH_MIN} characters"));
+    }
+    let mut names = vec![address];
+    names.extend(address.split('@').chain(address.split(['@', '.'])));
+    (zxcvbn(password, &names).score() < Score::Two).then(|| "is common, or easy to guess".to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn short_common_and_obvious_passwords_are_weak() {
+        let is_weak = |password| password_weakness(password, "ann.kowalczyk@a.org").is_some();
+        for weak in ["x", "ä7#kö!ü", "P@ssw0rd", "qwertyuiop", "123456789", "Ann.Kowalczyk1"] {
+            assert!(is_weak(weak), "{weak}");
+        }
+        for good in ["all along the watchtower", "k7Qz-p2x", "Schlüssel§ 1£€"] {
+            assert!(!is_weak(good), "{good}");
+        }
+    }
+}

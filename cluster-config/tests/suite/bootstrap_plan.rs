@@ -1,0 +1,218 @@
+//! Tests of the bootstrap plan: serialization, validation, and comparison with a cluster file.
+
+use std::path::Path;
+
+use cluster_config::keys::KeyEntry;
+use cluster_config::{
+    BootstrapGroup, BootstrapPlan, ClusterConfig, INVENTORY_FILE, Inventory, NodeEndpoint, NodePlan, PlanError,
+    RemovedNodeEntry, Role, ShelfPlan,
+};
+use mail_model::{ClusterId, NodeId, ReplicaId, ShelfId};
+use placement::Labels;
+
+fn node(number: u8) -> NodePlan {
+    NodePlan {
+        id: NodeId([number; 16]),
+        name: format!("n{number}"),
+        shelves: vec![ShelfPlan {
+            id: ShelfId([number + 100; 16]),
+            name: "shelf1".to_owned(),
+            labels: Labels {
+                rack: Some(format!("r{number}")),
+                ..Labels::default()
+            },
+        }],
+    }
+}
+
+fn three() -> (Vec<NodePlan>, Vec<BootstrapGroup>, ReplicaId) {
+    let nodes = vec![node(1), node(2), node(3)];
+    let mut next = ReplicaId(1);
+    let groups = BootstrapGroup::place(&nodes, 2, 3, &mut next);
+    (nodes, groups, next)
+}
+
+fn new(nodes: &[NodePlan], groups: &[BootstrapGroup], next: ReplicaId) -> Result<BootstrapPlan, PlanError> {
+    let name = "example".parse().unwrap();
+    let cluster = (ClusterId([9; 16]), &name);
+    BootstrapPlan::new(cluster, "sealed".to_owned(), nodes.to_vec(), groups.to_vec(), next)
+}
+
+#[test]
+fn plan_round_trips_through_its_file() {
+    let (nodes, groups, next) = three();
+    let plan = new(&nodes, &groups, next).unwrap();
+    let text = plan.to_toml().unwrap();
+    assert_eq!(BootstrapPlan::from_toml(&text).unwrap(), plan);
+
+    let later = text.replacen("version = 1", "version = 2\nnovelty = 1", 1);
+    assert_eq!(BootstrapPlan::from_toml(&later), Err(PlanError::Version(2)));
+    let odd = text.replacen("version = 1", "version = 1\nnovelty = 1", 1);
+    assert!(matches!(BootstrapPlan::from_toml(&odd), Err(PlanError::Syntax(_))));
+    assert!(matches!(
+        BootstrapPlan::from_toml(&text[..text.len() / 2]),
+        Err(PlanError::Syntax(_))
+    ));
+    let dir = tempfile::tempdir().unwrap();
+    assert!(matches!(BootstrapPlan::load(dir.path()), Err(PlanError::Read { .. })));
+}
+
+#[test]
+fn inconsistent_plan_is_rejected() {
+    let (nodes, groups, next) = three();
+    let inconsistent = |nodes: &[NodePlan], groups: &[BootstrapGroup], next| match new(nodes, groups, next) {
+        Err(PlanError::Inconsistent(detail)) => detail,
+        other => panic!("{other:?}"),
+    };
+    assert!(inconsistent(&nodes, &groups, ReplicaId(next.0 - 1)).contains("allocated twice"));
+    assert!(inconsistent(&nodes[..2], &groups, next).contains("not on a shelf"));
+    assert!(inconsistent(&[node(1), node(1)], &groups, next).contains("node n1 is listed twice"));
+    assert!(inconsistent(&nodes, &groups[1..], next).contains("no system group"));
+    let twice = [&groups[..], &groups[..1]].concat();
+    assert!(inconsistent(&nodes, &twice, next).contains("group 0 is listed twice"));
+    let mut crowded = groups.clone();
+    crowded[1].replicas[1].shelf = crowded[1].replicas[0].shelf;
+    crowded[1].replicas[1].node = crowded[1].replicas[0].node;
+    assert!(inconsistent(&nodes, &crowded, next).contains("two replicas on shelf"));
+    let mut idle = groups.clone();
+    idle[2].replicas[0].role = Role::Learner;
+    assert!(inconsistent(&nodes, &idle, next).contains("does not start with a voter"));
+}
+
+#[test]
+fn differences_from_the_cluster_file_are_listed() {
+    let (nodes, groups, next) = three();
+    let plan = new(&nodes, &groups, next).unwrap();
+    let table = |name: &str, id: &str, shelf: &str| {
+        format!(
+            "[[node]]\nname = \"{name}\"\nhost = \"{name}\"\nstate_dir = \"{name}\"\n{id}\n\
+             [[node.shelf]]\nname = \"{shelf}\"\npath = \"{name}/{shelf}\"\n"
+        )
+    };
+    let config = |tables: &[String]| {
+        let head = "[cluster]\nname = \"example\"\ngroups = 2\n[service]\nnames = [\"mail.example.org\"]\n";
+        ClusterConfig::parse(Path::new("/c/cluster.toml"), &format!("{head}{}", tables.concat())).unwrap()
+    };
+    let same = ["n1", "n2", "n3"].map(|name| table(name, "", "shelf1"));
+    assert!(plan.differences(&config(&same)).is_empty());
+    let mut more = config(&same);
+    more.groups = 32;
+    assert_eq!(
+        plan.differences(&more),
+        ["the cluster was bootstrapped with 2 mail groups"]
+    );
+    let id = format!("id = \"{}\"", NodeId([7; 16]));
+    let other = [
+        table("n1", &id, "shelf1"),
+        table("n2", "", "shelf2"),
+        table("n4", "", "shelf1"),
+    ];
+    let mut inventory = Inventory::of(&plan);
+    assert_eq!(
+        inventory.differences(&config(&same)).len(),
+        3,
+        "the file names no racks"
+    );
+    for node in &mut inventory.nodes {
+        node.shelves[0].labels = Labels::default();
+    }
+    assert!(inventory.differences(&config(&same)).is_empty());
+    assert_eq!(
+        inventory.differences(&config(&other)),
+        [
+            &format!("node n1 has the id {} in the cluster", NodeId([1; 16])),
+            "shelf n2/shelf2 is only in the file: take it out, or run holdfast shelf add n2/shelf2",
+            "shelf n2/shelf1 is only in the cluster: write it into the file",
+            "node n4 is only in the file: holdfast node add n4 adds it",
+            "node n3 is only in the cluster: write it into the file",
+        ]
+    );
+
+    let own = "weight = 50\nlabels = { link = 'own' }\n";
+    let mut changed = same.clone();
+    changed[0] = table(
+        "n1",
+        "base_port = 1000\nlabels = { rack = 'r9', link = 'shared' }",
+        "shelf1",
+    ) + own;
+    inventory.nodes[0].reach = Some(NodeEndpoint::of(&config(&same).nodes[0]));
+    let lines = inventory.differences(&config(&changed));
+    assert!(
+        lines[0].ends_with("n1 (quic 900, admin 90) in the cluster, and at n1 (quic 1900, admin 1090) in the file")
+    );
+    assert!(
+        lines[1].contains(r#"weight 50, rack "r9", link "own" in the file"#),
+        "{lines:?}"
+    );
+}
+
+#[test]
+fn inventory_merge_prefers_the_newer_and_keeps_removals() {
+    let (nodes, groups, next) = three();
+    let founded = Inventory::of(&new(&nodes, &groups, next).unwrap());
+    let mut later = Inventory {
+        revision: (0, 2),
+        is_as_founded: false,
+        ..founded.clone()
+    };
+    let gone = later.nodes.remove(2);
+    later.removed.push(RemovedNodeEntry {
+        id: gone.id,
+        name: gone.name,
+        is_refused: true,
+    });
+    later.nodes[0].shelves[0].weight = 7;
+    assert_eq!(later.merged(&founded), later);
+
+    // The directory was recovered from a replica that lacked both changes.
+    let recovered = later.merged(&Inventory {
+        revision: (5, 0),
+        ..founded.clone()
+    });
+    assert_eq!(recovered.nodes, founded.nodes[..2]);
+    assert!(recovered.has_removed(gone.id) && !recovered.is_as_founded);
+
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join(INVENTORY_FILE);
+    std::fs::write(&file, later.to_toml().unwrap()).unwrap();
+    assert_eq!(Inventory::load(dir.path()).unwrap(), Some(later));
+    std::fs::write(&file, "").unwrap();
+    assert!(Inventory::load(dir.path()).is_err());
+}
+
+#[test]
+fn inventory_merge_keeps_the_later_key_of_each_node() {
+    let (nodes, groups, next) = three();
+    let founded = Inventory::of(&new(&nodes, &groups, next).unwrap());
+    assert!(!founded.needs_file() && !founded.to_toml().unwrap().contains("keys"));
+    let with = |revision, admission, renewals| Inventory {
+        revision,
+        keys: vec![KeyEntry {
+            node: founded.nodes[0].id,
+            admission,
+            renewals,
+            fingerprint: [7; 32],
+        }],
+        ..founded.clone()
+    };
+    let known = with((0, 9), 20, 1);
+    assert!(known.needs_file());
+    // The directory was recovered from replicas that lacked a renewal, an admission, and every key.
+    let without = Inventory {
+        revision: (5, 0),
+        ..founded.clone()
+    };
+    for recovered in [with((5, 0), 20, 0), with((5, 0), 10, 4), without] {
+        assert_eq!(known.merged(&recovered).keys, known.keys);
+    }
+    assert_eq!(known.merged(&with((0, 10), 30, 0)), with((0, 10), 30, 0));
+    let refused = Inventory {
+        removed: vec![RemovedNodeEntry {
+            id: founded.nodes[0].id,
+            name: founded.nodes[0].name.clone(),
+            is_refused: true,
+        }],
+        ..with((0, 10), 20, 1)
+    };
+    assert_eq!(known.merged(&refused).keys, []);
+}

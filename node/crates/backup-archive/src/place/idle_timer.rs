@@ -1,0 +1,41 @@
+//! An idle timeout for slow work: it expires only when no byte has moved for a while.
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep_until, timeout};
+
+use crate::limits::PLACE_CALL_WITHIN;
+
+/// The time of the last progress. Clones share it.
+#[derive(Clone, Debug)]
+pub(super) struct IdleTimer(Arc<Mutex<Instant>>);
+
+impl IdleTimer {
+    pub(super) fn new() -> Self {
+        Self(Arc::new(Mutex::new(Instant::now())))
+    }
+
+    /// Records progress.
+    pub(super) fn record_progress(&self) {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
+    }
+
+    /// Returns after `silence` has passed without progress.
+    pub(super) async fn wait_idle(&self, silence: Duration) {
+        let mut end = Instant::now() + silence;
+        while Instant::now() < end {
+            sleep_until(end).await;
+            end = *self.0.lock().unwrap_or_else(PoisonError::into_inner) + silence;
+        }
+    }
+
+    /// Runs `work`. Returns `None` after `silence` without progress, or after [`PLACE_CALL_WITHIN`] in total.
+    pub(super) async fn run_with_timeout<T>(&self, silence: Duration, work: impl Future<Output = T>) -> Option<T> {
+        tokio::select! {
+            biased;
+            done = timeout(PLACE_CALL_WITHIN, work) => done.ok(),
+            () = self.wait_idle(silence) => None,
+        }
+    }
+}

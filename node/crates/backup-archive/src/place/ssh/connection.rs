@@ -1,0 +1,202 @@
+//! One connection to `holdfast backup serve`. A task owns it, and ends with it or with its last handle.
+//!
+//! Invariants
+//! - Only the task writes, and it writes whole frames. So a cancelled call does not affect others.
+//! - At most [`PLACE_CALLS_AT_ONCE`] requests are in flight.
+//! - When the connection ends, every call gets the same cause.
+
+use std::collections::HashMap;
+use std::io;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+
+use bytes::Bytes;
+use futures::FutureExt;
+use futures::future::{BoxFuture, pending};
+use tempfile::TempDir;
+use tokio::io::{AsyncRead, AsyncWrite, BufReader};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
+use tokio::time::{Instant, timeout};
+
+use super::wire::{self, Frame, Op, Request, invalid};
+use crate::limits::{LINE_SILENT_MAX, PLACE_CALLS_AT_ONCE, SSH_AGAIN_AFTER, SSH_ENDS_WITHIN, SSH_OPEN_WITHIN};
+use crate::place::idle_timer::IdleTimer;
+
+type Incoming = Box<dyn AsyncRead + Send + Unpin>;
+type Outgoing = Box<dyn AsyncWrite + Send + Unpin>;
+
+/// The streams to a server.
+pub(in crate::place) struct Link {
+    pub(in crate::place) from: Incoming,
+    pub(in crate::place) to: Outgoing,
+    /// Files that are needed only during login.
+    pub(in crate::place) login: Option<TempDir>,
+    /// Resolves to the error output of the transport process when it exits. Dropping it kills the process.
+    pub(in crate::place) stderr_tail: BoxFuture<'static, String>,
+}
+
+/// A handle to the connection. Cheap to clone.
+#[derive(Clone)]
+pub(super) struct SshConnection {
+    calls: mpsc::Sender<Call>,
+    end: Arc<OnceLock<Disconnect>>,
+}
+
+struct Call {
+    request: Frame,
+    reply: oneshot::Sender<Frame>,
+}
+
+struct Disconnect {
+    cause: String,
+    /// The earliest time to reconnect.
+    reconnect_at: Instant,
+}
+
+impl SshConnection {
+    /// Accepts calls immediately, and sends them once the server has opened `dir`.
+    pub(super) fn start(link: io::Result<Link>, dir: String) -> Self {
+        // When it is full, callers wait.
+        let (calls, mut queue) = mpsc::channel(PLACE_CALLS_AT_ONCE);
+        let end = Arc::new(OnceLock::new());
+        let ended = end.clone();
+        tokio::spawn(async move {
+            let task = Task::new();
+            let (cause, was_open) = match link {
+                Ok(link) => task.run(link, dir, &mut queue).await,
+                Err(error) => (error.to_string(), false),
+            };
+            let pause = if was_open { Default::default() } else { SSH_AGAIN_AFTER };
+            let again = Instant::now() + pause;
+            ended.get_or_init(|| Disconnect {
+                cause,
+                reconnect_at: again,
+            });
+            // This wakes the callers, so the cause must be set first.
+            drop((queue, task));
+        });
+        Self { calls, end }
+    }
+
+    /// Whether the connection has ended and the reconnect delay has passed.
+    pub(super) fn should_reconnect(&self) -> bool {
+        match self.end.get() {
+            Some(end) => end.reconnect_at <= Instant::now(),
+            // Its runtime may be gone.
+            None => self.calls.is_closed(),
+        }
+    }
+
+    /// Sends a request. Returns the reply, or the reason why the connection ended. Cancel safe.
+    pub(super) async fn call(self, request: Frame) -> Result<Frame, String> {
+        let (reply, replied) = oneshot::channel();
+        // If the task has ended, the call is dropped and `replied` fails.
+        let _ = self.calls.send(Call { request, reply }).await;
+        let cause = || self.end.get().map_or(ENDED, |end| end.cause.as_str()).to_owned();
+        replied.await.map_err(|_| cause())
+    }
+}
+
+const ENDED: &str = "the connection has ended";
+
+type InFlight = HashMap<u32, (oneshot::Sender<Frame>, OwnedSemaphorePermit)>;
+
+struct Task {
+    /// The requests in flight, by number.
+    in_flight: Mutex<InFlight>,
+    idle_timer: IdleTimer,
+}
+
+impl Task {
+    fn new() -> Self {
+        let (waiting, pulse) = (Mutex::default(), IdleTimer::new());
+        Self {
+            in_flight: waiting,
+            idle_timer: pulse,
+        }
+    }
+
+    fn in_flight(&self) -> MutexGuard<'_, InFlight> {
+        self.in_flight.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns why the connection has ended, and whether it was ever open.
+    async fn run(&self, link: Link, dir: String, queue: &mut mpsc::Receiver<Call>) -> (String, bool) {
+        let (stderr_tail, mut was_open) = (link.stderr_tail.shared(), false);
+        let (from, mut to, login) = (link.from, link.to, link.login);
+        let session = async {
+            let mut from = BufReader::new(from);
+            let opened = timeout(SSH_OPEN_WITHIN, self.open(&mut from, &mut to, dir)).await;
+            drop(login);
+            opened.unwrap_or_else(|_| Err(invalid("the server does not answer")))?;
+            was_open = true;
+            tokio::select! {
+                ended = self.send(to, queue) => ended,
+                ended = self.receive(from) => ended,
+                () = self.wait_for_stall() => Err(invalid("the server has stopped answering")),
+            }
+        };
+        let ended = tokio::select! {
+            ended = session => ended,
+            // `ssh` would block if its error output were not read.
+            ended = stderr_tail.clone().then(|_| pending()) => ended,
+        };
+        let stderr_text = timeout(SSH_ENDS_WITHIN, stderr_tail).await.unwrap_or_default();
+        let protocol_error = ended.err().filter(|error| error.kind() == io::ErrorKind::InvalidData);
+        let cause = match (protocol_error, stderr_text.trim()) {
+            (None, "") => ENDED.to_owned(),
+            (None, stderr_text) => stderr_text.to_owned(),
+            (Some(error), "") => error.to_string(),
+            (Some(error), stderr_text) => format!("{error}\n{stderr_text}"),
+        };
+        (cause, was_open)
+    }
+
+    async fn open(&self, from: &mut BufReader<Incoming>, to: &mut Outgoing, name: String) -> io::Result<()> {
+        wire::expect_greeting(from).await?;
+        wire::greet(to).await?;
+        let (op, range) = (Op::Open, None);
+        let request = Frame::new(0, &Request { op, name, range }, Bytes::new());
+        request.write(to, &self.idle_timer).await?;
+        let reply = Frame::read(from, &self.idle_timer).await?;
+        let reply = reply.ok_or(io::ErrorKind::UnexpectedEof)?;
+        reply.outcome().map(drop).map_err(|error| invalid(error.text))
+    }
+
+    async fn send(&self, mut to: Outgoing, queue: &mut mpsc::Receiver<Call>) -> io::Result<()> {
+        let (permits, mut number) = (Arc::new(Semaphore::new(PLACE_CALLS_AT_ONCE)), 0_u32);
+        // A call stays queued until a permit is free. If it were dropped here, its caller would wake before the cause is known.
+        while let Ok(permit) = permits.clone().acquire_owned().await
+            && let Some(Call { mut request, reply }) = queue.recv().await
+        {
+            if reply.is_closed() {
+                continue;
+            }
+            number = number.wrapping_add(1);
+            request.number = number;
+            self.in_flight().insert(number, (reply, permit));
+            self.idle_timer.record_progress();
+            request.write(&mut to, &self.idle_timer).await?;
+        }
+        Ok(())
+    }
+
+    async fn receive(&self, mut from: BufReader<Incoming>) -> io::Result<()> {
+        while let Some(reply) = Frame::read(&mut from, &self.idle_timer).await? {
+            let call = self.in_flight().remove(&reply.number);
+            let (caller, _permit) = call.ok_or_else(|| invalid("the server replied to an unknown request"))?;
+            // The caller may have gone.
+            let _ = caller.send(reply);
+        }
+        Ok(())
+    }
+
+    /// Returns when requests are in flight and the idle timeout expires.
+    async fn wait_for_stall(&self) {
+        loop {
+            self.idle_timer.wait_idle(LINE_SILENT_MAX).await;
+            if !self.in_flight().is_empty() {
+                return;
+            }
+        }
+    }
+}

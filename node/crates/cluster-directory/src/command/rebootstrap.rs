@@ -1,0 +1,183 @@
+//! RebootstrapCluster: the first command of a directory that a new cluster has restored from a backup.
+//!
+//! Invariant: afterwards only events name a node, a shelf or a replica of the former cluster.
+
+use std::collections::BTreeSet;
+use std::ops::ControlFlow;
+
+use mail_model::{AccountId, GroupId, Level};
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, KeyRange, ShelfError, StateTxn};
+
+use super::recover_from_replica::restart_retention;
+use super::{BootstrapCluster, ChangeReply, require_cluster};
+use crate::limits::NUMBERS_SKIPPED;
+use crate::record::{Cluster, Group, Orders};
+use crate::rejection::{CommandError, Rejection};
+use crate::{key, rows};
+
+/// The tables about the former machines, including their secrets and their work in progress.
+const MACHINE_TABLES: &[&[u8]] = &[
+    key::NODES,
+    key::SHELVES,
+    key::REPLICAS,
+    key::AUTHORITY,
+    key::REMOVED_NODES,
+    key::REMOVED_SHELVES,
+    key::MACHINE_CHANGES,
+    key::SECRETS,
+    key::SEATS,
+    key::DELETED_REPLICAS,
+    key::REBALANCE,
+    key::FLOATING_TERM,
+    key::BACKUP,
+    key::GROUP_BACKUPS,
+    key::BACKUP_REPORTS,
+];
+
+/// The tables with private keys that [`crate::SecretName::CertificateKeys`] decrypts.
+const WRAPPED_KEY_TABLES: &[&[u8]] = &[key::ORDERS, key::CERTIFICATES, key::DKIM_KEYS, key::DKIM_DOMAINS];
+
+/// Transfers the directory to another cluster. Domains, accounts, aliases, policy, lists, events and the level are preserved.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RebootstrapCluster {
+    /// The new cluster, with all groups that are open. Its version, level and policy are ignored.
+    #[n(0)]
+    pub bootstrap: BootstrapCluster,
+    /// Whether the secret for certificates and DKIM is carried over. If not, their keys are deleted, too.
+    #[n(1)]
+    pub keeps_keys: bool,
+}
+
+impl RebootstrapCluster {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        if at.level < Level::BACKUP {
+            let reason = format!("it needs level {}", Level::BACKUP);
+            return Err(Rejection::Unreadable { reason }.into());
+        }
+        let (cluster, forming) = (require_cluster(txn)?, rows::seats(txn)?.forming);
+        let groups = rows::list::<Group>(txn, &KeyRange::prefix(key::GROUPS), usize::MAX)?;
+        let groups = groups.iter().filter_map(|(row, _)| key::last_u32(row).map(GroupId));
+        let open = groups.filter(|group| !forming.contains(group)).collect();
+        self.check(&cluster, &open)
+            .map_err(|reason| Rejection::InvalidBootstrap { reason })?;
+
+        let keys = WRAPPED_KEY_TABLES.iter().filter(|_| !self.keeps_keys);
+        for table in MACHINE_TABLES.iter().chain(keys) {
+            clear(txn, table)?;
+        }
+        forming.into_iter().for_each(|group| txn.delete(key::group(group)));
+        // Drop the order in progress: the former cluster may have finished it.
+        if let Some(mut orders) = rows::read::<Orders>(txn, key::ORDERS)? {
+            (orders.order, orders.steps) = (None, orders.steps + 1);
+            rows::write(txn, key::ORDERS.to_vec(), &orders);
+        }
+        restart_retention(txn, at)?;
+        self.bootstrap.write_machines(txn);
+        let renewed = Cluster {
+            id: self.bootstrap.cluster,
+            next_account: AccountId(cluster.next_account.0.saturating_add(NUMBERS_SKIPPED.into())),
+            next_replica: self.bootstrap.next_replica(),
+            bootstrapped_ms: at.log_time_ms,
+            recovered_ms: None,
+            ..cluster
+        };
+        rows::write(txn, key::CLUSTER.to_vec(), &renewed);
+        Ok(ChangeReply::Done)
+    }
+
+    fn check(&self, former: &Cluster, open: &BTreeSet<GroupId>) -> Result<(), String> {
+        let bootstrap = &self.bootstrap;
+        bootstrap.check()?;
+        if bootstrap.cluster == former.id {
+            return Err("it has the id of the former cluster".to_owned());
+        }
+        if bootstrap
+            .replicas
+            .iter()
+            .any(|replica| replica.id < former.next_replica)
+        {
+            return Err("a replica has an id that the former cluster has allocated".to_owned());
+        }
+        if BTreeSet::from_iter(bootstrap.groups.iter().copied()) != *open {
+            return Err("its groups are not those of the former cluster".to_owned());
+        }
+        Ok(())
+    }
+}
+
+fn clear(txn: &mut StateTxn<'_>, table: &[u8]) -> Result<(), ShelfError> {
+    let mut keys = Vec::new();
+    txn.scan(&KeyRange::prefix(table), &mut |key, _| {
+        keys.push(key.to_vec());
+        ControlFlow::Continue(())
+    })?;
+    keys.into_iter().for_each(|key| txn.delete(key));
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::{NodeId, ReplicaId, ShelfId};
+
+    use super::*;
+    use crate::testing::{Replica, add_node_command, bootstrap_command, rebootstrap_command};
+    use crate::{FloatingTerm, RemoveAccount, SetFloatingHolder};
+
+    fn former() -> Replica {
+        Replica::with_domain("a.org").at_level(Level::BACKUP)
+    }
+
+    #[test]
+    fn accounts_are_preserved_and_former_machines_are_removed() {
+        let mut directory = former();
+        let (ann, bob) = (directory.active("ann@a.org"), directory.active("bob@a.org"));
+        directory.apply_ok(RemoveAccount { account: bob });
+        directory.apply_ok(add_node_command(4));
+        let next = FloatingTerm {
+            number: 1,
+            holder: Some(NodeId([4; 16])),
+            may_overlap: false,
+        };
+        directory.apply_ok(SetFloatingHolder { next });
+        directory.memory.now_ms += 1 << 40;
+        directory.apply_ok(rebootstrap_command());
+
+        let ids = (1..=4).flat_map(|number| [NodeId([number; 16]).0, ShelfId([0x10 + number; 16]).0]);
+        let ids = Vec::from_iter(ids.chain([bootstrap_command().cluster.0]));
+        for (key, value) in directory.memory.rows() {
+            let row = [&key[..], &value].concat();
+            assert!(!row.windows(16).any(|part| ids.iter().any(|id| id == part)), "{key:?}");
+        }
+        assert_eq!(directory.recipients("ann@a.org")[0].account, ann);
+        assert!(directory.add("eve@a.org").0 > NUMBERS_SKIPPED.into());
+        assert_eq!(directory.topology().cluster.next_replica, ReplicaId(103));
+        let removed = rows::removed(&directory.view(), bob).unwrap().unwrap();
+        assert!(
+            removed.removed_ms > 1 << 40,
+            "its mail is kept for the whole time again"
+        );
+    }
+
+    #[test]
+    fn rebootstrap_requires_all_groups_and_fresh_ids() {
+        let changes: [fn(&mut BootstrapCluster); 3] = [
+            |found| found.cluster = bootstrap_command().cluster,
+            |found| found.replicas[0].id = ReplicaId(9),
+            |found| {
+                found.groups.pop();
+                found.replicas.pop();
+            },
+        ];
+        for change in changes {
+            let mut command = rebootstrap_command();
+            change(&mut command.bootstrap);
+            assert!(matches!(
+                former().apply_rejected(command),
+                Rejection::InvalidBootstrap { .. }
+            ));
+        }
+        let refusal = former().at_level(Level(9)).apply_rejected(rebootstrap_command());
+        assert!(matches!(refusal, Rejection::Unreadable { .. }));
+    }
+}

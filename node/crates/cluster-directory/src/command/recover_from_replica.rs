@@ -1,0 +1,114 @@
+//! RecoverFromReplica: an administrator recovers the directory from one replica, after a permanent loss of quorum. In that
+//! replica's log, this command directly follows the entry that makes it the only member, so that no other change comes first.
+
+use mail_model::{AccountId, GroupId, ReplicaId};
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, KeyRange, StateTxn};
+
+use super::{ChangeReply, require_cluster};
+use crate::key;
+use crate::limits::NUMBERS_SKIPPED;
+use crate::record::{Cluster, RemovedAccount};
+use crate::rejection::CommandError;
+use crate::rows;
+
+/// Retires every other replica of the system group, and advances all id counters past the ids that lost entries may have
+/// allocated.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RecoverFromReplica {
+    /// The surviving replica.
+    #[n(0)]
+    pub replica: ReplicaId,
+}
+
+impl RecoverFromReplica {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let cluster = require_cluster(txn)?;
+        forget_forming_groups(txn)?;
+        let mut to_retire = Vec::new();
+        for row in rows::assignments(txn)? {
+            if row.group == GroupId::SYSTEM && row.replica != self.replica && !row.retired {
+                to_retire.extend(rows::replica(txn, row.replica)?.map(|record| (row.replica, record)));
+            }
+        }
+        for (replica, mut record) in to_retire {
+            record.retired = true;
+            rows::write(txn, key::replica(replica), &record);
+        }
+        restart_retention(txn, at)?;
+        let skip = |number: u64| number.saturating_add(NUMBERS_SKIPPED.into());
+        let before_ms = cluster.recovered_ms.unwrap_or(0);
+        let renewed = Cluster {
+            next_account: AccountId(skip(cluster.next_account.0)),
+            next_group: GroupId(cluster.next_group.0.saturating_add(NUMBERS_SKIPPED)),
+            next_replica: ReplicaId(skip(cluster.next_replica.0)),
+            // Always later than the previous recovery, even if the clock went back.
+            recovered_ms: Some(at.log_time_ms.max(before_ms.saturating_add(1))),
+            ..cluster
+        };
+        rows::write(txn, key::CLUSTER.to_vec(), &renewed);
+        Ok(ChangeReply::Done)
+    }
+}
+
+/// Restarts the retention period of every removed account, because the entry that restored one may have been lost.
+pub(super) fn restart_retention(txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<(), CommandError> {
+    for (row, mut removed) in rows::list::<RemovedAccount>(txn, &KeyRange::prefix(key::REMOVED), usize::MAX)? {
+        removed.removed_ms = at.log_time_ms;
+        rows::write(txn, row, &removed);
+    }
+    Ok(())
+}
+
+/// A lost entry may have opened a forming group, so the group may hold mail and must not be discarded. Deletes its rows without
+/// retiring its replicas, so the nodes keep their data. No group forms below [`mail_model::Level::GROWTH`].
+fn forget_forming_groups(txn: &mut StateTxn<'_>) -> Result<(), CommandError> {
+    let mut seats = rows::seats(txn)?;
+    let forming = std::mem::take(&mut seats.forming);
+    if forming.is_empty() {
+        return Ok(());
+    }
+    for row in rows::assignments(txn)? {
+        if forming.contains(&row.group) {
+            txn.delete(key::replica(row.replica));
+        }
+    }
+    for group in forming {
+        txn.delete(key::group(group));
+    }
+    rows::write(txn, key::SEATS.to_vec(), &seats);
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::Replica;
+
+    #[test]
+    fn ids_allocated_by_lost_entries_are_not_reused() {
+        let mut left = Replica::with_domain("a.org");
+        let mut lost = Replica::with_domain("a.org");
+        // The last entries that the others acknowledged never reached this replica.
+        let given = ["ann@a.org", "bob@a.org"].map(|name| lost.add(name));
+        left.apply_ok(RecoverFromReplica { replica: ReplicaId(3) });
+        assert!(!given.contains(&left.add("eve@a.org")));
+        let (before, after) = (lost.topology().cluster, left.topology().cluster);
+        assert!(after.next_replica > before.next_replica && after.next_group > before.next_group);
+    }
+
+    #[test]
+    fn recovery_retires_only_the_other_directory_replicas() {
+        let mut directory = Replica::bootstrapped();
+        assert_eq!(directory.topology().cluster.recovered_ms, None);
+        directory.apply_ok(RecoverFromReplica { replica: ReplicaId(3) });
+        let first = directory.topology();
+        assert_eq!(
+            first.given_up().replicas.into_iter().collect::<Vec<_>>(),
+            [1, 2].map(ReplicaId)
+        );
+        directory.apply_ok(RecoverFromReplica { replica: ReplicaId(3) });
+        let again = directory.topology();
+        assert!(again.cluster.recovered_ms > first.cluster.recovered_ms);
+    }
+}

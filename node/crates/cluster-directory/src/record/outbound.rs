@@ -1,0 +1,33 @@
+//! Where the mail of an account is forwarded, and how much the account may send to other sites. From
+//! [`mail_model::Level::MAIL_OUT`] on.
+//!
+//! Invariant: the row exists only while its account does, and only if it holds something.
+
+use minicbor::{Decode, Encode};
+
+use super::Target;
+
+/// The forwarding and the sending rate limit of one account.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct OutboundSettings {
+    /// The forwarding targets, without duplicates; empty if the mail is not forwarded.
+    #[n(0)]
+    pub forwarded_to: Vec<Target>,
+    /// Whether the account gets forwarded mail, too.
+    #[n(1)]
+    pub keeps_copy: bool,
+    /// `None` if the default from the cluster file applies.
+    #[n(2)]
+    pub allowance: Option<Allowance>,
+}
+
+/// A sending rate limit: the number of remote recipients after which further mail is held.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Allowance {
+    /// In one hour.
+    #[n(0)]
+    pub per_hour: u32,
+    /// In one day.
+    #[n(1)]
+    pub per_day: u32,
+}

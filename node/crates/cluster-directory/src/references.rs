@@ -1,0 +1,122 @@
+//! The reverse index of references. Each alias, forwarding, catch-all and postmaster rule has a row under each of its targets, so
+//! one scan finds everything that refers to a target.
+//!
+//! Invariant: every referenced target exists. Its removal is rejected while anything refers to it, and every change of a referrer
+//! goes through [`replace_references`].
+
+use std::ops::ControlFlow;
+
+use mail_model::{AccountId, Address, Domain};
+use replication::{KeyRange, ShelfError, StateTxn};
+
+use super::key;
+use super::record::Target;
+use super::rejection::{CommandError, Rejection};
+use super::rows::{self, Rows};
+
+/// The value of a [`key::REFERENCES`] row is only a version; the key holds all the data.
+const VALUE: &[u8] = &[1];
+
+/// The source of a reference to a target. The numbers of the kinds are stored.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Referrer<'a> {
+    Alias(&'a Address),
+    CatchAll(&'a Domain),
+    Postmaster,
+    Forwarding(AccountId),
+}
+
+const ALIAS: u8 = 1;
+const CATCH_ALL: u8 = 2;
+const POSTMASTER: u8 = 3;
+const FORWARDING: u8 = 4;
+
+impl Referrer<'_> {
+    fn row(&self, target: &Target) -> Vec<u8> {
+        match self {
+            Self::Alias(address) => key::reference(target, ALIAS, &address.to_string()),
+            Self::CatchAll(domain) => key::reference(target, CATCH_ALL, domain.as_str()),
+            Self::Postmaster => key::reference(target, POSTMASTER, ""),
+            Self::Forwarding(account) => key::reference(target, FORWARDING, &account.to_string()),
+        }
+    }
+}
+
+/// Replaces the references of `referrer` to `before` with references to `after`.
+pub(super) fn replace_references(txn: &mut StateTxn<'_>, referrer: &Referrer<'_>, before: &[Target], after: &[Target]) {
+    for target in before {
+        txn.delete(referrer.row(target));
+    }
+    for target in after {
+        txn.put(referrer.row(target), VALUE);
+    }
+}
+
+/// Returns the target in its stored form: an address in a domain alias is rewritten to the real domain.
+///
+/// # Errors
+/// A rejection when the target does not exist.
+pub(super) fn resolve_local_target(rows: &dyn Rows, target: &Target) -> Result<Target, CommandError> {
+    let missing = || Rejection::NoSuchTarget { target: target.clone() };
+    match target {
+        Target::Account(id) => {
+            rows::account(rows, *id)?.ok_or_else(missing)?;
+            Ok(target.clone())
+        }
+        Target::Address(address) => {
+            let (address, _) = rows::canonical(rows, address)?.ok_or_else(missing)?;
+            if rows::owner(rows, &address)?.is_none() && rows::alias(rows, &address)?.is_none() {
+                return Err(missing().into());
+            }
+            Ok(Target::Address(address))
+        }
+        Target::Remote(_) | Target::RemoteCased(..) => Err(missing().into()),
+    }
+}
+
+/// Like [`resolve_local_target`], for an alias or a forwarding, which may also refer to an address in a foreign domain.
+pub(super) fn resolve_any_target(rows: &dyn Rows, target: &Target) -> Result<Target, CommandError> {
+    let is_foreign = |address: &Address| rows::domain(rows, address.domain()).map(|record| record.is_none());
+    match target {
+        Target::Remote(address) if is_foreign(address)? => Ok(target.clone()),
+        Target::RemoteCased(address, local) if local.eq_ignore_ascii_case(address.local()) && is_foreign(address)? => {
+            Ok(target.clone())
+        }
+        _ => resolve_local_target(rows, target),
+    }
+}
+
+/// Fails if anything refers to `target`.
+pub(super) fn ensure_unreferenced(rows: &dyn Rows, target: &Target) -> Result<(), CommandError> {
+    let prefix = key::reference_prefix(target);
+    let Some(row) = rows::first_key(rows, &prefix)? else {
+        return Ok(());
+    };
+    let by = match row[prefix.len()..].split_first() {
+        Some((&CATCH_ALL, domain)) => format!("the catch-all of {}", String::from_utf8_lossy(domain)),
+        Some((&POSTMASTER, _)) => "the postmaster policy".to_owned(),
+        Some((&FORWARDING, id)) => format!("the forwarding of account {}", String::from_utf8_lossy(id)),
+        Some((_, address)) => format!("the alias {}", String::from_utf8_lossy(address)),
+        None => return Err(super::record::damaged(&row, "the reference has no referrer").into()),
+    };
+    Err(Rejection::StillReferenced {
+        what: target.clone(),
+        by,
+    }
+    .into())
+}
+
+/// The aliases that refer to `target`, at most `limit`.
+pub(super) fn aliases_of(rows: &dyn Rows, target: &Target, limit: usize) -> Result<Vec<Address>, ShelfError> {
+    let prefix = [key::reference_prefix(target).as_slice(), &[ALIAS]].concat();
+    let mut found = Vec::new();
+    rows.scan_rows(&KeyRange::prefix(&prefix), &mut |key, _| {
+        if found.len() == limit {
+            return ControlFlow::Break(());
+        }
+        let text = std::str::from_utf8(&key[prefix.len()..]).ok();
+        found.extend(text.and_then(|text| Address::new(text).ok()));
+        ControlFlow::Continue(())
+    })?;
+    Ok(found)
+}

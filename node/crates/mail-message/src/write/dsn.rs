@@ -1,0 +1,259 @@
+//! Builds a delivery status notification, or DSN (RFC 3464, RFC 6522, RFC 6533). It has a human-readable text, machine-readable
+//! status fields, and the original message or its header.
+//!
+//! Invariants
+//! - A DSN is marked as auto-submitted (RFC 3834). The caller sends it from `<>`, so that nothing replies to it.
+//! - Untrusted text never begins a line, so it cannot forge a field or end a part.
+//! - A DSN is ASCII with short lines, which every server accepts. Only a message that is returned in full keeps its bytes.
+
+#[cfg(test)]
+mod tests;
+mod text;
+
+use mail_model::{InternalDate, MessageDsn, Returned, StatusCode, typed_address};
+
+use super::date::rfc5322_date;
+use super::long_lines::{Piece, Recoder, Recoding};
+use crate::downgrade::downgraded;
+use crate::limits::{NOTICE_HEADER_BYTES_MAX, NOTICE_RETURNED_BYTES_MAX, WRITTEN_LINE_BYTES_MAX};
+
+/// The delivery outcome, shared by all recipients of one DSN (RFC 3464 2.3.3).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DsnAction {
+    /// Delivery failed permanently.
+    Failed,
+    /// The message is still queued.
+    Delayed {
+        /// When retries will stop.
+        until: InternalDate,
+    },
+    /// The message was relayed to a server that sends no success DSN.
+    Relayed,
+    /// The message was delivered to the mailbox.
+    Delivered,
+    /// The message reached an alias or a forwarding address, and is forwarded from there.
+    Expanded,
+}
+
+/// One recipient that a DSN reports on. The strings may contain untrusted text.
+#[derive(Clone, Copy, Debug)]
+pub struct ReportedRecipient<'a> {
+    /// The forward path without brackets.
+    pub address: &'a str,
+    /// `ORCPT`, as in [`mail_model::RecipientDsn::original`].
+    pub original: Option<&'a str>,
+    /// Whether the original recipient has a copy in a mailbox, so that the DSN concerns only the forwarding.
+    pub has_copy: bool,
+    /// The enhanced status code.
+    pub status: StatusCode,
+    /// The reason: a local explanation that completes a sentence, or the remote server's reply with its code. May be empty.
+    pub reason: &'a str,
+    /// Whether `reason` is a reply from the remote server.
+    pub is_reply: bool,
+    /// The name of the server that was tried last.
+    pub remote: Option<&'a str>,
+}
+
+/// The contents of one delivery status notification (DSN).
+#[derive(Clone, Copy, Debug)]
+pub struct Dsn<'a> {
+    /// The name of this server.
+    pub host: &'a str,
+    /// The transaction id, as given in its `250` reply.
+    pub id: &'a str,
+    /// Distinguishes the Message-IDs of several DSNs for one transaction. Letters, digits and dots.
+    pub id_suffix: &'a str,
+    /// The recipient of the DSN, without brackets. Empty for the postmaster.
+    pub to: &'a str,
+    /// The DSN parameters of the MAIL command.
+    pub dsn: &'a MessageDsn,
+    /// When the message was accepted.
+    pub arrived: InternalDate,
+    /// The current time.
+    pub date: InternalDate,
+    /// The delivery outcome.
+    pub action: DsnAction,
+    /// The recipients to report on. At least one.
+    pub recipients: &'a [ReportedRecipient<'a>],
+    /// An additional sentence for the human-readable part.
+    pub remark: Option<&'a str>,
+}
+
+impl Dsn<'_> {
+    /// How many bytes from the start of the original message [`Self::message`] needs.
+    #[must_use]
+    pub fn original_bytes_needed(&self) -> usize {
+        match self.may_return_all() {
+            // One extra byte reveals that the message is too large.
+            true => NOTICE_RETURNED_BYTES_MAX + 1,
+            false => NOTICE_HEADER_BYTES_MAX,
+        }
+    }
+
+    /// Only a failure returns a message (RFC 3461 4.3).
+    fn may_return_all(&self) -> bool {
+        self.action == DsnAction::Failed && self.dsn.returned == Some(Returned::Full)
+    }
+
+    /// Builds the complete DSN. `beginning` holds the first [`Self::original_bytes_needed`] bytes of the original message, or all
+    /// of it if it is shorter. It is empty if the message cannot be read.
+    #[must_use]
+    pub fn message(&self, beginning: &[u8]) -> Vec<u8> {
+        let returns_all = self.may_return_all() && self.can_enclose(beginning);
+        let is_8bit = returns_all && !beginning.is_ascii();
+        let text = text::human_readable_part(self, returns_all);
+        let parts = [
+            text_part("text/plain", text.lines().map(str::as_bytes)),
+            self.status_part().into_bytes(),
+            match returns_all {
+                true => enclosed(beginning),
+                false => text_part("text/rfc822-headers", self.lines_of_header(beginning)),
+            },
+        ];
+        let mut message = downgraded(self.header(is_8bit).as_bytes());
+        for part in parts {
+            message.extend_from_slice(format!("\r\n--{}\r\n", self.id).as_bytes());
+            message.extend_from_slice(&part);
+        }
+        message.extend_from_slice(format!("\r\n--{}--\r\n", self.id).as_bytes());
+        message
+    }
+
+    fn is_delimiter(&self, line: &[u8]) -> bool {
+        line.strip_prefix(b"--")
+            .is_some_and(|rest| rest.starts_with(self.id.as_bytes()))
+    }
+
+    fn can_enclose(&self, message: &[u8]) -> bool {
+        let fits = |line: &[u8]| line.len() <= WRITTEN_LINE_BYTES_MAX && !self.is_delimiter(line);
+        (1..=NOTICE_RETURNED_BYTES_MAX).contains(&message.len()) && whole_lines(message).all(fits)
+    }
+
+    fn lines_of_header<'m>(&self, beginning: &'m [u8]) -> impl Iterator<Item = &'m [u8]> + Clone {
+        let header = beginning.get(..NOTICE_HEADER_BYTES_MAX).unwrap_or(beginning);
+        whole_lines(header).take_while(|line| !line.is_empty() && !self.is_delimiter(line))
+    }
+
+    fn header(&self, is_8bit: bool) -> String {
+        let Self {
+            host,
+            id,
+            id_suffix: mark,
+            ..
+        } = self;
+        let to = match self.to {
+            "" => format!("postmaster@{host}"),
+            to => text::one_line(to),
+        };
+        let encoding = if is_8bit { EIGHT_BIT } else { "" };
+        format!(
+            "From: Mail delivery <MAILER-DAEMON@{host}>\r\n\
+             To: <{to}>\r\n\
+             Subject: {subject}\r\n\
+             Date: {date}\r\n\
+             Message-ID: <notice.{id}.{mark}@{host}>\r\n\
+             Auto-Submitted: auto-replied\r\n\
+             MIME-Version: 1.0\r\n\
+             Content-Type: multipart/report; report-type=delivery-status;\r\n boundary=\"{id}\"\r\n\
+             {encoding}",
+            subject = text::subject(self),
+            date = rfc5322_date(self.date),
+        )
+    }
+
+    fn status_part(&self) -> String {
+        let mut part = "Content-Type: message/delivery-status\r\n\r\n".to_owned();
+        if let Some(id) = &self.dsn.envelope_id {
+            part += &field("Original-Envelope-Id", id);
+        }
+        part += &field("Reporting-MTA", &format!("dns; {}", self.host));
+        part += &field("Arrival-Date", &rfc5322_date(self.arrived));
+        for to in self.recipients {
+            part += "\r\n";
+            part += &self.fields_of(to);
+        }
+        part
+    }
+
+    fn fields_of(&self, to: &ReportedRecipient<'_>) -> String {
+        let (action, until) = match self.action {
+            DsnAction::Failed => ("failed", None),
+            DsnAction::Delayed { until } => ("delayed", Some(rfc5322_date(until))),
+            DsnAction::Relayed => ("relayed", None),
+            DsnAction::Delivered => ("delivered", None),
+            DsnAction::Expanded => ("expanded", None),
+        };
+        let reply = to.is_reply.then(|| format!("smtp; {}", to.reason));
+        let (kind, address) = typed_address(to.address);
+        let fields = [
+            ("Original-Recipient", to.original.map(str::to_owned)),
+            ("Final-Recipient", Some(format!("{kind}; {address}"))),
+            ("Action", Some(action.to_owned())),
+            ("Status", Some(to.status.to_string())),
+            ("Remote-MTA", to.remote.map(|name| format!("dns; {name}"))),
+            ("Diagnostic-Code", reply),
+            ("Will-Retry-Until", until),
+        ];
+        let given = fields
+            .iter()
+            .filter_map(|(name, value)| Some(field(name, value.as_ref()?)));
+        given.collect()
+    }
+}
+
+const EIGHT_BIT: &str = "Content-Transfer-Encoding: 8bit\r\n";
+
+/// A field of the status part, which is ASCII.
+fn field(name: &str, value: &str) -> String {
+    let value = text::one_line(value).replace(|letter: char| !letter.is_ascii(), "?");
+    text::wrapped(&format!("{name}: {value}")).join("\r\n ") + "\r\n"
+}
+
+/// A part with these lines, as quoted-printable unless they are short and plain.
+fn text_part<'l>(kind: &str, lines: impl Iterator<Item = &'l [u8]> + Clone) -> Vec<u8> {
+    let is_plain = |line: &[u8]| {
+        line.len() <= WRITTEN_LINE_BYTES_MAX && line.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\t'))
+    };
+    let (recoding, form) = match lines.clone().all(is_plain) {
+        true => (Recoding::Keep, "us-ascii"),
+        false => (Recoding::Quote, "utf-8\r\nContent-Transfer-Encoding: quoted-printable"),
+    };
+    let mut part = format!("Content-Type: {kind}; charset={form}\r\n\r\n").into_bytes();
+    let mut recoder = Recoder::new(recoding);
+    for text in lines {
+        let (is_long, ends_line) = (false, true);
+        recoder.push(
+            Piece {
+                text,
+                is_long,
+                ends_line,
+            },
+            &mut part,
+        );
+    }
+    part
+}
+
+/// A part with the whole message. One with UTF-8 in its header has a type of its own (RFC 6532 3.7).
+fn enclosed(message: &[u8]) -> Vec<u8> {
+    let mut header = whole_lines(message).take_while(|line| !line.is_empty());
+    let kind = if header.all(<[u8]>::is_ascii) {
+        "rfc822"
+    } else {
+        "global"
+    };
+    let encoding = if message.is_ascii() { "" } else { EIGHT_BIT };
+    [
+        format!("Content-Type: message/{kind}\r\n{encoding}\r\n").as_bytes(),
+        message,
+    ]
+    .concat()
+}
+
+/// The terminated lines of `text`, without their line endings.
+fn whole_lines(text: &[u8]) -> impl Iterator<Item = &[u8]> + Clone {
+    let lines = text.split_inclusive(|byte| *byte == b'\n');
+    lines
+        .filter_map(|line| line.strip_suffix(b"\n"))
+        .map(|line| line.strip_suffix(b"\r").unwrap_or(line))
+}

@@ -1,0 +1,64 @@
+//! PurgeDeleted: purges the oldest mail that a group retains for undelete, across all accounts (DESIGN M15). The group's leader
+//! proposes it when the retention period ends, and when voters run low on space. It removes a bounded number of rows.
+
+use mail_model::Level;
+use minicbor::{Decode, Encode};
+
+use crate::command::GroupCommand;
+use crate::key;
+use crate::limits::SWEEP_ROWS;
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::{DeletedMailPurger, Deletion};
+
+/// Purges the oldest deleted mail.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct PurgeDeleted {
+    /// Minimum time since deletion, in milliseconds of log time.
+    #[n(0)]
+    pub retention_ms: u64,
+    /// Stops after freeing this many body bytes; `None` for no limit.
+    #[n(1)]
+    pub target_bytes: Option<u64>,
+}
+
+/// The result of a purge.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct PurgeOutcome {
+    /// The number of purged messages.
+    #[n(0)]
+    pub messages: u64,
+    /// Bytes of those whose bodies nothing else refers to.
+    #[n(1)]
+    pub freed_bytes: u64,
+    /// Another entry may find more to purge.
+    #[n(2)]
+    pub more: bool,
+}
+
+impl GroupCommand for PurgeDeleted {
+    type Reply = PurgeOutcome;
+
+    fn level(&self) -> Level {
+        Level::UNDELETE
+    }
+
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<PurgeOutcome, Failure> {
+        let Some(by_ms) = work.now_ms().checked_sub(self.retention_ms) else {
+            return Ok(PurgeOutcome::default());
+        };
+        let mut purger = DeletedMailPurger::freeing(self.target_bytes.unwrap_or(u64::MAX));
+        for (key, _) in work.rows(&key::deletions_by(by_ms), SWEEP_ROWS)? {
+            if !purger.should_continue() {
+                break;
+            }
+            let (_, account, modseq) = key::deletion_age_of(&key).ok_or_else(|| missing("name in an age row"))?;
+            let deletion = Deletion::open(work, account, modseq)?.ok_or_else(|| missing("deletion row"))?;
+            purger.purge_from(work, deletion)?;
+        }
+        Ok(PurgeOutcome {
+            messages: purger.messages,
+            freed_bytes: purger.freed_bytes,
+            more: !purger.should_continue() && !purger.has_reached_goal(),
+        })
+    }
+}

@@ -1,0 +1,71 @@
+//! ResumeAfterRecovery: forced recovery after permanent loss of quorum. The group continues from one replica, which may lack the last
+//! acknowledged entries. This is the first command that it then applies, before any message arrives.
+//!
+//! Clients may have cached UIDs, modseqs and mailboxes that are now lost. All counters jump far ahead, so that none of these
+//! numbers is reused (DESIGN P2, M4). A client that asks for changes learns which messages no longer exist.
+
+use mail_model::{AccountId, MailboxId, ModSeq};
+use minicbor::{Decode, Encode};
+
+use crate::command::GroupCommand;
+use crate::key;
+use crate::limits::NUMBERS_SKIPPED;
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::AccountTxn;
+
+/// Advances the counters of every account after a forced recovery.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct ResumeAfterRecovery;
+
+impl GroupCommand for ResumeAfterRecovery {
+    type Reply = ();
+
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        advance_counters(work, NUMBERS_SKIPPED, SkipVisibility::Now)
+    }
+}
+
+/// When the skipped UIDs become visible in UIDNEXT.
+#[derive(Clone, Copy)]
+pub(super) enum SkipVisibility {
+    Now,
+    WithNextMessage,
+}
+
+/// Advances every counter of every account by `count`.
+pub(super) fn advance_counters(
+    work: &mut WriteBuffer<'_, '_>,
+    count: u32,
+    when: SkipVisibility,
+) -> Result<(), Failure> {
+    let accounts = work.rows(&key::accounts(), usize::MAX)?;
+    let mut accounts = accounts.iter().filter_map(|(key, _)| key::account_of(key));
+    accounts.try_for_each(|account| advance_account_counters(work, account, count, when))
+}
+
+fn advance_account_counters(
+    work: &mut WriteBuffer<'_, '_>,
+    account: AccountId,
+    count: u32,
+    when: SkipVisibility,
+) -> Result<(), Failure> {
+    let mailboxes = work.rows(&key::mailboxes(account), usize::MAX)?;
+    let mut account = AccountTxn::begin(work, account)?;
+    let skipped = u64::from(count);
+    account.modseq = ModSeq(account.modseq.0 + skipped);
+    account.row.mailbox_id = MailboxId(account.row.mailbox_id.0 + skipped);
+    account.row.uid_validity = account.row.uid_validity.saturating_add(count);
+    for mailbox in mailboxes.iter().filter_map(|(key, _)| key::mailbox_of(key)) {
+        let modseq = account.modseq;
+        let row = account.touch_messages(mailbox)?;
+        // Beyond the highest UID the mailbox accepts no more messages, as usual.
+        let next = (row.next_uid() + skipped).min(u64::from(u32::MAX) + 1);
+        match when {
+            SkipVisibility::Now => (row.uid_next, row.uid_floor) = (next, None),
+            SkipVisibility::WithNextMessage => row.uid_floor = Some(next),
+        }
+        row.tombstone_floor = modseq;
+    }
+    account.finish();
+    Ok(())
+}

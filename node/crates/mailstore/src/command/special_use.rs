@@ -1,0 +1,130 @@
+//! AssignSpecialUse and CreateWithUses: the user assigns a special use to a mailbox (RFC 6154). The last assignment wins. It survives
+//! renames and ends when the mailbox is deleted.
+
+use std::collections::BTreeSet;
+
+use mail_model::{AccountId, Level, MailboxId, MailboxName, SpecialUse};
+use minicbor::{Decode, Encode};
+
+use crate::command::{CreateMailbox, GroupCommand};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, INBOX, all_mailboxes, find, holders};
+
+/// Assigns a special use to an existing mailbox.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AssignSpecialUse {
+    /// The account.
+    #[n(0)]
+    pub account: AccountId,
+    /// The use.
+    #[n(1)]
+    pub special: SpecialUse,
+    /// Its mailbox; `None` reverts to detection by mailbox name.
+    #[n(2)]
+    pub mailbox: Option<MailboxName>,
+}
+
+/// `CREATE name (USE (...))`: creates the mailbox with all its uses, or not at all.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct CreateWithUses {
+    /// The mailbox.
+    #[n(0)]
+    pub create: CreateMailbox,
+    /// Its uses.
+    #[n(1)]
+    pub uses: BTreeSet<SpecialUse>,
+}
+
+impl GroupCommand for AssignSpecialUse {
+    type Reply = ();
+
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        let mut account = AccountTxn::begin(work, self.account)?;
+        let chosen = self.mailbox.as_ref().map(|name| find(account.work, self.account, name));
+        assign_uses(
+            &mut account,
+            &BTreeSet::from([self.special]),
+            chosen.transpose()?,
+            OtherUses::Keep,
+        )?;
+        account.finish();
+        Ok(())
+    }
+
+    fn level(&self) -> Level {
+        Level::ACCOUNT_RULES
+    }
+}
+
+impl GroupCommand for CreateWithUses {
+    type Reply = MailboxId;
+
+    fn apply(&self, work: &mut WriteBuffer<'_, '_>) -> Result<MailboxId, Failure> {
+        let id = self.create.apply(work)?;
+        let mut account = AccountTxn::begin(work, self.create.account)?;
+        assign_uses(&mut account, &self.uses, Some(id), OtherUses::Keep)?;
+        // Creating the mailbox already advanced the modseq; a command does so only once (DESIGN M3).
+        account.finish_quietly();
+        Ok(id)
+    }
+
+    fn level(&self) -> Level {
+        Level::ACCOUNT_RULES
+    }
+}
+
+/// Whether the chosen mailbox retains its other special uses.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum OtherUses {
+    Keep,
+    Clear,
+}
+
+/// Takes `uses` from all other mailboxes, and gives them to `chosen`.
+pub(super) fn assign_uses(
+    account: &mut AccountTxn<'_, '_, '_>,
+    uses: &BTreeSet<SpecialUse>,
+    chosen: Option<MailboxId>,
+    others: OtherUses,
+) -> Result<(), Failure> {
+    let mut all = all_mailboxes(account.work, account.account)?;
+    for row in all.values_mut() {
+        let before = row.chosen_uses.take().unwrap_or_default();
+        let loses_others = Some(row.id) == chosen && others == OtherUses::Clear;
+        let after = if loses_others {
+            uses.clone()
+        } else if Some(row.id) == chosen {
+            &before | uses
+        } else {
+            &before - uses
+        };
+        let was_inherited = row
+            .special_use
+            .take_if(|special| loses_others || uses.contains(special))
+            .is_some();
+        let is_changed = was_inherited || after != before;
+        row.chosen_uses = (!after.is_empty()).then_some(after);
+        if is_changed {
+            account.touch(row.id)?.clone_from(row);
+        }
+    }
+    let Some(id) = chosen else { return Ok(()) };
+    account.selectable(id)?;
+    account.check_writable(id)?;
+    let holders = holders(&all);
+    for special in uses {
+        // Mail clients empty Trash and Junk automatically.
+        let empties_inbox = id == INBOX && matches!(special, SpecialUse::Trash | SpecialUse::Junk);
+        if empties_inbox || holders.get(special) != Some(&id) {
+            return Err(Rejection::UnfitForUse.into());
+        }
+    }
+    let keeps_other = holders
+        .iter()
+        .any(|(special, holder)| *holder == id && !uses.contains(special));
+    if keeps_other && others == OtherUses::Clear {
+        return Err(Rejection::UseByName.into());
+    }
+    Ok(())
+}

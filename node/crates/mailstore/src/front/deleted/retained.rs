@@ -1,0 +1,125 @@
+//! Reads the mail that an account retains for undelete, and finds its remaining copies in mailboxes.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{LogIndex, MailboxId, ModSeq};
+
+use crate::front::{Account, Freshness, StoreError};
+use crate::limits::COPIES_LOOKS_MAX;
+use crate::query::{DeletedMessage, GetDeleted};
+use crate::record::MailboxLocation;
+use crate::rejection::Rejection;
+
+/// One message that is retained for undelete.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DeletedMail {
+    /// When it was deleted, in milliseconds since 1970.
+    pub deleted_ms: u64,
+    /// It was deleted with its mailbox.
+    pub is_mailbox_deletion: bool,
+    /// The message.
+    pub message: DeletedMessage,
+    pub(super) deletion: ModSeq,
+    /// Its index in [`RetainedMail::places`].
+    pub(super) place: usize,
+}
+
+/// The DELETE of a mailbox.
+pub(super) struct MailboxDeletion {
+    pub(super) deletion: ModSeq,
+    pub(super) deleted_ms: u64,
+    /// Its index in [`RetainedMail::places`].
+    pub(super) place: usize,
+}
+
+/// All mail that an account retains for undelete, oldest deletion first.
+#[derive(Default)]
+pub(super) struct RetainedMail {
+    pub(super) places: Vec<MailboxLocation>,
+    pub(super) removals: BTreeMap<MailboxId, MailboxDeletion>,
+    pub(super) mail: Vec<DeletedMail>,
+}
+
+impl Account {
+    pub(super) async fn retained_mail(&self) -> Result<RetainedMail, StoreError> {
+        let (mut kept, mut places) = (RetainedMail::default(), BTreeMap::new());
+        let (account, mut next, mut freshness) = (self.id(), Some((ModSeq(0), 0)), Freshness::Latest);
+        while let Some(from) = next {
+            let page = self.query(freshness, GetDeleted { account, from }).await?;
+            (next, freshness) = (page.next, Freshness::Seen);
+            for part in page.parts {
+                let (deletion, deleted_ms, mailbox) = (part.deletion, part.deleted_ms, part.place.mailbox);
+                let place = *places.entry(part.place).or_insert_with_key(|place: &MailboxLocation| {
+                    kept.places.push(place.clone());
+                    kept.places.len() - 1
+                });
+                if part.is_mailbox_deletion {
+                    let removal = MailboxDeletion {
+                        deletion,
+                        deleted_ms,
+                        place,
+                    };
+                    kept.removals.insert(mailbox, removal);
+                }
+                kept.mail.extend(part.messages.iter().map(|message| DeletedMail {
+                    deleted_ms,
+                    is_mailbox_deletion: part.is_mailbox_deletion,
+                    message: *message,
+                    deletion,
+                    place,
+                }));
+            }
+        }
+        Ok(kept)
+    }
+
+    /// The names of the mailboxes that have messages with these bodies.
+    ///
+    /// A message may move concurrently into a mailbox that was already scanned, so this rescans newly added messages.
+    pub(super) async fn find_copies(
+        &self,
+        bodies: &BTreeSet<LogIndex>,
+    ) -> Result<BTreeMap<String, Bodies>, StoreError> {
+        let (mut found, mut read_to) = (BTreeMap::<String, Bodies>::new(), BTreeMap::new());
+        for _ in 0..COPIES_LOOKS_MAX {
+            let mut is_new = false;
+            let list = self.list(Freshness::Latest).await?;
+            // A copy in a restored mailbox does not count, because it will expire.
+            for info in list.ordinary().cloned().collect::<Vec<_>>() {
+                let from = read_to.insert(info.id, info.uid_next).unwrap_or(1);
+                if from < info.uid_next && !bodies.is_empty() {
+                    is_new = true;
+                    let copies = found.entry(info.name).or_default();
+                    self.add_copies(info.id, from, bodies, copies).await?;
+                }
+            }
+            if !is_new {
+                break;
+            }
+        }
+        Ok(found)
+    }
+
+    async fn add_copies(
+        &self,
+        mailbox: MailboxId,
+        from_uid: u64,
+        bodies: &Bodies,
+        copies: &mut Bodies,
+    ) -> Result<(), StoreError> {
+        let mut next = u32::try_from(from_uid).ok();
+        while let Some(from) = next {
+            let page = match self.hot_page(mailbox, from, u32::MAX).await {
+                Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => break,
+                page => page?,
+            };
+            for message in page.messages() {
+                copies.extend(bodies.get(&message?.1.body));
+            }
+            next = page.next;
+        }
+        Ok(())
+    }
+}
+
+pub(super) type Bodies = BTreeSet<LogIndex>;

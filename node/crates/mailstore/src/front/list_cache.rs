@@ -1,0 +1,133 @@
+//! This node's cache of mailbox message lists. A list lives while a view uses it, and stays cached afterwards, so that the next
+//! view reads only the changes since.
+//!
+//! Invariants
+//! - A cached list reflects the group's state up to `known`, and is never assumed to be current: its user queries the changes
+//!   since. No invalidation is needed, because mailbox ids are never reused and an account's modseqs never change their meaning
+//!   (DESIGN P2, M4).
+//! - A mailbox has at most one list, whatever its size.
+//! - At most [`KEPT_VIEWS_MESSAGES_MAX`] messages are cached. The least recently used list is evicted first.
+//!
+//! Must not know: what a view shows its client.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+
+use mail_model::{AccountId, MailboxId};
+
+use super::shared_list::SharedList;
+use crate::limits::{KEPT_VIEW_MESSAGES_MIN, KEPT_VIEWS_MESSAGES_MAX};
+
+struct CachedList {
+    /// Keeps the list alive.
+    _list: Arc<SharedList>,
+    messages: usize,
+    last_used: u64,
+}
+
+#[derive(Default)]
+struct ListCacheState {
+    all: HashMap<(AccountId, MailboxId), Weak<SharedList>>,
+    views: HashMap<(AccountId, MailboxId), CachedList>,
+    /// Messages of all `views`.
+    messages: usize,
+    /// A use counter that gives the eviction order.
+    clock: u64,
+    by_use: BTreeMap<u64, (AccountId, MailboxId)>,
+}
+
+/// An LRU cache of message lists.
+#[derive(Default)]
+pub(super) struct ListCache {
+    state: Mutex<ListCacheState>,
+}
+
+impl ListCache {
+    fn lock(&self) -> MutexGuard<'_, ListCacheState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The list of a mailbox. A new one is not loaded yet.
+    pub(super) fn get(&self, account: AccountId, mailbox: MailboxId) -> Arc<SharedList> {
+        let all = &mut self.lock().all;
+        all.get(&(account, mailbox)).and_then(Weak::upgrade).unwrap_or_else(|| {
+            if all.len() == all.capacity() {
+                all.retain(|_, list| list.strong_count() > 0);
+                // Otherwise a nearly full map would be scanned for every new list.
+                all.reserve(all.len());
+            }
+            let list = Arc::new(SharedList::new(mailbox));
+            all.insert((account, mailbox), Arc::downgrade(&list));
+            list
+        })
+    }
+
+    /// Caches a list that currently has `messages` messages.
+    pub(super) fn insert(&self, account: AccountId, list: &Arc<SharedList>, messages: usize) {
+        let key = (account, list.mailbox());
+        let mut state = self.lock();
+        state.remove(key);
+        let messages = messages.max(KEPT_VIEW_MESSAGES_MIN);
+        if messages > KEPT_VIEWS_MESSAGES_MAX {
+            return;
+        }
+        state.clock += 1;
+        state.messages += messages;
+        let list = CachedList {
+            _list: list.clone(),
+            messages,
+            last_used: state.clock,
+        };
+        state.by_use.insert(list.last_used, key);
+        state.views.insert(key, list);
+        while state.messages > KEPT_VIEWS_MESSAGES_MAX {
+            let Some((_, oldest)) = state.by_use.pop_first() else {
+                break;
+            };
+            state.remove(oldest);
+        }
+    }
+}
+
+impl ListCacheState {
+    fn remove(&mut self, key: (AccountId, MailboxId)) {
+        if let Some(list) = self.views.remove(&key) {
+            self.messages -= list.messages;
+            self.by_use.remove(&list.last_used);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ANN: AccountId = AccountId(1);
+
+    #[test]
+    fn least_recently_used_list_is_evicted() {
+        let views = ListCache::default();
+        let half = KEPT_VIEWS_MESSAGES_MAX / 2;
+        let keep = |mailbox, messages| views.insert(ANN, &views.get(ANN, MailboxId(mailbox)), messages);
+        let is_kept = |mailbox| Arc::strong_count(&views.get(ANN, MailboxId(mailbox))) > 1;
+        keep(1, half);
+        keep(2, half);
+        keep(1, half);
+        keep(3, KEPT_VIEW_MESSAGES_MIN);
+        assert_eq!([1, 2, 3].map(is_kept), [true, false, true]);
+        keep(4, KEPT_VIEWS_MESSAGES_MAX + 1);
+        keep(3, 1);
+        assert_eq!([1, 3, 4].map(is_kept), [true, true, false]);
+        assert_eq!(views.lock().messages, half + KEPT_VIEW_MESSAGES_MIN);
+    }
+
+    #[test]
+    fn list_in_use_is_found_even_if_not_cached() {
+        let views = ListCache::default();
+        let list = views.get(ANN, MailboxId(1));
+        views.insert(ANN, &list, KEPT_VIEWS_MESSAGES_MAX + 1);
+        (2..1_000).for_each(|mailbox| drop(views.get(ANN, MailboxId(mailbox))));
+        assert!(Arc::ptr_eq(&list, &views.get(ANN, MailboxId(1))));
+        assert!(views.lock().all.len() < 20);
+    }
+}

@@ -1,0 +1,36 @@
+//! FitsSentAllowance: whether a mailbox accepts an APPEND that exceeds the quota. Front nodes ask it from level 4 on.
+
+use mail_model::{AccountId, Level, MailboxId};
+use minicbor::{Decode, Encode};
+
+use crate::query::GroupQuery;
+use crate::record::Amount;
+use crate::rows::{Failure, Rows};
+use crate::state::{account_row, sent_allowance};
+
+/// Checks the over-quota allowance for Sent and Drafts.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct FitsSentAllowance {
+    /// The account.
+    #[n(0)]
+    pub account: AccountId,
+    /// The mailbox.
+    #[n(1)]
+    pub mailbox: MailboxId,
+    /// What the client has announced.
+    #[n(2)]
+    pub more: Amount,
+}
+
+impl GroupQuery for FitsSentAllowance {
+    type Reply = bool;
+
+    fn run(&self, rows: &impl Rows, level: Level) -> Result<bool, Failure> {
+        let row = account_row(rows, self.account)?;
+        let owed = row
+            .sent_over_quota
+            .filter(|_| !row.has_free_quota_after(level, Amount::default()));
+        let wanted = owed.unwrap_or_default().plus(self.more).charged_bytes(level);
+        Ok(wanted <= sent_allowance(rows, self.account, &row, self.mailbox)?)
+    }
+}

@@ -1,0 +1,234 @@
+//! One command's work on one account: its row and the mailboxes it touches are read once and written once.
+//!
+//! Invariants
+//! - A command advances the account's modseq once, however much it changes (DESIGN M3).
+//! - Counts in the account and mailbox rows move together with the messages.
+
+use std::collections::BTreeMap;
+
+use mail_model::{AccountId, MailboxId, ModSeq, SpecialUse, UidValidity};
+
+use crate::event::AccountEvent;
+use crate::key;
+use crate::limits::{MAILBOXES_MAX, SUBSCRIPTIONS_MAX};
+use crate::record::{AccountRow, MailboxRow};
+use crate::rejection::{LimitKind, Rejection};
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::{TOP, all_mailboxes};
+
+/// The row of an account.
+pub(crate) fn account_row(rows: &impl Rows, account: AccountId) -> Result<AccountRow, Failure> {
+    let row = rows.row("account row", &key::account(account))?;
+    row.ok_or_else(|| Rejection::NoSuchAccount.into())
+}
+
+/// The row of a mailbox.
+pub(crate) fn mailbox_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId) -> Result<MailboxRow, Failure> {
+    let row = rows.row("mailbox row", &key::mailbox(account, mailbox))?;
+    row.ok_or_else(|| Rejection::NoSuchMailbox.into())
+}
+
+/// One command's working copy of an account and its mailboxes.
+pub(crate) struct AccountTxn<'w, 't, 'v> {
+    pub(crate) work: &'w mut WriteBuffer<'t, 'v>,
+    pub(crate) account: AccountId,
+    pub(crate) row: AccountRow,
+    /// The modseq of this command.
+    pub(crate) modseq: ModSeq,
+    mailboxes: BTreeMap<MailboxId, MailboxRow>,
+    touched: Vec<MailboxId>,
+    /// See [`AccountEvent::metadata`].
+    pub(crate) metadata: Option<MailboxId>,
+    /// The command may fill [restored mailboxes](super::restored).
+    pub(crate) is_restoring: bool,
+}
+
+impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
+    /// Begins with an account that exists.
+    pub(crate) fn begin(work: &'w mut WriteBuffer<'t, 'v>, account: AccountId) -> Result<Self, Failure> {
+        let row = account_row(work, account)?;
+        Ok(Self::with_row(work, account, row))
+    }
+
+    pub(crate) fn with_row(work: &'w mut WriteBuffer<'t, 'v>, account: AccountId, row: AccountRow) -> Self {
+        let modseq = ModSeq(row.modseq.0 + 1);
+        Self {
+            work,
+            account,
+            row,
+            modseq,
+            mailboxes: BTreeMap::new(),
+            touched: Vec::new(),
+            metadata: None,
+            is_restoring: false,
+        }
+    }
+
+    /// A mailbox, to be read or changed.
+    pub(crate) fn mailbox(&mut self, id: MailboxId) -> Result<&mut MailboxRow, Failure> {
+        if !self.mailboxes.contains_key(&id) {
+            let row = mailbox_row(self.work, self.account, id)?;
+            self.mailboxes.insert(id, row);
+        }
+        self.mailboxes.get_mut(&id).ok_or_else(|| missing("mailbox row"))
+    }
+
+    /// A mailbox that can hold messages.
+    pub(crate) fn selectable(&mut self, id: MailboxId) -> Result<&mut MailboxRow, Failure> {
+        let row = self.mailbox(id)?;
+        if row.no_select {
+            Err(Rejection::NotSelectable.into())
+        } else {
+            Ok(row)
+        }
+    }
+
+    /// A mailbox whose messages or name this command changes.
+    pub(crate) fn touch(&mut self, id: MailboxId) -> Result<&mut MailboxRow, Failure> {
+        if !self.touched.contains(&id) {
+            self.touched.push(id);
+        }
+        self.mailbox(id)
+    }
+
+    /// A mailbox whose messages this command changes.
+    pub(crate) fn touch_messages(&mut self, id: MailboxId) -> Result<&mut MailboxRow, Failure> {
+        let modseq = self.modseq;
+        let row = self.touch(id)?;
+        row.highest_modseq = modseq;
+        Ok(row)
+    }
+
+    /// Creates a mailbox under an unused name.
+    pub(crate) fn create(
+        &mut self,
+        parent: MailboxId,
+        leaf: &str,
+        special_use: Option<SpecialUse>,
+    ) -> Result<MailboxId, Failure> {
+        if self.row.mailboxes as usize >= MAILBOXES_MAX {
+            return Err(Rejection::Limit(LimitKind::Mailboxes).into());
+        }
+        let uid_validity = self.next_uid_validity()?;
+        let id = MailboxId(self.row.mailbox_id.0 + 1);
+        self.row.mailbox_id = id;
+        self.row.mailboxes += 1;
+        let row = MailboxRow {
+            id,
+            parent,
+            leaf: leaf.to_owned(),
+            uid_validity,
+            uid_next: 1,
+            first_recent: 1,
+            highest_modseq: self.modseq,
+            messages: 0,
+            unseen: 0,
+            deleted: 0,
+            bytes: 0,
+            special_use,
+            created_modseq: self.modseq,
+            renamed_modseq: self.modseq,
+            no_select: false,
+            tombstone_floor: self.modseq,
+            chosen_uses: None,
+            restored: None,
+            uid_floor: None,
+        };
+        self.work.put(key::name(self.account, parent, leaf), &id);
+        self.mailboxes.insert(id, row);
+        self.touched.push(id);
+        Ok(id)
+    }
+
+    /// A UIDVALIDITY above every one before it (DESIGN M5).
+    pub(crate) fn next_uid_validity(&mut self) -> Result<UidValidity, Failure> {
+        let next = self.row.uid_validity.checked_add(1).and_then(UidValidity::new);
+        let next = next.ok_or(Rejection::Limit(LimitKind::Mailboxes))?;
+        self.row.uid_validity = next.get();
+        Ok(next)
+    }
+
+    /// Subscribes a name, which must not be subscribed yet.
+    pub(crate) fn subscribe(&mut self, name: &str) {
+        self.row.subscriptions += 1;
+        let modseq = self.modseq;
+        self.work.put(key::subscription(self.account, name), &modseq);
+    }
+
+    /// Subscribes a name, unless it is subscribed or the account has too many.
+    pub(crate) fn try_subscribe(&mut self, name: &str) -> Result<(), Failure> {
+        if !self.is_subscribed(name)? && (self.row.subscriptions as usize) < SUBSCRIPTIONS_MAX {
+            self.subscribe(name);
+        }
+        Ok(())
+    }
+
+    /// Unsubscribes a name, which must be subscribed.
+    pub(crate) fn unsubscribe(&mut self, name: &str) {
+        self.row.subscriptions = self.row.subscriptions.saturating_sub(1);
+        self.work.delete(key::subscription(self.account, name));
+    }
+
+    pub(crate) fn is_subscribed(&self, name: &str) -> Result<bool, Failure> {
+        Ok(self.work.bytes(&key::subscription(self.account, name))?.is_some())
+    }
+
+    /// Removes a mailbox and its metadata from the account. The caller must handle its messages.
+    pub(crate) fn remove_mailbox(&mut self, id: MailboxId) -> Result<(), Failure> {
+        let row = self.touch(id)?.clone();
+        self.work.delete(key::name(self.account, row.parent, &row.leaf));
+        self.work.delete(key::mailbox(self.account, id));
+        self.mailboxes.remove(&id);
+        self.row.mailboxes = self.row.mailboxes.saturating_sub(1);
+        self.drop_entries(id)
+    }
+
+    /// Removes `\Noselect` mailboxes that have no children left, from `parent` upwards.
+    pub(crate) fn remove_empty_parents(&mut self, mut parent: MailboxId) -> Result<(), Failure> {
+        while parent != TOP && self.mailbox(parent)?.no_select {
+            if !self.work.rows(&key::children(self.account, parent), 1)?.is_empty() {
+                break;
+            }
+            let above = self.mailbox(parent)?.parent;
+            self.remove_mailbox(parent)?;
+            parent = above;
+        }
+        Ok(())
+    }
+
+    /// The special use for a mailbox created under this name. A user may recreate one of a new account's special-use mailboxes.
+    pub(crate) fn use_of_name(&self, parent: MailboxId, leaf: &str) -> Result<Option<SpecialUse>, Failure> {
+        let named = SpecialUse::ALL.into_iter().find(|special| special.mailbox() == leaf);
+        let Some(special) = named.filter(|_| parent == TOP) else {
+            return Ok(None);
+        };
+        let all = all_mailboxes(self.work, self.account)?;
+        let is_taken = all.values().any(|row| row.special_use == Some(special));
+        Ok((!is_taken).then_some(special))
+    }
+
+    /// Writes the account and mailbox rows and publishes the change event. Without this call those rows stay unchanged.
+    pub(crate) fn finish(mut self) {
+        self.row.modseq = self.modseq;
+        self.write();
+        let event = AccountEvent {
+            account: self.account,
+            modseq: self.modseq,
+            mailboxes: self.touched,
+            metadata: self.metadata,
+        };
+        self.work.emit(self.account.0, event.to_bytes());
+    }
+
+    /// Writes the account and mailbox rows without advancing the modseq, for changes that clients are not notified of.
+    pub(crate) fn finish_quietly(mut self) {
+        self.write();
+    }
+
+    fn write(&mut self) {
+        for (id, row) in std::mem::take(&mut self.mailboxes) {
+            self.work.put(key::mailbox(self.account, id), &row);
+        }
+        self.work.put(key::account(self.account), &self.row);
+    }
+}

@@ -1,0 +1,85 @@
+//! Admission checks for new messages: the quota, the message count limits, and the overdraft for deleting.
+//!
+//! Many mail clients delete by COPY to Trash and EXPUNGE. A full account accepts such copies as an *overdraft*, and each deleted
+//! message pays some of it back.
+//!
+//! Invariants
+//! - The overdraft grows only up to [`OVERDRAFT_TIMES`] what the account holds without it. So every message can be copied,
+//!   however far the account is above its limits, and no sequence of commands makes a full account grow further.
+//! - No limit refuses a MOVE to Trash.
+
+use mail_model::{Level, MailboxId};
+
+use crate::limits::{MESSAGES_PER_ACCOUNT, MESSAGES_PER_MAILBOX, OVERDRAFT_TIMES};
+use crate::record::Amount;
+use crate::rejection::{LimitKind, Rejection};
+use crate::rows::Failure;
+use crate::state::{AccountTxn, all_mailboxes, is_in_trash};
+
+/// Checks the message counts of an account and one of its mailboxes against their limits.
+pub(crate) fn check_counts(level: Level, in_account: u64, in_mailbox: u64) -> Result<(), Rejection> {
+    if level < Level::ACCOUNT_RULES {
+        Ok(())
+    } else if in_account > MESSAGES_PER_ACCOUNT {
+        Err(Rejection::Limit(LimitKind::MessagesOfAccount))
+    } else if in_mailbox > MESSAGES_PER_MAILBOX {
+        Err(Rejection::Limit(LimitKind::MessagesOfMailbox))
+    } else {
+        Ok(())
+    }
+}
+
+impl AccountTxn<'_, '_, '_> {
+    /// Returns why `to` cannot accept `before` plus one more message, if so. That last message may exceed the quota (DESIGN M13).
+    pub(crate) fn rejection_reason(&mut self, to: MailboxId, before: Amount) -> Result<Option<Rejection>, Failure> {
+        let level = self.work.level();
+        if !self.row.has_free_quota_after(level, before) {
+            return Ok(Some(Rejection::OverQuota));
+        }
+        if level < Level::ACCOUNT_RULES {
+            return Ok(None);
+        }
+        let after = |held: u64| (held + 1).saturating_add(before.messages);
+        let in_mailbox = self.mailbox(to)?.messages.into();
+        Ok(check_counts(level, after(self.row.messages), after(in_mailbox)).err())
+    }
+
+    /// Checks that `to` takes messages that are moved there from another mailbox.
+    pub(crate) fn check_move(&mut self, to: MailboxId, messages: u64) -> Result<(), Failure> {
+        let in_mailbox = u64::from(self.mailbox(to)?.messages) + messages;
+        // The account gains no message.
+        match check_counts(self.work.level(), 0, in_mailbox) {
+            Err(rejection) if !self.is_trash_target(to)? => Err(rejection.into()),
+            _ => Ok(()),
+        }
+    }
+
+    /// Takes `now` as an overdraft if `to` is for deleted mail and `later` would fit too. Returns whether it did.
+    pub(crate) fn overdraw(&mut self, to: MailboxId, now: Amount, later: Amount) -> Result<bool, Failure> {
+        let owed = self.row.overdraft.unwrap_or_default();
+        let bound = self.row.usage().minus(owed).times(OVERDRAFT_TIMES);
+        let fits = owed.plus(now).plus(later).is_within(bound);
+        if !fits || !self.is_trash_target(to)? {
+            return Ok(false);
+        }
+        self.row.overdraft = Some(owed.plus(now));
+        Ok(true)
+    }
+
+    /// Reduces the overdraft and the over-quota sent mail by the deleted amount.
+    pub(crate) fn repay_overdraft(&mut self, deleted: Amount) {
+        let less = |owed: Option<Amount>, paid| {
+            owed.map(|owed| owed.minus(paid))
+                .filter(|owed| *owed != Amount::default())
+        };
+        // If one message paid both debts, a loop of COPY to Trash and EXPUNGE would let Sent grow without limit.
+        let left = deleted.minus(self.row.overdraft.unwrap_or_default());
+        self.row.overdraft = less(self.row.overdraft, deleted);
+        self.row.sent_over_quota = less(self.row.sent_over_quota, left);
+    }
+
+    /// Reads all mailboxes, so callers ask only after a limit has refused.
+    fn is_trash_target(&self, to: MailboxId) -> Result<bool, Failure> {
+        Ok(self.work.level() >= Level::ACCOUNT_RULES && is_in_trash(&all_mailboxes(self.work, self.account)?, to))
+    }
+}

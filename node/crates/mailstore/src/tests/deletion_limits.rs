@@ -1,0 +1,171 @@
+//! What deleted mail leaves behind is bounded: tombstones, due rows, the rows of threads and of deleted mailboxes.
+
+use std::time::Duration;
+
+use mail_model::{Level, ThreadId};
+use replication::PIECE_BYTES;
+
+use super::full_accounts::expunge;
+use super::golden::builders::{append, delete, inline, item};
+use crate::command::{AppendItem, EraseAccount, Sweep};
+use crate::front::{Expunges, Freshness, SelectMode};
+use crate::limits::{ALLOWANCE_PER_TOMBSTONE_BYTES, KEPT_BODY_MS, KEPT_BYTES_MIN, REPLY_SLOTS, TOMBSTONE_MS};
+use crate::query::{GetChanges, Position};
+use crate::record::{ColdRow, DeletionCountersRow};
+use crate::rejection::{LimitKind, Rejection};
+use crate::rows::Rows;
+use crate::state::{INBOX, deletion_counters_row};
+use crate::testing::{ANN, ARCHIVE, Cluster, Fault, MailReplica, ONE, TRASH, name, span};
+use crate::{ThreadKey, codec, key};
+
+/// Tombstones of an account with a small quota.
+const BARE: usize = (KEPT_BYTES_MIN / ALLOWANCE_PER_TOMBSTONE_BYTES) as usize;
+
+/// Change, tombstone, due and bare rows.
+fn counts(cluster: &Cluster) -> [usize; 4] {
+    cluster.replica(ONE, |replica| {
+        [0x07, 0x08, 0x09, 0x1A].map(|table| replica.count_rows(table))
+    })
+}
+
+fn sweep_after(cluster: &Cluster, ms: u64) {
+    cluster.advance_time(ONE, Duration::from_millis(ms));
+    cluster.replica(ONE, |replica| while replica.apply(Sweep, None).unwrap().more {});
+}
+
+#[tokio::test]
+async fn m03_lagging_session_sees_all_expunges_after_tombstones_are_trimmed() {
+    let (cluster, ann) = Cluster::without_undelete(ANN).await;
+    cluster.fill(&ann, ARCHIVE, 3, PIECE_BYTES);
+    cluster.fill(&ann, INBOX, 4_400, PIECE_BYTES);
+    ann.set_quota(Some(1)).await.unwrap();
+    let mut archive = ann.select(ARCHIVE, SelectMode::ReadOnly).await.unwrap();
+    let mut inbox = ann.select(INBOX, SelectMode::ReadOnly).await.unwrap();
+    expunge(&ann, ARCHIVE, &span(1, 3)).await;
+    expunge(&ann, INBOX, &span(1, 4_400)).await;
+    // So many bodies fit the allowance.
+    let all = BARE + 256;
+    assert_eq!(counts(&cluster), [all, all, all, BARE]);
+    for view in [&mut archive, &mut inbox] {
+        view.sync(Freshness::Latest, Expunges::Report).await.unwrap();
+        assert_eq!(view.exists(), 0);
+    }
+
+    // A reader whose last page ended within the expunge that has lost tombstones since.
+    let modseq = ann.mailbox(INBOX, Freshness::Latest).await.unwrap().tombstone_floor;
+    let (account, mailbox, since) = (ANN, INBOX, Position { modseq, uid: 10 });
+    let changes = cluster.replica(ONE, |replica| {
+        replica
+            .run_query(GetChanges {
+                account,
+                mailbox,
+                since,
+            })
+            .unwrap()
+    });
+    assert_eq!(changes.vanished[0].get(), 49);
+    assert!(changes.has_gap_after(since) && !changes.has_gap_after(Position::after(modseq)));
+
+    sweep_after(&cluster, KEPT_BODY_MS);
+    assert_eq!(counts(&cluster), [BARE; 4]);
+    cluster.check(ONE, &[ANN]);
+    sweep_after(&cluster, TOMBSTONE_MS);
+    assert_eq!(counts(&cluster), [0; 4]);
+}
+
+#[tokio::test]
+async fn mailbox_deletion_removes_tombstone_due_rows_from_any_level() {
+    let (cluster, ann) = Cluster::without_undelete(ANN).await;
+    cluster.fill(&ann, TRASH, 3, 1);
+    for (number, level) in [(1, Level::ACCOUNT_RULES), (2, Level::BOUNDED_DELETION_RECORDS)] {
+        cluster.set_level(ONE, level);
+        expunge(&ann, TRASH, &span(number, number)).await;
+        sweep_after(&cluster, KEPT_BODY_MS);
+    }
+    expunge(&ann, TRASH, &span(3, 3)).await;
+    assert_eq!(counts(&cluster), [3, 3, 3, 1]);
+    cluster.check(ONE, &[ANN]);
+    let wrong = codec::encode(&DeletionCountersRow::default());
+    cluster.replica(ONE, |replica| replica.damage(key::deletion_counters(ANN), Some(wrong)));
+    assert!(ann.check().await.unwrap().findings[0].contains("wrongly numbered"));
+    ann.delete(name("Trash")).await.unwrap();
+    assert_eq!(counts(&cluster), [0; 4]);
+}
+
+#[tokio::test]
+async fn create_copy_delete_loop_runs_its_own_sweeps() {
+    let (cluster, ann) = Cluster::without_undelete(ANN).await;
+    // Each copy takes two fifths of the allowance.
+    cluster.fill(&ann, INBOX, 400, PIECE_BYTES);
+    ann.set_quota(Some(250 << 20)).await.unwrap();
+    for (round, unswept) in [1, 2, 3, 1, 2].into_iter().enumerate() {
+        let copies = ann.create(name("copies")).await.unwrap();
+        ann.copy(INBOX, &span(1, 400), copies).await.unwrap();
+        if round == 3 {
+            cluster.groups.plan(ONE, [None, Some(Fault::NoSpace)]);
+            let refused = ann.delete(name("copies")).await.unwrap_err();
+            assert_eq!(refused.rejection(), Some(Rejection::Limit(LimitKind::Unswept)));
+            let small = cluster.replica(ONE, |replica| replica.apply(delete("Archive"), None));
+            assert_eq!(small, Ok(()));
+        }
+        ann.delete(name("copies")).await.unwrap();
+        assert_eq!(counts(&cluster), [400 + 200 * unswept, 0, unswept, 0]);
+    }
+    cluster.replica(ONE, |replica| {
+        assert_eq!(replica.apply(Sweep, None).unwrap().done, 1, "one mailbox an entry");
+        assert_eq!(
+            deletion_counters_row(&replica.view(), ANN).unwrap().unswept_bytes,
+            100 << 20
+        );
+        replica.check(&[ANN]);
+    });
+    // Erasing finds a reply row and a bare row, too.
+    thread(&cluster, &[2, 1]);
+    ann.set_quota(Some(1)).await.unwrap();
+    expunge(&ann, INBOX, &span(1, 257)).await;
+    cluster.replica(ONE, |replica| {
+        let (account, rows) = (ANN, 1_000);
+        while !replica.apply(EraseAccount { account, rows }, None).unwrap() {}
+    });
+    sweep_after(&cluster, TOMBSTONE_MS);
+    cluster.assert_erased(ONE, &[ANN]);
+}
+
+/// Appends a message with these keys. Numbers that differ by [`REPLY_SLOTS`] share a slot.
+fn thread(cluster: &Cluster, keys: &[u32]) -> ThreadId {
+    let message = AppendItem {
+        thread_keys: keys
+            .iter()
+            .map(|key| ThreadKey(u128::from(*key).to_be_bytes()))
+            .collect(),
+        ..item(inline("x"))
+    };
+    cluster.replica(ONE, |replica| {
+        let command = append(INBOX, replica.applied << 32, vec![message]);
+        let uid = replica.apply(command, Some("x".into())).unwrap().uids.first;
+        let cold: Option<ColdRow> = replica.view().row("cold row", &key::cold(ANN, INBOX, uid)).unwrap();
+        cold.unwrap().thread
+    })
+}
+
+#[tokio::test]
+async fn threading_works_with_a_bounded_number_of_rows() {
+    let (cluster, _) = Cluster::with_account(ANN).await;
+    let rows = || cluster.replica(ONE, |replica| replica.count_rows(0x10) + replica.count_rows(0x18));
+    let thread = |keys: &[u32]| thread(&cluster, keys);
+    let first = thread(&[1]);
+    assert_ne!(thread(&[]), thread(&[]));
+    assert_eq!(rows(), 0);
+    assert_eq!([thread(&[2, 1]), thread(&[3, 2])], [first; 2]);
+    for round in 1..10 {
+        assert_ne!(thread(&[2 + round * REPLY_SLOTS, 100 + round]), first);
+    }
+    assert_eq!(rows(), 2);
+    assert_eq!(thread(&[4, 2, 1]), first, "its parent has lost the slot");
+    assert_eq!(thread(&[6, 5]), thread(&[5]), "the reply came first");
+
+    cluster.set_level(ONE, Level::ACCOUNT_RULES);
+    let old = thread(&[8, 7]);
+    cluster.set_level(ONE, Level::BOUNDED_DELETION_RECORDS);
+    assert_eq!([thread(&[9, 8, 7]), thread(&[10, 8]), thread(&[11, 9])], [old; 3]);
+}

@@ -1,0 +1,241 @@
+//! Tests of the required moves in clusters of many topologies.
+
+use mail_model::{GroupId, NodeId};
+use proptest::prelude::*;
+
+use super::*;
+use crate::testing::{World, shelf_id};
+use crate::{ReplicaPlace, is_complete_group};
+
+#[test]
+fn newly_bootstrapped_cluster_needs_no_moves() {
+    for nodes in 1..=7 {
+        for shelves in 1..=4 {
+            let mut world = World::of(&vec![shelves; nodes]);
+            assert_eq!(world.settle(), 0, "{nodes} nodes with {shelves} shelves each");
+        }
+    }
+}
+
+#[test]
+fn drained_shelf_is_emptied_and_refilled_after_the_drain() {
+    let mut world = World::of(&[2, 2, 2]);
+    let drained = shelf_id(1, 0);
+    let share = world.groups_on(drained).len();
+    world.uses.insert(drained, ShelfUse::Drained);
+    world.settle();
+    assert_eq!((world.groups_on(drained).len(), world.shared_nodes()), (0, 0));
+    world.uses.insert(drained, ShelfUse::Open);
+    world.settle();
+    assert!(world.groups_on(drained).len() + 1 >= share && world.shared_nodes() == 0);
+}
+
+#[test]
+fn unavailable_replicas_move_only_to_equally_safe_shelves() {
+    let mut world = World::of(&[2, 2, 2]);
+    // The other shelf of the same node is equally safe. Another node that has a replica is not.
+    world.uses.insert(shelf_id(0, 0), ShelfUse::Away);
+    world.settle();
+    assert_eq!((world.groups_on(shelf_id(0, 0)).len(), world.shared_nodes()), (0, 0));
+    let left = world.groups_on(shelf_id(0, 1));
+    world.uses.insert(shelf_id(0, 1), ShelfUse::Away);
+    assert_eq!((world.settle(), world.groups_on(shelf_id(0, 1))), (0, left));
+    // A fourth node can take all.
+    let mut world = World::of(&[1, 1, 1, 1]);
+    world.uses.insert(shelf_id(0, 0), ShelfUse::Away);
+    world.settle();
+    let system = BTreeSet::from([GroupId::SYSTEM]);
+    assert!(world.groups_on(shelf_id(0, 0)).is_subset(&system) && world.shared_nodes() == 0);
+}
+
+#[test]
+fn a_shelf_that_fills_up_loses_one_replica_at_a_time() {
+    let mut world = World::of(&[2, 2, 2]);
+    world.uses.insert(shelf_id(0, 0), ShelfUse::Filling);
+    let plan = world.required_moves();
+    assert_eq!((plan.moves.len(), plan.unplaceable.len()), (1, 0));
+    let found = plan.moves[0];
+    assert_eq!((found.reason, found.to), (MoveReason::Filling, shelf_id(0, 1)));
+    // The move is in progress.
+    world.groups.get_mut(&found.from.group).unwrap().push(Assignment {
+        replica: ReplicaId(999),
+        succeeds: Some(found.from.replica),
+        stage: Stage::Joining,
+        ..found.from
+    });
+    assert_eq!(world.required_moves(), Plan::default());
+}
+
+#[test]
+fn successor_on_a_full_shelf_is_replanned_if_a_better_shelf_exists() {
+    let mut world = World::of(&[2, 2, 2]);
+    let lost = &mut world.groups.get_mut(&GroupId(1)).unwrap()[0];
+    lost.retired = true;
+    let lost = *lost;
+    let on_node = |shelf| {
+        world
+            .sites
+            .iter()
+            .find(|spot| spot.shelf == shelf)
+            .map(|spot| spot.node)
+    };
+    let beside = |spot: &&ShelfSite| Some(spot.node) == on_node(lost.place.shelf) && spot.shelf != lost.place.shelf;
+    let full = world.sites.iter().find(beside).expect("each node has two").shelf;
+    let arriving = Assignment {
+        replica: ReplicaId(999),
+        place: ReplicaPlace {
+            shelf: full,
+            ..lost.place
+        },
+        retired: false,
+        succeeds: Some(lost.replica),
+        stage: Stage::Joining,
+        ..lost
+    };
+    world.groups.get_mut(&GroupId(1)).unwrap().push(arriving);
+    world.uses.insert(full, ShelfUse::Filling);
+    assert!(world.view().would_go_elsewhere(&arriving));
+    // The successor would be placed on the same shelf and fill it again.
+    world.uses.insert(lost.place.shelf, ShelfUse::Closed);
+    assert!(!world.view().would_go_elsewhere(&arriving));
+}
+
+#[test]
+fn recently_full_shelf_accepts_only_required_moves() {
+    let mut world = World::of(&[2, 2, 2]);
+    let (was_filling, beside) = (shelf_id(0, 0), shelf_id(0, 1));
+    world.uses.insert(was_filling, ShelfUse::Drained);
+    world.settle();
+    world.uses.insert(was_filling, ShelfUse::WasFilling);
+    for how in [ShelfUse::Open, ShelfUse::Filling] {
+        world.uses.insert(beside, how);
+        world.settle();
+        assert!(world.groups_on(was_filling).is_empty(), "{how:?}");
+    }
+    // Its node has no other shelf any more.
+    world.uses.insert(beside, ShelfUse::Drained);
+    world.settle();
+    assert_eq!((world.groups_on(beside).len(), world.shared_nodes()), (0, 0));
+    assert!(!world.groups_on(was_filling).is_empty());
+}
+
+#[test]
+fn lost_replica_prefers_a_node_on_probation_to_sharing_a_node() {
+    let mut world = World::of(&[2, 2, 2]);
+    let lost = |row: &&mut Assignment| row.place.shelf == shelf_id(0, 0);
+    let rows = world.groups.values_mut().flatten();
+    rows.filter(lost).for_each(|row| row.retired = true);
+    for shelf in [0, 1] {
+        world.uses.insert(shelf_id(0, shelf), ShelfUse::OnProbation);
+    }
+    let moves = world.required_moves().moves;
+    assert!(!moves.is_empty() && moves.iter().all(|found| found.to == shelf_id(0, 0)));
+    world.settle();
+    assert_eq!(world.shared_nodes(), 0);
+}
+
+#[test]
+fn a_lost_replica_waits_for_its_own_shelf_and_no_longer() {
+    let mut world = World::of(&[1, 1, 1, 1]);
+    let lost = &mut world.groups.get_mut(&GroupId(1)).unwrap()[0];
+    lost.retired = true;
+    let lost = *lost;
+    let just_lost = BTreeSet::from([lost.replica]);
+    world.uses.insert(lost.place.shelf, ShelfUse::Closed);
+    assert_eq!(world.view().required_moves(&just_lost), Plan::default());
+    assert_ne!(world.required_moves().moves[0].to, lost.place.shelf);
+    world.uses.insert(lost.place.shelf, ShelfUse::OnProbation);
+    assert_eq!(world.view().required_moves(&just_lost).moves[0].to, lost.place.shelf);
+}
+
+#[test]
+fn lost_replicas_share_a_node_as_last_resort_and_moves_are_throttled() {
+    let mut world = World::of(&[2, 2, 2]);
+    let lost = |row: &&mut Assignment| row.place.node == NodeId([0; 16]);
+    let rows = world.groups.values_mut().flatten();
+    rows.filter(lost).for_each(|row| row.retired = true);
+    for shelf in [0, 1] {
+        world.uses.insert(shelf_id(0, shelf), ShelfUse::Closed);
+    }
+    let moves = world.required_moves().moves;
+    assert_eq!(moves.len(), 4 * ARRIVING_PER_SHELF_MAX);
+    world.settle();
+    assert!(world.groups.iter().all(|(group, rows)| is_complete_group(rows, *group)));
+    // Once the node is back, it gets its share of replicas.
+    for shelf in [0, 1] {
+        world.uses.insert(shelf_id(0, shelf), ShelfUse::Open);
+    }
+    world.settle();
+    assert_eq!(world.shared_nodes(), 0);
+    let mut alone = World::of(&[1, 1, 1]);
+    let lost = &mut alone.groups.get_mut(&GroupId(1)).unwrap()[0];
+    lost.retired = true;
+    let lost = *lost;
+    alone.uses.insert(lost.place.shelf, ShelfUse::Closed);
+    assert_eq!(alone.required_moves().unplaceable, [lost]);
+}
+
+#[test]
+fn a_drain_waits_for_a_shelf_that_is_as_safe_unless_risk_is_accepted() {
+    let mut world = World::of(&[2, 2, 2]);
+    let (drained, beside) = (shelf_id(2, 0), shelf_id(2, 1));
+    let share = world.groups_on(drained).len();
+    world
+        .uses
+        .extend([(drained, ShelfUse::Drained), (beside, ShelfUse::Closed)]);
+    let plan = world.required_moves();
+    assert_eq!((plan.moves.len(), plan.unplaceable.len()), (0, share));
+    world.uses.insert(drained, ShelfUse::DrainedAtAnyRisk);
+    world.settle();
+    assert_eq!((world.groups_on(drained).len(), world.shared_nodes()), (0, share));
+    // The node is back. Its groups become safe again at once, and before another drain goes on.
+    world
+        .uses
+        .extend([(beside, ShelfUse::Open), (shelf_id(0, 0), ShelfUse::Drained)]);
+    let moves = world.required_moves().moves;
+    let first = moves[..ARRIVING_PER_SHELF_MAX]
+        .iter()
+        .map(|found| (found.reason, found.to));
+    assert_eq!(
+        Vec::from_iter(first),
+        [(MoveReason::Crowded, beside); ARRIVING_PER_SHELF_MAX]
+    );
+    world.settle();
+    assert_eq!(world.shared_nodes(), 0);
+}
+
+#[test]
+fn system_group_voter_may_move_to_a_node_with_a_learner() {
+    let mut world = World::of(&[2, 2, 2, 2]);
+    world
+        .uses
+        .extend([0, 1].map(|shelf| (shelf_id(0, shelf), ShelfUse::Drained)));
+    world.settle();
+    let voters = world.groups[&GroupId::SYSTEM]
+        .iter()
+        .filter(|row| row.votes && !row.retired);
+    let nodes = BTreeSet::from_iter(voters.map(|row| row.place.node.0[0]));
+    assert_eq!(nodes, [1, 2, 3].into());
+}
+
+proptest! {
+    /// Whatever happens to shelves, moves terminate, every group keeps its replica count, and no two voters share a node.
+    #[test]
+    fn moves_terminate_and_keep_groups_safe(
+        shelves in prop::collection::vec(1_u8..4, 3..7),
+        changes in prop::collection::vec((0_usize..99, 0_usize..6), 0..12),
+    ) {
+        let mut world = World::of(&shelves);
+        let members = world.rows().count();
+        for (which, how) in changes {
+            let shelf = world.sites[which % world.sites.len()].shelf;
+            let how = [ShelfUse::Open, ShelfUse::WasFilling, ShelfUse::Closed, ShelfUse::Filling, ShelfUse::Away, ShelfUse::Drained][how];
+            world.uses.insert(shelf, how);
+            world.settle();
+            prop_assert_eq!(world.rows().filter(|row| !row.retired).count(), members);
+            let voters = Vec::from_iter(world.rows().filter(|row| row.votes && !row.retired));
+            let apart = BTreeSet::from_iter(voters.iter().map(|row| (row.group, row.place.node)));
+            prop_assert_eq!(apart.len(), voters.len());
+        }
+    }
+}

@@ -1,0 +1,110 @@
+//! Dispatches request frames, from other nodes or this one, to the responsible component.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use mail_model::NodeId;
+use openraft::raft::VoteRequest;
+
+use crate::api::Token;
+use crate::limits::ATTEMPT_MS;
+use crate::node::Node;
+use crate::record::RecordError;
+use crate::rpc::{self, RequestRow, refused};
+use crate::types::{GroupTypes, LogCommand};
+
+impl<C: GroupTypes> Node<C> {
+    /// Answers one frame from `from`. An invalid request gets a refusal as its reply.
+    pub(crate) async fn handle_frame(&self, from: NodeId, frame: Bytes) -> Bytes {
+        match rpc::read_request(&frame) {
+            Ok((row, rest)) => self.dispatch(from, row, rest).await,
+            Err(RecordError::Newer { .. }) => self.replicas.levels.too_new_reply(),
+            Err(error) => refused(error),
+        }
+    }
+
+    /// Rare requests with large futures are boxed, because the largest future sets the size for every frame.
+    async fn dispatch(&self, from: NodeId, row: RequestRow, rest: Bytes) -> Bytes {
+        let Self {
+            peers,
+            replicas,
+            requests,
+            ..
+        } = self;
+        match row {
+            RequestRow::Liveness {
+                bad_shelves,
+                low_space_shelves: short_of_room,
+                unfit_shelves,
+            } => peers.handle_liveness(from, bad_shelves, short_of_room, unfit_shelves),
+
+            RequestRow::Vote {
+                to,
+                vote,
+                last,
+                transfer,
+                pre_vote,
+            } => {
+                let mut request = VoteRequest::new(vote.into(), last.map(Into::into));
+                request.leadership_transfer = transfer;
+                Box::pin(replicas.vote(to, request, pre_vote)).await
+            }
+            RequestRow::Append { .. } => replicas.append(row, rest).await,
+            RequestRow::Shared { lengths } => replicas.append_shared(&lengths, rest).await,
+            RequestRow::RollCall { of } => replicas.answer_roll_call(of),
+            RequestRow::Transfer { to, from, leader } => Box::pin(replicas.transfer(to, from, leader)).await,
+            RequestRow::LogEnd { of } => replicas.log_end(of).await,
+            RequestRow::Seen { of, are_running } => replicas.answer_seen(&of, are_running).await,
+            RequestRow::Digest { of, index } => replicas.digest(of, index).await,
+            RequestRow::Admit { of, mark } => replicas.admit(of, &mark).await,
+            RequestRow::SnapshotRows { to, .. }
+            | RequestRow::SnapshotLacks { to, .. }
+            | RequestRow::SnapshotReuse { to, .. }
+            | RequestRow::SnapshotBlob { to, .. }
+            | RequestRow::SnapshotBlobs { to, .. }
+            | RequestRow::SnapshotInstall { to, .. } => Box::pin(replicas.handle_snapshot_step(to, row, rest)).await,
+
+            RequestRow::Propose {
+                group,
+                kind,
+                request,
+                payload_len,
+                blob_len,
+                level,
+            } => {
+                let (payload, blob) = match rpc::proposed_parts(payload_len, blob_len, rest) {
+                    Ok(parts) => parts,
+                    Err(error) => return refused(error),
+                };
+                let command = LogCommand {
+                    kind,
+                    request,
+                    log_time_ms: peers.timeline().stamp_ms(),
+                    payload,
+                    blob_len,
+                    blob,
+                };
+                requests.answer_proposal(group, command, level).await
+            }
+            RequestRow::ReadIndex { group, votes } => {
+                let votes = votes.into_iter().map(|(id, vote)| (id, vote.into()));
+                requests.answer_read_index(group, votes.collect()).await
+            }
+            RequestRow::Confirm { groups } => requests.answer_confirm(groups).await,
+            RequestRow::Query {
+                group,
+                at_least,
+                within_ms,
+            } => {
+                let within = Duration::from_millis(within_ms.min(ATTEMPT_MS));
+                requests.answer_query(group, Token(at_least), rest, within).await
+            }
+            RequestRow::Blob { blob } => Box::pin(requests.answer_blob(blob.group, blob.index)).await,
+            RequestRow::Follow {
+                group,
+                topic,
+                within_ms,
+            } => requests.answer_follow(group, topic, within_ms).await,
+        }
+    }
+}

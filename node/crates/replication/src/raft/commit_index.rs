@@ -1,0 +1,291 @@
+//! Propagates the commit index to followers. A leader learns that an entry is committed after it has sent it. An immediate
+//! notification would cost one more frame per follower and write. The next entry carries the commit index anyway, and nodes that
+//! wait for it learn it earlier:
+//!
+//! | who | learns the commit index |
+//! |---|---|
+//! | replicas of the node that asked for the write, or for the latest position | with the reply |
+//! | all others | with the next entry, or in a separate frame after a delay |
+//!
+//! openraft applies entries once it receives their commit index. After passing one on, a follower pauses briefly and then passes
+//! on the latest. Entries that arrive quickly are thus applied in one batch. Most of them change the same rows, and each batch
+//! has a fixed cost.
+//!
+//! Invariants
+//! - Entries and heartbeats are never delayed. Nor is anything in the system group, because directory changes take effect on
+//!   every node immediately.
+//! - A commit index for entries that some follower may lack is delayed by at most one check. These frames also report how far the
+//!   leader's own log is synced, which matters if it loses an entry that not all followers have.
+//! - A replica accepts a commit index from a reply only if it comes from the leader that it follows and is in contact with. A
+//!   commit is never undone.
+//! - An entry that a local caller waits for is applied immediately.
+//! - openraft receives a commit index only under the vote of the leader that announced it, or of a later one.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::time::Duration;
+
+use futures::StreamExt;
+use futures::stream::{self, BoxStream};
+use mail_model::GroupId;
+use openraft::raft::AppendEntriesRequest;
+use openraft::type_config::TypeConfigExt;
+
+use crate::limits::{COMMIT_NEWS_LOOK_MS, COMMIT_NEWS_LOOKS};
+use crate::types::{GroupTypes, LogId, Vote};
+
+/// The followers of one leader. Clones share the set.
+#[derive(Clone, Default)]
+pub(crate) struct Followers(Arc<Mutex<Vec<Weak<AtomicU64>>>>);
+
+impl Followers {
+    /// Registers a follower until the result is dropped. The result holds the last index that the follower acknowledged.
+    pub(crate) fn register(&self) -> Arc<AtomicU64> {
+        let acked = Arc::new(AtomicU64::new(0));
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        all.retain(|acked| acked.strong_count() > 0);
+        all.push(Arc::downgrade(&acked));
+        acked
+    }
+
+    fn all_acknowledged(&self, index: u64) -> bool {
+        let all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let has_it = |has: Arc<AtomicU64>| has.load(Ordering::Relaxed) >= index;
+        all.iter().filter_map(Weak::upgrade).all(has_it)
+    }
+}
+
+/// Filters a leader's requests to one follower. Drops commit-only requests that the next request soon supersedes.
+pub(crate) fn coalesce_commits<C: GroupTypes>(
+    group: GroupId,
+    followers: Followers,
+    requests: BoxStream<'static, AppendEntriesRequest<C>>,
+) -> BoxStream<'static, AppendEntriesRequest<C>> {
+    if group == GroupId::SYSTEM {
+        return requests;
+    }
+    let check_interval = Duration::from_millis(COMMIT_NEWS_LOOK_MS);
+    let coalesced = stream::unfold(
+        (requests.fuse(), followers),
+        move |(mut requests, followers)| async move {
+            let mut request = requests.next().await?;
+            for _ in 0..COMMIT_NEWS_LOOKS {
+                if !request.entries.is_empty() {
+                    break;
+                }
+                let committed = request.leader_commit.map_or(0, |committed| committed.index);
+                match C::timeout(check_interval, requests.next()).await {
+                    Ok(Some(next)) => request = next,
+                    Err(_) if followers.all_acknowledged(committed) => {}
+                    // A heartbeat has its own stream, which ends after it.
+                    Ok(None) | Err(_) => break,
+                }
+            }
+            Some((request, (requests, followers)))
+        },
+    );
+    coalesced.boxed()
+}
+
+/// The commit index that a follower knows, and the one that it has passed to openraft.
+#[derive(Default)]
+pub(crate) struct CommitTracker {
+    leader: Option<Vote>,
+    known: Option<LogId>,
+    forwarded: Option<LogId>,
+    /// openraft was notified recently, and gets the rest when the pause ends.
+    is_pausing: bool,
+    /// The highest index that a local caller has waited for.
+    wanted: u64,
+}
+
+impl CommitTracker {
+    /// Records a leader's request and rewrites its commit index to the one due to openraft now. Returns whether a pause starts.
+    pub(crate) fn on_request<C: GroupTypes>(&mut self, request: &mut AppendEntriesRequest<C>) -> bool {
+        // A later leader's commit index must not appear in this leader's request: openraft would commit the wrong entries.
+        if self.is_outdated(request.vote) {
+            return false;
+        }
+        let starts_pause = self.record_commit(request.vote, request.leader_commit);
+        request.leader_commit = self.forwarded;
+        starts_pause
+    }
+
+    /// Records a commit index from a reply of `leader`. Returns the index to pass to openraft now, and whether a pause starts.
+    pub(crate) fn on_reply(&mut self, leader: Vote, committed: LogId) -> (Option<(Vote, LogId)>, bool) {
+        if self.is_outdated(leader) {
+            return (None, false);
+        }
+        let before = self.forwarded;
+        let starts_pause = self.record_commit(leader, Some(committed));
+        let update = self.forwarded.filter(|forwarded| Some(*forwarded) > before);
+        (update.map(|forwarded| (leader, forwarded)), starts_pause)
+    }
+
+    /// Records that a caller waits for `index`. Returns the commit index to pass to openraft now.
+    pub(crate) fn record_waiter(&mut self, index: u64) -> Option<(Vote, LogId)> {
+        self.wanted = self.wanted.max(index);
+        self.take_pending()
+    }
+
+    /// Ends a pause. Returns the commit index to pass to openraft now. If there is one, another pause starts.
+    pub(crate) fn after_pause(&mut self) -> Option<(Vote, LogId)> {
+        let pending = self.take_pending();
+        self.is_pausing = pending.is_some();
+        pending
+    }
+
+    fn is_outdated(&self, leader: Vote) -> bool {
+        self.leader.is_some_and(|known| leader < known)
+    }
+
+    fn record_commit(&mut self, leader: Vote, committed: Option<LogId>) -> bool {
+        self.leader = Some(leader);
+        self.known = self.known.max(committed);
+        let is_wanted = self.wanted > self.forwarded.map_or(0, |forwarded| forwarded.index);
+        let should_forward = !self.is_pausing || is_wanted;
+        should_forward && self.take_pending().is_some() && !std::mem::replace(&mut self.is_pausing, true)
+    }
+
+    fn take_pending(&mut self) -> Option<(Vote, LogId)> {
+        let (leader, known) = (self.leader?, self.known?);
+        (self.forwarded.replace(known) < Some(known)).then_some((leader, known))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::ReplicaId;
+    use openraft::EntryPayload;
+    use tokio::time::Instant;
+
+    use super::*;
+    use crate::types::{Entry, LeaderId, TokioTypes, Vote};
+
+    const GROUP: GroupId = GroupId(1);
+
+    /// A request with the given number of entries and commit index.
+    fn request((entries, committed): (usize, u64)) -> AppendEntriesRequest<TokioTypes> {
+        let leader_id = LeaderId {
+            term: 1,
+            node_id: ReplicaId(1),
+        };
+        let at = |index| LogId { leader_id, index };
+        let entry = |index| Entry {
+            log_id: at(index),
+            payload: EntryPayload::Blank,
+        };
+        AppendEntriesRequest {
+            vote: Vote {
+                leader_id,
+                committed: true,
+            },
+            prev_log_id: Some(at(9)),
+            entries: (10..).take(entries).map(entry).collect(),
+            leader_commit: Some(at(committed)),
+        }
+    }
+
+    /// The requests that pass the filter.
+    async fn sent(group: GroupId, requests: &[(usize, u64)]) -> Vec<(usize, u64)> {
+        let requests: Vec<_> = requests.iter().copied().map(request).collect();
+        let sent = coalesce_commits::<TokioTypes>(group, Followers::default(), stream::iter(requests).boxed());
+        let told = |request: AppendEntriesRequest<TokioTypes>| {
+            let committed = request.leader_commit.expect("each says it");
+            (request.entries.len(), committed.index)
+        };
+        sent.map(told).collect().await
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn commit_index_is_sent_with_the_next_entry_or_alone_if_none_follows() {
+        let requests = [(2, 5), (0, 6), (0, 7), (1, 7), (0, 8)];
+        assert_eq!(sent(GROUP, &requests).await, [(2, 5), (1, 7), (0, 8)]);
+        assert_eq!(sent(GroupId::SYSTEM, &requests).await, requests);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn commit_index_is_barely_delayed_if_a_follower_lacks_the_entry() {
+        let followers = Followers::default();
+        let (one, other) = (followers.register(), followers.register());
+        one.store(6, Ordering::Relaxed);
+        for (has, looks) in [(5, 1), (6, COMMIT_NEWS_LOOKS)] {
+            other.store(has, Ordering::Relaxed);
+            let requests = stream::iter([request((0, 6))]).chain(stream::pending());
+            let mut sent = coalesce_commits::<TokioTypes>(GROUP, followers.clone(), requests.boxed());
+            let began = Instant::now();
+            assert!(sent.next().await.is_some_and(|request| request.entries.is_empty()));
+            let looked = began.elapsed().as_millis() / u128::from(COMMIT_NEWS_LOOK_MS);
+            assert_eq!(looked, u128::from(looks), "{has}");
+        }
+        drop(other);
+        assert!(followers.all_acknowledged(6) && !followers.all_acknowledged(7));
+    }
+
+    const LEADER: LeaderId = LeaderId {
+        term: 1,
+        node_id: ReplicaId(1),
+    };
+    const VOTE: Vote = Vote {
+        leader_id: LEADER,
+        committed: true,
+    };
+
+    fn at(index: u64) -> LogId {
+        LogId {
+            leader_id: LEADER,
+            index,
+        }
+    }
+
+    /// The commit index that openraft gets for such a request, and whether a pause starts.
+    fn forwarded(tracker: &mut CommitTracker, committed: u64) -> (u64, bool) {
+        let mut request = request((1, committed));
+        let begins = tracker.on_request(&mut request);
+        (request.leader_commit.map_or(0, |committed| committed.index), begins)
+    }
+
+    #[test]
+    fn follower_batches_commits_that_arrive_during_a_pause() {
+        let mut heard = CommitTracker::default();
+        assert_eq!(
+            [5, 6].map(|committed| forwarded(&mut heard, committed)),
+            [(5, true), (5, false)]
+        );
+        assert_eq!(heard.on_reply(VOTE, at(7)), (None, false));
+        assert_eq!(heard.after_pause(), Some((VOTE, at(7))));
+        assert_eq!(forwarded(&mut heard, 8), (7, false), "it pauses again");
+        assert_eq!(heard.after_pause(), Some((VOTE, at(8))));
+        assert_eq!(heard.after_pause(), None);
+        assert_eq!(heard.on_reply(VOTE, at(9)), (Some((VOTE, at(9))), true));
+    }
+
+    #[test]
+    fn awaited_entry_is_applied_immediately() {
+        let mut heard = CommitTracker::default();
+        forwarded(&mut heard, 5);
+        assert_eq!(heard.record_waiter(7), None, "nothing is known of it");
+        assert_eq!([6, 7, 8].map(|committed| forwarded(&mut heard, committed).0), [6, 7, 7]);
+        assert_eq!(heard.record_waiter(8), Some((VOTE, at(8))));
+        assert_eq!(heard.record_waiter(8), None, "that was told");
+    }
+
+    #[test]
+    fn commit_index_is_never_forwarded_under_an_earlier_leaders_vote() {
+        let mut heard = CommitTracker::default();
+        forwarded(&mut heard, 5);
+        let later = LeaderId { term: 2, ..LEADER };
+        let committed = LogId {
+            leader_id: later,
+            index: 9,
+        };
+        let mut request = request((1, 9));
+        request.vote.leader_id = later;
+        request.leader_commit = Some(committed);
+        heard.after_pause();
+        heard.on_request(&mut request);
+        assert_eq!(request.leader_commit, Some(committed));
+        assert_eq!(forwarded(&mut heard, 6), (6, false), "as it was said");
+        assert_eq!(heard.on_reply(VOTE, at(7)), (None, false));
+    }
+}

@@ -1,0 +1,372 @@
+//! The snapshot receiver. It stages rows and blobs beside its current state.
+
+use bytes::Bytes;
+use mail_model::LogIndex;
+use shelf::piece::PieceError;
+use shelf::{ShelfError, Staging, piece};
+
+use crate::limits::COPY_BLOBS_MAX;
+use crate::raft::machine::{GroupSnapshot, GroupSnapshotMeta, Machine, RaftSnapshot};
+use crate::raft::pieces::intact_record;
+use crate::record::Record;
+use crate::rpc::{self, ReplyRow, RequestRow};
+use crate::types::{LogId, StoredMembership};
+
+/// The length of a BLAKE3 hash.
+const HASH_BYTES: u32 = 32;
+
+/// One step at the receiver. Blocks on the disk.
+impl Machine {
+    /// Handles one staging step, but not the install. Also returns the bytes moved.
+    pub(crate) fn handle_snapshot_step(
+        &self,
+        row: RequestRow,
+        rest: Bytes,
+    ) -> Result<(ReplyRow, usize), SnapshotError> {
+        let bytes = rest.len();
+        match row {
+            RequestRow::SnapshotRows {
+                last,
+                lengths,
+                continues,
+                ..
+            } => self.receive_rows(last.into(), continues, &lengths, rest)?,
+            RequestRow::SnapshotBlob { last, index, .. } => {
+                let length = rpc::len_u32(&rest);
+                self.receive_blobs(last.into(), &[(index, length)], rest)?;
+            }
+            RequestRow::SnapshotBlobs { last, blobs, .. } => self.receive_blobs(last.into(), &blobs, rest)?,
+            RequestRow::SnapshotLacks { last, from, .. } => return Ok(self.missing_blobs(last.into(), from)?.reply()),
+            RequestRow::SnapshotReuse { last, blobs, .. } => {
+                return Ok(self.reuse_blobs(last.into(), blobs, rest)?.reply());
+            }
+            _ => return Err(SnapshotError::NotAStep),
+        }
+        Ok((ReplyRow::Done, bytes))
+    }
+
+    fn receive_rows(
+        &self,
+        last: LogId,
+        continues: bool,
+        lengths: &[(u32, u32)],
+        mut rest: Bytes,
+    ) -> Result<(), SnapshotError> {
+        let staging = match continues {
+            true => self.staged(last)?,
+            false => self.store().stage(&last.to_record())?,
+        };
+        let mut rows = Vec::with_capacity(lengths.len());
+        for (key_len, value_len) in lengths {
+            let key = rpc::take(&mut rest, *key_len)?;
+            rows.push((key, rpc::take(&mut rest, *value_len)?));
+        }
+        Ok(staging.put_state(rows)?)
+    }
+
+    fn staged(&self, last: LogId) -> Result<Staging<'_>, SnapshotError> {
+        let staged = self.store().staged(&last.to_record());
+        staged.ok_or(SnapshotError::Superseded(LogIndex(last.index)))
+    }
+
+    /// One page of the missing blobs that the staged state refers to.
+    fn missing_blobs(&self, last: LogId, from: LogIndex) -> Result<MissingBlobs, SnapshotError> {
+        let staging = self.staged(last)?;
+        let live = self.app().live_blobs(&staging.view()?, from, COPY_BLOBS_MAX)?;
+        let next = live
+            .last()
+            .filter(|_| live.len() >= COPY_BLOBS_MAX)
+            .map(|last| LogIndex(last.0 + 1));
+        let is_live = |index: LogIndex| live.binary_search(&index).is_ok();
+        let is_intact = |record: &[u8]| piece::verify(&Bytes::copy_from_slice(record)).is_ok();
+        let range = from..next.unwrap_or(LogIndex(u64::MAX));
+        let mut read_bytes = 0;
+        let staged = staging.retain_blobs(range, |index, record| {
+            read_bytes += record.len();
+            is_live(index) && is_intact(record)
+        })?;
+        let (applied, shelf) = (self.applied().borrow().0, self.store().shelf().label());
+        let mut blobs = Vec::new();
+        for index in live.into_iter().filter(|index| !staged.contains(index)) {
+            // An intact local body need not be sent. An unapplied entry may be uncommitted, though: it may then be another
+            // leader's entry with a different body.
+            let own = match index.0 <= applied {
+                true => intact_record(shelf, self.store().blob(index))?,
+                false => None,
+            };
+            match own {
+                Some(record) => read_bytes += self.stage_blobs(&staging, vec![(index, record)], Source::Shelf)?,
+                None => blobs.push(index),
+            }
+        }
+        let may_reuse = !blobs.is_empty() && !self.store().inactive_replica_views()?.is_empty();
+        Ok(MissingBlobs {
+            blobs,
+            next,
+            may_reuse,
+            read_bytes,
+        })
+    }
+
+    /// Reuses those of these blobs that the group's retired replicas left on this shelf, if they match the checksums in `values`.
+    /// Returns the others.
+    fn reuse_blobs(&self, last: LogId, blobs: Vec<LogIndex>, mut values: Bytes) -> Result<MissingBlobs, SnapshotError> {
+        let (staging, left) = (self.staged(last)?, self.store().inactive_replica_views()?);
+        let shelf = self.store().shelf().label();
+        let mut missing = MissingBlobs::default();
+        for index in blobs {
+            let value = rpc::take(&mut values, HASH_BYTES)?;
+            let matches_hash = |record: &Bytes| piece::summary(record).is_ok_and(|found| found.value[..] == value[..]);
+            let mut found = None;
+            for view in &left {
+                found = found.or(intact_record(shelf, view.blob(index))?.filter(matches_hash));
+            }
+            match found {
+                Some(record) => {
+                    missing.read_bytes += self.stage_blobs(&staging, vec![(index, record)], Source::Shelf)?
+                }
+                None => missing.blobs.push(index),
+            }
+        }
+        Ok(missing)
+    }
+
+    fn receive_blobs(&self, last: LogId, blobs: &[(LogIndex, u32)], mut rest: Bytes) -> Result<(), SnapshotError> {
+        let mut records = Vec::with_capacity(blobs.len());
+        for (index, length) in blobs {
+            let record = rpc::take(&mut rest, *length)?;
+            match piece::verify(&record) {
+                Ok(_) | Err(PieceError::Lost) => records.push((*index, record)),
+                Err(error @ PieceError::Unknown { .. }) => return Err(SnapshotError::Newer(*index, error)),
+                Err(error) => return Err(SnapshotError::Damaged(*index, error)),
+            }
+        }
+        self.stage_blobs(&self.staged(last)?, records, Source::Network)?;
+        Ok(())
+    }
+
+    /// Stages blobs and returns their size in bytes.
+    fn stage_blobs(&self, to: &Staging<'_>, blobs: Vec<(LogIndex, Bytes)>, from: Source) -> Result<usize, ShelfError> {
+        let shelf = self.store().shelf().label().name.to_string();
+        let bytes: usize = blobs.iter().map(|(_, record)| record.len()).sum();
+        to.put_blobs(blobs)?;
+        metrics::counter!("holdfast_rebuilt_bytes_total", "shelf" => shelf, "from" => from.as_str())
+            .increment(bytes as u64);
+        Ok(bytes)
+    }
+
+    /// The staged snapshot, ready to install.
+    pub(crate) fn staged_snapshot(
+        &self,
+        last: LogId,
+        membership: StoredMembership,
+    ) -> Result<RaftSnapshot, SnapshotError> {
+        Ok(RaftSnapshot {
+            meta: GroupSnapshotMeta {
+                last_log_id: Some(last),
+                last_membership: membership,
+            },
+            snapshot: GroupSnapshot::Staged(self.staged(last)?.complete()?),
+        })
+    }
+}
+
+/// The blobs that a receiver lacks.
+#[derive(Debug, Default)]
+struct MissingBlobs {
+    blobs: Vec<LogIndex>,
+    /// The start of the next page.
+    next: Option<LogIndex>,
+    /// Retired replicas of the group have left blobs on its shelf.
+    may_reuse: bool,
+    /// Bytes read of the blobs that it already has.
+    read_bytes: usize,
+}
+
+impl MissingBlobs {
+    fn reply(self) -> (ReplyRow, usize) {
+        let (blobs, next, may_reuse) = (self.blobs, self.next, self.may_reuse);
+        (ReplyRow::Lacks { blobs, next, may_reuse }, self.read_bytes)
+    }
+}
+
+/// Where a blob came from.
+#[derive(Clone, Copy)]
+enum Source {
+    Network,
+    Shelf,
+}
+
+impl Source {
+    fn as_str(self) -> &'static str {
+        match self {
+            Self::Network => "network",
+            Self::Shelf => "shelf",
+        }
+    }
+}
+
+/// Why a transfer step failed.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum SnapshotError {
+    #[error(transparent)]
+    Shelf(#[from] ShelfError),
+    #[error(transparent)]
+    Record(#[from] crate::record::RecordError),
+    #[error("blob {0} arrived damaged: {1}")]
+    Damaged(LogIndex, PieceError),
+    /// The blob may be valid, but only a later version can accept it.
+    #[error("blob {0} was written by a later version: {1}")]
+    Newer(LogIndex, PieceError),
+    #[error("the snapshot up to {0} is not the one being staged")]
+    Superseded(LogIndex),
+    #[error("the request is not a snapshot staging step")]
+    NotAStep,
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::{GroupId, ReplicaId};
+    use shelf::{Crash, ErrorClass, LogEntry, MemDisk, ReplicaStore, Shelf};
+
+    use super::*;
+    use crate::api::Token;
+    use crate::raft::pieces::newer_format_record;
+    use crate::raft::snapshot::tests::{machine, record, upto};
+
+    /// A replica whose log has blobs at 1 and 3.
+    fn replica(shelf: &Shelf, id: u64) -> ReplicaStore {
+        let store = shelf.create_replica(ReplicaId(id), GroupId(1)).unwrap();
+        let blob = |index| (index % 2 == 1).then(|| record(&format!("body {index}")));
+        let entries = (0..=3).map(|index| LogEntry::new(LogIndex(index), Bytes::from_static(b"head"), blob(index)));
+        store.append(entries.collect(), Box::new(|done| done.unwrap()));
+        shelf.pump();
+        store
+    }
+
+    fn missing_blobs(machine: &Machine, last: LogId) -> Vec<u64> {
+        let lacking = machine.missing_blobs(last, LogIndex(0)).unwrap();
+        lacking.blobs.into_iter().map(|index| index.0).collect()
+    }
+
+    #[test]
+    fn blob_of_an_unapplied_entry_is_not_reused_for_a_snapshot() {
+        let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
+        let (machine, last) = (machine(replica(&shelf, 1), &[3]), upto(9));
+        machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
+        assert_eq!(missing_blobs(&machine, last), [3]);
+        machine.applied().replace(Token(3));
+        assert_eq!(missing_blobs(&machine, last), []);
+    }
+
+    #[test]
+    fn restarted_transfer_reuses_staged_blobs_except_freed_ones() {
+        let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
+        let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
+        let first = machine(store.clone(), &[5, 6, 7]);
+        first.receive_rows(upto(8), false, &[], Bytes::new()).unwrap();
+        assert_eq!(missing_blobs(&first, upto(8)), [5, 6, 7]);
+        let one = record("x");
+        let sent = [5, 6].map(|index| (LogIndex(index), rpc::len_u32(&one)));
+        let records = Bytes::from([&one[..], &one[..]].concat());
+        first.receive_blobs(upto(8), &sent, records).unwrap();
+        // Another leader with a later snapshot, in which the body of entry 5 is deleted.
+        let second = machine(store.clone(), &[6, 7, 9]);
+        second.receive_rows(upto(10), false, &[], Bytes::new()).unwrap();
+        assert_eq!(missing_blobs(&second, upto(10)), [7, 9]);
+        let gathered = store.stage(&upto(10).to_record()).unwrap().view().unwrap();
+        assert!(gathered.blob(LogIndex(5)).unwrap().is_none() && gathered.blob(LogIndex(6)).unwrap().is_some());
+    }
+
+    #[test]
+    fn late_step_of_another_transfer_is_refused_without_damage() {
+        let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
+        let machine = machine(shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap(), &[]);
+        let row = |key: &'static [u8]| ([(1, 0)], Bytes::from_static(key));
+        let (lengths, a) = row(b"a");
+        machine.receive_rows(upto(8), false, &lengths, a.clone()).unwrap();
+        machine.receive_rows(upto(9), false, &lengths, a.clone()).unwrap();
+        let late = machine.receive_rows(upto(8), true, &lengths, a);
+        assert!(matches!(late, Err(SnapshotError::Superseded(_))), "{late:?}");
+        assert!(machine.staged_snapshot(upto(8), StoredMembership::default()).is_err());
+        let (lengths, b) = row(b"b");
+        machine.receive_rows(upto(9), true, &lengths, b).unwrap();
+        let gathered = machine.staged(upto(9)).unwrap().view().unwrap();
+        assert!(gathered.get(b"a").unwrap().is_some() && gathered.get(b"b").unwrap().is_some());
+    }
+
+    #[test]
+    fn transfer_restarts_if_a_power_cut_may_have_lost_steps() {
+        let disk = MemDisk::new("mem");
+        let shelf = Shelf::simulated(disk.open()).unwrap();
+        let before = machine(shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap(), &[]);
+        let row = |key: &'static [u8]| ([(1, 0)], Bytes::from_static(key));
+        let ((lengths, a), (_, b)) = (row(b"a"), row(b"b"));
+        before.receive_rows(upto(8), false, &lengths, a.clone()).unwrap();
+        disk.crash(Crash::LoseUnsynced);
+        let shelf = Shelf::simulated(disk.open()).unwrap();
+        let after = machine(shelf.replica(ReplicaId(1)).unwrap(), &[]);
+        let next = after.receive_rows(upto(8), true, &lengths, b.clone());
+        assert!(matches!(next, Err(SnapshotError::Superseded(_))), "{next:?}");
+        after.receive_rows(upto(8), false, &lengths, a).unwrap();
+        after.receive_rows(upto(8), true, &lengths, b).unwrap();
+        let gathered = after.staged(upto(8)).unwrap().view().unwrap();
+        assert!(gathered.get(b"a").unwrap().is_some() && gathered.get(b"b").unwrap().is_some());
+    }
+
+    #[test]
+    fn retired_replicas_blobs_are_reused_only_if_checksums_match() {
+        let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
+        let lost = replica(&shelf, 1);
+        shelf.retire_replica(lost.id()).unwrap();
+        let store = shelf.create_replica(ReplicaId(2), GroupId(1)).unwrap();
+        let (machine, last) = (machine(store, &[1, 3, 4]), upto(9));
+        machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
+        let wanted = machine.missing_blobs(last, LogIndex(0)).unwrap();
+        assert!(wanted.may_reuse);
+        // The group was recovered from a replica with a different entry at 3, and has one at 4 that was never here.
+        let values = ["body 1", "another body", "body 4"].map(|text| *blake3::hash(text.as_bytes()).as_bytes());
+        let values = Bytes::from(values.concat());
+        assert_eq!(
+            machine.reuse_blobs(last, wanted.blobs, values).unwrap().blobs,
+            [3, 4].map(LogIndex)
+        );
+        assert_eq!(missing_blobs(&machine, last), [3, 4]);
+    }
+
+    #[test]
+    fn blob_from_a_newer_version_is_not_replaced_or_reported_damaged() {
+        let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
+        let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
+        let (index, newer) = (LogIndex(1), newer_format_record());
+        let entry = |index, blob| LogEntry::new(index, Bytes::from_static(b"head"), blob);
+        let entries = vec![entry(LogIndex(0), None), entry(index, Some(newer.clone()))];
+        store.append(entries, Box::new(|done| done.unwrap()));
+        shelf.pump();
+        let (machine, last) = (machine(store.clone(), &[1]), upto(9));
+        machine.applied().replace(Token(1));
+        machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
+        let error = machine.missing_blobs(last, index).unwrap_err();
+        assert!(
+            matches!(&error, SnapshotError::Shelf(error) if error.class() == ErrorClass::Newer),
+            "{error}"
+        );
+        assert_eq!(store.blob(index).unwrap(), Some(newer.clone()));
+        let taken = machine.receive_blobs(last, &[(index, rpc::len_u32(&newer))], newer);
+        assert!(matches!(taken, Err(SnapshotError::Newer(..))), "{taken:?}");
+    }
+
+    #[test]
+    fn blob_that_arrives_damaged_stays_missing() {
+        let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
+        let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
+        let (machine, last) = (machine(store, &[5]), upto(8));
+        machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
+        let mut damaged = record("x").to_vec();
+        *damaged.last_mut().unwrap() ^= 1;
+        let sent = [(LogIndex(5), rpc::len_u32(&damaged))];
+        let taken = machine.receive_blobs(last, &sent, Bytes::from(damaged));
+        assert!(matches!(taken, Err(SnapshotError::Damaged(..))), "{taken:?}");
+        assert_eq!(missing_blobs(&machine, last), [5]);
+    }
+}

@@ -1,0 +1,161 @@
+//! An idle group becomes quiescent: its leader sends no heartbeats, and openraft's timers stop on all its replicas. The leader's
+//! node sends one roll call frame for all such groups instead (`heartbeats.rs`).
+//!
+//! | state of the leader | at each beat | left by |
+//! |---|---|---|
+//! | awake | heartbeats | [`REST_AFTER_BEATS`] beats at which all members had the whole log, if a majority still answers |
+//! | quiescent | roll call | a proposal, a leadership transfer, an unshared read, an absent member, or [`REST_BEATS_MAX`] beats |
+//!
+//! Invariants
+//! - Quiescence affects only timers. It confirms no read and commits nothing.
+//! - A follower is present only if it holds the leader's vote and has applied the whole log. Heartbeats therefore resume as soon
+//!   as any member needs one or might campaign.
+//! - A follower that misses the roll call waits as long as one that misses heartbeats.
+//! - openraft refuses writes when no majority has answered for two seconds, so every write wakes the group first.
+
+use std::sync::{MutexGuard, PoisonError};
+use std::time::Duration;
+
+use mail_model::Level;
+use openraft::async_runtime::WatchReceiver;
+use openraft::type_config::TypeConfigExt;
+use openraft::{Instant, ReadPolicy};
+
+use super::Replica;
+use crate::limits::{
+    ELECTION_TIMEOUT_MS_MAX, ELECTION_TIMEOUT_MS_MIN, LEADER_MISSED_MS, REST_AFTER_BEATS, REST_BEATS_MAX, ROLL_CALL_MS,
+};
+use crate::types::{GroupTypes, LogId, Vote};
+
+/// The quiescence state of a replica.
+#[derive(Default)]
+pub(super) struct Quiescence {
+    /// On a leader: the end of the log, if all members had it at the last beat.
+    settled: Option<LogId>,
+    /// The number of beats for which that has held.
+    beats: u32,
+    /// The number of further beats during which a write must wake the group.
+    wake_beats_left: u8,
+    /// On a follower: the leader, if its last message was a roll call.
+    pub(super) roll_call_leader: Option<Vote>,
+    /// On a follower: the last leader whose lease was ended by a transfer.
+    pub(super) transferred: Option<Vote>,
+}
+
+impl Quiescence {
+    /// Counts a leader's beat. Returns the end of the log if the group is quiescent.
+    fn beat(&mut self, settled: Option<LogId>, has_quorum: bool) -> Option<LogId> {
+        self.beats += 1;
+        let has_changed = std::mem::replace(&mut self.settled, settled) != settled;
+        if has_changed || self.beats > REST_BEATS_MAX || (self.beats == REST_AFTER_BEATS && !has_quorum) {
+            self.beats = 0;
+        }
+        let quiescent_at = settled.filter(|_| self.beats >= REST_AFTER_BEATS);
+        // The first heartbeat after quiescence is answered by the time of the second.
+        self.wake_beats_left = quiescent_at.map_or(self.wake_beats_left.saturating_sub(1), |_| 2);
+        quiescent_at
+    }
+}
+
+impl<C: GroupTypes> Replica<C> {
+    pub(super) fn quiescence(&self) -> MutexGuard<'_, Quiescence> {
+        self.quiescence.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Counts a beat of this leader. Returns its last entry if the group is quiescent.
+    pub(super) fn quiescent_at(&self) -> Option<LogId> {
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        let settled = metrics.last_applied.filter(|last| {
+            let mut members = metrics.replication.iter().flatten();
+            self.machine.level() >= Level::SHARED_FRAMES
+                && (last.leader_id, Some(last.index)) == (metrics.vote.leader_id, metrics.last_log_index)
+                && members.all(|(_, matched)| *matched == Some(*last))
+        });
+        let answered = metrics.last_quorum_acked.as_ref();
+        let has_quorum = answered.is_some_and(|at| at.elapsed() < Duration::from_millis(LEADER_MISSED_MS));
+        self.quiescence().beat(settled, has_quorum)
+    }
+
+    /// Resumes heartbeats at the next beat.
+    pub(crate) fn end_quiescence(&self) {
+        self.quiescence().beats = 0;
+    }
+
+    /// Ends quiescence and waits briefly for a majority to answer. Without one, openraft refuses the following write.
+    pub(super) async fn wake(&self) {
+        self.end_quiescence();
+        if self.quiescence().wake_beats_left == 0 {
+            return;
+        }
+        let heartbeats = Box::pin(self.raft.get_read_linearizer(ReadPolicy::ReadIndex));
+        if let Ok(Ok(_)) = C::timeout(Duration::from_millis(ROLL_CALL_MS), heartbeats).await {
+            self.quiescence().wake_beats_left = 0;
+        }
+    }
+
+    /// Answers the roll call of the leader whose last entry this is.
+    pub(crate) fn is_present(&self, last: LogId) -> bool {
+        let leader = Vote {
+            leader_id: last.leader_id,
+            committed: true,
+        };
+        let is_present = self.follows(leader) && self.applied().0 >= last.index && !self.has_stopped();
+        if is_present {
+            *self.last_leader_contact() = Some(C::now());
+            self.quiescence().roll_call_leader = Some(leader);
+        }
+        is_present
+    }
+
+    /// Whether this follower must wait before it campaigns. openraft would not wait, because its timer started at the last
+    /// heartbeat.
+    pub(super) fn awaits_roll_call(&self) -> bool {
+        let Quiescence {
+            roll_call_leader: called_by,
+            transferred,
+            ..
+        } = *self.quiescence();
+        let lease_ms = if transferred == called_by {
+            0
+        } else {
+            ELECTION_TIMEOUT_MS_MAX
+        };
+        let lease_and_timeout = Duration::from_millis(lease_ms + ELECTION_TIMEOUT_MS_MIN);
+        called_by.is_some()
+            && called_by == self.last_vote()
+            && self
+                .last_leader_contact()
+                .is_some_and(|at| at.elapsed() < lease_and_timeout)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::ReplicaId;
+
+    use super::*;
+
+    fn at(index: u64) -> Option<LogId> {
+        Some(LogId::new(Vote::new_committed(1, ReplicaId(1)).leader_id, index))
+    }
+
+    #[test]
+    fn idle_group_becomes_quiescent_for_a_bounded_time() {
+        let mut rest = Quiescence::default();
+        let beats = 0..=REST_BEATS_MAX + 1;
+        let resting = beats.filter(|beat| rest.beat(at(7), *beat <= REST_AFTER_BEATS).is_some());
+        assert!(resting.eq(REST_AFTER_BEATS..=REST_BEATS_MAX));
+    }
+
+    #[test]
+    fn leader_with_writes_or_without_quorum_is_never_quiescent() {
+        let mut rest = Quiescence::default();
+        assert!((0..20).all(|index| rest.beat(at(index), true).is_none()));
+        assert!(
+            (0..20).all(|_| rest.beat(None, true).is_none()),
+            "a member lacks entries"
+        );
+        assert!((0..20).all(|_| rest.beat(at(7), false).is_none()), "it is handing over");
+    }
+}

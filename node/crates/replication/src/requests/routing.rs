@@ -1,0 +1,107 @@
+//! Routes a request to a group's likely leader, and classifies the result.
+
+use std::sync::PoisonError;
+use std::time::Duration;
+
+use bytes::Bytes;
+use mail_model::GroupId;
+
+use super::Requests;
+use crate::rpc::{self, ReplyRow};
+use crate::transport::{Class, TransportError};
+use crate::types::{GroupTypes, ReplicaPlace};
+
+/// How one attempt at a leader ended.
+pub(super) enum Attempt {
+    Answer(ReplyRow, Bytes),
+    /// The request certainly had no effect.
+    NotAccepted(String),
+    /// Like `NotAccepted`, because the group lacks space. Other requests may still fit.
+    NoSpace,
+    /// The request may have taken effect, or still may.
+    Unknown(String),
+}
+
+impl<C: GroupTypes> Requests<C> {
+    /// The node to try: the last leader hint, else the leader known to local replicas, else each member in rotation.
+    pub(super) fn likely_leader(&self, group: GroupId, attempt: usize) -> Option<ReplicaPlace> {
+        let health = self.peers.health().clone();
+        let hint = self
+            .hints
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .get(&group)
+            .copied();
+        let known = hint
+            .or_else(|| self.replicas.known_leader(group))
+            .filter(|place| !health.is_bad(*place));
+        if known.is_some() {
+            return known;
+        }
+        // Only the directory records where groups have moved, so try any node to find the directory itself.
+        if group == GroupId::SYSTEM
+            && attempt % 2 == 1
+            && self.replicas.of_group(group).is_empty()
+            && let Some(node) = self.peers.next_other()
+        {
+            return Some(ReplicaPlace {
+                node,
+                ..ReplicaPlace::default()
+            });
+        }
+        let members = self.replicas.members(group);
+        let healthy: Vec<_> = members.iter().filter(|(_, place)| !health.is_bad(*place)).collect();
+        let (_, place) = healthy.get(attempt % healthy.len().max(1))?;
+        Some(*place)
+    }
+
+    pub(super) fn set_hint(&self, group: GroupId, leader: Option<ReplicaPlace>) {
+        let mut hints = self.hints.lock().unwrap_or_else(PoisonError::into_inner);
+        match leader {
+            Some(place) => hints.insert(group, place),
+            None => hints.remove(&group),
+        };
+    }
+
+    /// Makes one attempt at the group's likely leader.
+    pub(super) async fn attempt(
+        &self,
+        group: GroupId,
+        class: Class,
+        frame: Bytes,
+        attempt_number: usize,
+        timeout: Duration,
+    ) -> Attempt {
+        let Some(place) = self.likely_leader(group, attempt_number) else {
+            return Attempt::NotAccepted("none of its replicas is healthy".to_owned());
+        };
+        match self.peers.call_place(place, class, frame, timeout).await {
+            Ok(reply) => self.classify_reply(group, &reply),
+            Err(error) => {
+                self.set_hint(group, None);
+                match error {
+                    TransportError::Unreachable(_) => Attempt::NotAccepted(error.to_string()),
+                    TransportError::NoReply(..) => Attempt::Unknown(error.to_string()),
+                }
+            }
+        }
+    }
+
+    fn classify_reply(&self, group: GroupId, reply: &Bytes) -> Attempt {
+        match rpc::read_reply(reply) {
+            Ok((ReplyRow::NotLeader { leader }, _)) => {
+                self.set_hint(group, leader);
+                Attempt::NotAccepted("its leader is not known yet".to_owned())
+            }
+            Ok((ReplyRow::Refused { reason }, _)) => Attempt::NotAccepted(reason),
+            Ok((ReplyRow::NoSpace, _)) => Attempt::NoSpace,
+            Ok((ReplyRow::Newer { upto }, _)) => Attempt::NotAccepted(format!("it accepts only levels up to {upto}")),
+            Ok((ReplyRow::Unsettled { reason }, _)) => {
+                self.set_hint(group, None);
+                Attempt::Unknown(reason)
+            }
+            Ok((row, rest)) => Attempt::Answer(row, rest),
+            Err(error) => Attempt::Unknown(error.to_string()),
+        }
+    }
+}

@@ -1,0 +1,227 @@
+//! Hard-links every file of a database while it is being opened, so that the open can be rolled back.
+//!
+//! Opening never modifies a file: it writes new files and removes old ones. So hard links to the old files preserve the previous
+//! database without copying data.
+//!
+//! | found | meaning | action |
+//! |---|---|---|
+//! | `db` | no open was in progress | none |
+//! | `db`, `db.before.new` | the links were being created, or are no longer needed | remove `db.before.new` |
+//! | `db.before`, with `db` or without | an open ended before its state was verified | roll it back |
+//! | `db`, `db.undone` | an open was rolled back | remove `db.undone` |
+//!
+//! Invariants
+//! - `db.before` gets its name last. It contains the files on which two directory listings agreed.
+//! - A rollback deletes only extra links, and files that the open created.
+//! - `db.before` is durably removed before the shelf accepts work. So if it exists, restoring it loses no acknowledged write.
+
+use std::fs;
+use std::io;
+use std::path::Path;
+
+use crate::crashsafe;
+use crate::database_files::{self, CURRENT, has_no_links};
+use crate::identity::DATABASE;
+
+pub(crate) const BEFORE: &str = "db.before";
+const UNFINISHED: &str = "db.before.new";
+const UNDONE: &str = "db.undone";
+
+/// Cleans up after an interrupted open.
+pub(crate) fn recover(shelf: &Path) -> io::Result<()> {
+    if shelf.join(BEFORE).try_exists()? {
+        return roll_back(shelf);
+    }
+    remove(shelf, UNFINISHED)?;
+    remove(shelf, UNDONE)
+}
+
+/// Hard-links these files of the database. Returns `false` if the file system has no hard links.
+pub(crate) fn create_links(shelf: &Path, names: impl IntoIterator<Item = impl AsRef<Path>>) -> io::Result<bool> {
+    let (database, unfinished) = (shelf.join(DATABASE), shelf.join(UNFINISHED));
+    fs::create_dir(&unfinished)?;
+    for name in names {
+        match fs::hard_link(database.join(&name), unfinished.join(&name)) {
+            Err(error) if has_no_links(&error) => {
+                let is_this_file = can_link_own_file(&unfinished)?;
+                remove(shelf, UNFINISHED)?;
+                if is_this_file {
+                    let name = name.as_ref().display();
+                    let detail = format!("cannot link {DATABASE}/{name}: it must belong to the node's user");
+                    return Err(io::Error::new(io::ErrorKind::PermissionDenied, detail));
+                }
+                return Ok(false);
+            }
+            linked => linked?,
+        }
+    }
+    crashsafe::sync_dir(&unfinished)?;
+    crashsafe::rename(shelf, &unfinished, &shelf.join(BEFORE))?;
+    Ok(true)
+}
+
+/// Linux refuses to link another user's file with the same error as a file system without links.
+fn can_link_own_file(dir: &Path) -> io::Result<bool> {
+    let own = dir.join("probe");
+    fs::File::create(&own)?;
+    match fs::hard_link(own, dir.join("probe-link")) {
+        Err(error) if has_no_links(&error) => Ok(false),
+        linked => linked.map(|()| true),
+    }
+}
+
+/// Removes the links after a verified open.
+pub(crate) fn remove_links(shelf: &Path) -> io::Result<()> {
+    crashsafe::rename(shelf, &shelf.join(BEFORE), &shelf.join(UNFINISHED))?;
+    remove(shelf, UNFINISHED)
+}
+
+/// Restores the database to its state before the open.
+pub(crate) fn roll_back(shelf: &Path) -> io::Result<()> {
+    let database = shelf.join(DATABASE);
+    remove(shelf, UNFINISHED)?;
+    if database.try_exists()? {
+        remove(shelf, UNDONE)?;
+        add_missing_links(&shelf.join(BEFORE), &database)?;
+        crashsafe::rename(shelf, &database, &shelf.join(UNDONE))?;
+    }
+    crashsafe::rename(shelf, &shelf.join(BEFORE), &database)?;
+    remove(shelf, UNDONE)
+}
+
+/// Links into `before` the files that it lacks although they predate the open. Release c425f3e built it from one listing, which
+/// may have been incomplete. An open numbers its new files above all existing ones.
+fn add_missing_links(before: &Path, database: &Path) -> io::Result<()> {
+    let linked = database_files::list_twice(before)?;
+    let has = |name: &str| linked.binary_search_by(|linked| linked.as_str().cmp(name)).is_ok();
+    let newest = linked.iter().filter_map(|name| database_files::number(name)).max();
+    // Without CURRENT, there is no way to know which files the open created.
+    let is_older =
+        |name: &str| !has(CURRENT) || database_files::number(name).is_some_and(|number| Some(number) < newest);
+    for name in database_files::list_twice(database)? {
+        let path = database.join(&name);
+        if !has(&name) && is_older(&name) && fs::symlink_metadata(&path)?.is_file() {
+            fs::hard_link(path, before.join(name))?;
+        }
+    }
+    crashsafe::sync_dir(before)
+}
+
+fn remove(shelf: &Path, name: &str) -> io::Result<()> {
+    match fs::remove_dir_all(shelf.join(name)) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
+        _ => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const FILES: [&str; 2] = ["CURRENT", "000001.log"];
+
+    /// A shelf with a database of two files, as `ls` would show it.
+    fn shelf() -> tempfile::TempDir {
+        let dir = tempfile::tempdir().expect("temporary directory");
+        fs::create_dir(dir.path().join(DATABASE)).expect("made");
+        for (name, text) in [
+            ("CURRENT", "one"),
+            ("000001.log", "records"),
+            ("LOCK", ""),
+            ("LOG", "text"),
+        ] {
+            fs::write(dir.path().join(DATABASE).join(name), text).expect("written");
+        }
+        dir
+    }
+
+    /// Simulates an open that misread: a new manifest is current, and the log is gone.
+    fn simulate_misread_open(shelf: &Path) {
+        let database = shelf.join(DATABASE);
+        fs::write(database.join("CURRENT.tmp"), "two").expect("written");
+        fs::rename(database.join("CURRENT.tmp"), database.join("CURRENT")).expect("renamed");
+        fs::remove_file(database.join("000001.log")).expect("removed");
+        fs::write(database.join("000002.log"), "").expect("written");
+    }
+
+    fn names(dir: &Path) -> Vec<String> {
+        let names = fs::read_dir(dir).expect("lists");
+        let mut names: Vec<_> = names
+            .map(|entry| entry.expect("listed").file_name().into_string().expect("text"))
+            .collect();
+        names.sort_unstable();
+        names
+    }
+
+    fn assert_unchanged(shelf: &Path) {
+        assert_eq!(names(shelf), [DATABASE]);
+        assert_eq!(names(&shelf.join(DATABASE)), ["000001.log", "CURRENT"]);
+        assert_eq!(
+            fs::read_to_string(shelf.join(DATABASE).join("CURRENT")).expect("reads"),
+            "one"
+        );
+    }
+
+    #[test]
+    fn rollback_of_a_misread_open_leaves_no_trace() {
+        let dir = shelf();
+        assert!(create_links(dir.path(), FILES).expect("kept"));
+        simulate_misread_open(dir.path());
+        roll_back(dir.path()).expect("taken back");
+        assert_unchanged(dir.path());
+    }
+
+    #[test]
+    fn crash_during_open_leaves_the_database_unchanged() {
+        // Interrupt the rollback before the first step, and after each step.
+        for steps in 0..3 {
+            let dir = shelf();
+            create_links(dir.path(), FILES).expect("kept");
+            simulate_misread_open(dir.path());
+            let at = |name: &str| dir.path().join(name);
+            let renames = [(DATABASE, UNDONE), (BEFORE, DATABASE)];
+            for (from, to) in &renames[..steps] {
+                fs::rename(at(from), at(to)).expect("renamed");
+            }
+            recover(dir.path()).expect("settled");
+            assert_unchanged(dir.path());
+        }
+    }
+
+    #[test]
+    fn verified_open_is_not_rolled_back() {
+        let dir = shelf();
+        create_links(dir.path(), FILES).expect("kept");
+        simulate_misread_open(dir.path());
+        remove_links(dir.path()).expect("forgotten");
+        recover(dir.path()).expect("settled");
+        assert_eq!(names(dir.path()), [DATABASE]);
+        assert_eq!(
+            names(&dir.path().join(DATABASE)),
+            ["000002.log", "CURRENT", "LOCK", "LOG"]
+        );
+    }
+
+    #[test]
+    fn rollback_keeps_older_files_that_were_not_linked() {
+        for kept in [&[][..], &["CURRENT", "000005.sst"]] {
+            let dir = shelf();
+            let database = dir.path().join(DATABASE);
+            fs::write(database.join("000005.sst"), "rows").expect("written");
+            create_links(dir.path(), kept).expect("kept");
+            recover(dir.path()).expect("settled");
+            assert!(names(&database).starts_with(&["000001.log", "000005.sst", "CURRENT"].map(String::from)));
+        }
+    }
+
+    #[test]
+    fn unfinished_set_of_links_is_discarded() {
+        let dir = shelf();
+        fs::create_dir(dir.path().join(UNFINISHED)).expect("made");
+        recover(dir.path()).expect("settled");
+        assert_eq!(
+            names(&dir.path().join(DATABASE)),
+            ["000001.log", "CURRENT", "LOCK", "LOG"]
+        );
+    }
+}

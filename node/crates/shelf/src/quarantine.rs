@@ -1,0 +1,93 @@
+//! Quarantine for damaged data: the folder `damaged` of a shelf holds whole databases, single files and single pieces.
+//!
+//! Invariants
+//! - This program never reads, changes or removes anything in it. An administrator does that (DESIGN P7).
+//! - At most [`PIECES_ASIDE_MAX`] single pieces are saved. Later ones are not, since the first are the most informative.
+
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use mail_model::{LogIndex, ReplicaId};
+
+use crate::committer::Core;
+use crate::crashsafe;
+use crate::engine::Column;
+use crate::error::ShelfError;
+use crate::limits::PIECES_ASIDE_MAX;
+use crate::piece;
+
+const FOLDER: &str = "damaged";
+
+fn folder(shelf: &Path) -> io::Result<PathBuf> {
+    let folder = shelf.join(FOLDER);
+    match fs::create_dir(&folder) {
+        Ok(()) => crashsafe::sync_dir(shelf)?,
+        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+        Err(error) => return Err(error),
+    }
+    Ok(folder)
+}
+
+/// Quarantines a damaged blob, if it can be read at all. Returns false for the placeholder of a lost blob ([`piece::lost`]).
+pub(crate) fn quarantine_blob(
+    core: &Core,
+    replica: ReplicaId,
+    index: LogIndex,
+    key: &[u8],
+) -> Result<bool, ShelfError> {
+    let found = core.engine()?.get_unchecked(Column::Blob, key);
+    if matches!(&found, Ok(Some(record)) if *record == piece::lost()) {
+        return Ok(false);
+    }
+    let Some(dir) = core.dir.get() else {
+        return Ok(true);
+    };
+    let saved = match found {
+        Ok(Some(damaged)) => save_piece(dir, replica, index, &damaged).map_err(|error| error.to_string()),
+        Ok(None) => Ok(()),
+        Err(error) => Err(error.to_string()),
+    };
+    if let Err(error) = saved {
+        tracing::warn!(shelf = %core.label.name, %index, error, "failed to save a copy of a damaged piece");
+    }
+    Ok(true)
+}
+
+/// Saves the damaged record of a piece that is about to be replaced.
+fn save_piece(shelf: &Path, replica: ReplicaId, index: LogIndex, record: &[u8]) -> io::Result<()> {
+    let folder = folder(shelf)?;
+    if fs::read_dir(&folder)?.count() >= PIECES_ASIDE_MAX {
+        return Ok(());
+    }
+    crashsafe::write_file(&folder, &format!("piece-{replica}-{index}"), record)
+}
+
+/// Returns an unused path for a quarantined database.
+#[cfg(feature = "rocksdb")]
+pub(crate) fn path_for_database(shelf: &Path) -> io::Result<PathBuf> {
+    unused_path(&folder(shelf)?, "db")
+}
+
+/// Creates a folder for the files that are replaced while the shelf is opened.
+#[cfg(feature = "rocksdb")]
+pub(crate) fn make_folder_for_files(shelf: &Path) -> io::Result<PathBuf> {
+    let folder = folder(shelf)?;
+    let path = unused_path(&folder, "files")?;
+    fs::create_dir(&path)?;
+    crashsafe::sync_dir(&folder)?;
+    Ok(path)
+}
+
+/// Returns an unused path in `folder`, with the date in its name.
+#[cfg(feature = "rocksdb")]
+fn unused_path(folder: &Path, prefix: &str) -> io::Result<PathBuf> {
+    let name = format!("{prefix}-{}", jiff::Timestamp::now().strftime("%Y-%m-%dT%H%M%SZ"));
+    let names = std::iter::once(name.clone()).chain((2_u32..).map(|again| format!("{name}-{again}")));
+    for path in names.map(|name| folder.join(name)) {
+        if !path.try_exists()? {
+            return Ok(path);
+        }
+    }
+    Err(io::ErrorKind::AlreadyExists.into())
+}

@@ -1,0 +1,62 @@
+//! Forwardings and per-account sending limits.
+
+use cluster_config::admin::{Allowance, Done, ListOutboundSettings, OutboundSettingsRow, SetAllowance, SetForwarding};
+use cluster_directory::Read;
+use mail_model::Level;
+
+use super::CallContext;
+use super::accounts::find;
+use super::aliases::{format_target, parse_members};
+use super::failure::ApiError;
+use super::level::ensure_level;
+
+pub(super) async fn forward(node: CallContext, call: SetForwarding) -> Result<Done, ApiError> {
+    ensure_level(&node, Level::MAIL_OUT).await?;
+    let (account, _) = find(&node, &call.address).await?;
+    let command = cluster_directory::SetForwarding {
+        account,
+        targets: parse_members(&node, &call.targets).await?,
+        keeps_copy: call.keeps_copy,
+    };
+    node.directory.change(command).await?;
+    tracing::info!(%account, targets = call.targets.len(), "forwarding set");
+    Ok(Done {})
+}
+
+pub(super) async fn set_allowance(node: CallContext, call: SetAllowance) -> Result<Done, ApiError> {
+    ensure_level(&node, Level::MAIL_OUT).await?;
+    let (account, _) = find(&node, &call.address).await?;
+    let allowance = call
+        .allowance
+        .map(|Allowance { per_hour, per_day }| cluster_directory::Allowance { per_hour, per_day });
+    let command = cluster_directory::SetAllowance { account, allowance };
+    node.directory.change(command).await?;
+    tracing::info!(%account, ?allowance, "allowance set");
+    Ok(Done {})
+}
+
+pub(super) async fn list(node: CallContext, _: ListOutboundSettings) -> Result<Vec<OutboundSettingsRow>, ApiError> {
+    let directory = &node.directory;
+    let (mut rows, mut after) = (Vec::new(), None);
+    let mut more = directory.level(Read::Fresh).await? >= Level::MAIL_OUT;
+    while more {
+        let page = directory.outbound_settings_page(after, Read::Fresh).await?;
+        more = page.more;
+        for (id, outward) in page.rows {
+            after = Some(id);
+            let mut forwarded_to = Vec::new();
+            for target in &outward.forwarded_to {
+                forwarded_to.push(format_target(&node, target).await?);
+            }
+            let allowance = outward.allowance;
+            rows.push(OutboundSettingsRow {
+                address: format_target(&node, &cluster_directory::Target::Account(id)).await?,
+                forwarded_to,
+                keeps_copy: outward.keeps_copy,
+                allowance: allowance
+                    .map(|cluster_directory::Allowance { per_hour, per_day }| Allowance { per_hour, per_day }),
+            });
+        }
+    }
+    Ok(rows)
+}

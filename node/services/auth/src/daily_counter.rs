@@ -1,0 +1,66 @@
+//! Daily counters in bounded memory.
+//!
+//! Invariant: there are at most [`TALLIES_MAX`] counters. A full table evicts the lower half.
+
+use std::collections::HashMap;
+use std::hash::Hash;
+use std::time::Instant;
+
+use super::limits::{TALLIES_MAX, TALLY_AGE};
+
+/// For each key a count, and when its day began.
+pub(super) struct DailyCounter<K>(HashMap<K, (u32, Instant)>);
+
+impl<K> Default for DailyCounter<K> {
+    fn default() -> Self {
+        Self(HashMap::new())
+    }
+}
+
+impl<K: Eq + Hash> DailyCounter<K> {
+    pub(super) fn get(&self, key: &K, now: Instant) -> u32 {
+        self.0.get(key).map_or(0, |entry| count(entry, now))
+    }
+
+    /// Counts one more, and returns the sum.
+    pub(super) fn add(&mut self, key: K, now: Instant) -> u32 {
+        if self.0.len() >= TALLIES_MAX {
+            keep_higher_half(&mut self.0, |entry| count(entry, now));
+        }
+        let entry = self.0.entry(key).or_insert((0, now));
+        *entry = match count(entry, now) {
+            0 => (1, now),
+            before => (before.saturating_add(1), entry.1),
+        };
+        entry.0
+    }
+}
+
+fn count((count, since): &(u32, Instant), now: Instant) -> u32 {
+    if now < *since + TALLY_AGE { *count } else { 0 }
+}
+
+/// Evicts the lower half of a full table at once, so that a flood does not cost a search per entry.
+pub(super) fn keep_higher_half<K: Eq + Hash, V>(table: &mut HashMap<K, V>, rank: impl Fn(&V) -> u32) {
+    let mut entries: Vec<_> = table.drain().collect();
+    let half = entries.len() / 2;
+    entries.select_nth_unstable_by_key(half, |(_, value)| rank(value));
+    table.extend(entries.drain(half..));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn count_survives_a_flood_and_expires_after_a_day() {
+        let (mut tally, now) = (DailyCounter::default(), Instant::now());
+        tally.add(0, now);
+        for key in 0..2 * TALLIES_MAX {
+            tally.add(key, now);
+        }
+        assert!(tally.0.len() <= TALLIES_MAX);
+        assert_eq!(tally.add(0, now + TALLY_AGE / 2), 3);
+        assert_eq!(tally.add(0, now + TALLY_AGE), 1);
+    }
+}

@@ -1,0 +1,150 @@
+//! DSNs for queued deliveries that have ended: their recipients and content.
+
+use mail_message::{Dsn, DsnAction, ReportedRecipient, was_authenticated};
+use mail_model::{Mailbox, StatusCode};
+use mailstore::front::{GeneratedMessage, GroupQueue, QueuedDelivery};
+use mailstore::record::{DsnTarget, QueuedRow, RequestedDsn};
+use mailstore::{DeliveryKey, StoreError};
+
+use super::{QueueWorker, Settled, Undeliverable};
+use crate::NotifyError;
+use crate::notifier::DsnRecipients;
+use crate::success::SUCCESS;
+
+/// The enhanced status code (RFC 3463), and the reason in words.
+pub(super) fn status(why: Undeliverable) -> (StatusCode, &'static str) {
+    match why {
+        Undeliverable::NoSuchAccount => (StatusCode(5, 1, 1), "the account has been removed"),
+        Undeliverable::Expired => (StatusCode(4, 4, 7), "its mailbox could not be reached for five days"),
+        Undeliverable::Full => (StatusCode(5, 2, 2), "its mailbox has been full for five days"),
+        Undeliverable::Removed => (StatusCode(5, 0, 0), "an administrator removed it from the queue"),
+    }
+}
+
+impl QueueWorker {
+    /// Sends the DSN for a delivery with this result, if one is due. Idempotent.
+    pub(super) async fn notify(
+        &self,
+        queue: &GroupQueue,
+        delivery: &QueuedDelivery,
+        how: Settled,
+    ) -> Result<(), NotifyError> {
+        let Some((dsn_recipients, key)) = self.dsn_recipients(delivery, how).await? else {
+            return Ok(());
+        };
+        let (row, date) = (delivery.row(), self.zone.now());
+        let RequestedDsn { message, recipient } = row.requested_dsn.clone().unwrap_or_default();
+        let (action, status, reason_text) = match how {
+            Settled::Placed(_) => (DsnAction::Delivered, SUCCESS, String::new()),
+            Settled::Undeliverable(why) => {
+                let (status, reason) = status(why);
+                // An alias has several accounts.
+                (DsnAction::Failed, status, format!("{reason} (account {})", row.account))
+            }
+        };
+        let notice = Dsn {
+            host: self.settings.host.as_str(),
+            id: &delivery.id_text(),
+            id_suffix: &row.account.to_string(),
+            to: &row.sender,
+            dsn: &message,
+            arrived: row.date,
+            date,
+            action,
+            recipients: &[ReportedRecipient {
+                address: &row.recipient,
+                original: recipient.original.as_deref(),
+                has_copy: false,
+                status,
+                reason: &reason_text,
+                is_reply: false,
+                remote: None,
+            }],
+            remark: remark(how, key == delivery.daily_key()),
+        };
+        let beginning = match queue.read_head(delivery, notice.original_bytes_needed()).await {
+            // Every copy is damaged, which is why the message was not delivered.
+            Err(StoreError::Damaged(_)) => Vec::new(),
+            beginning => beginning?,
+        };
+        let bytes = &notice.message(&beginning);
+        self.notifier
+            .send(&dsn_recipients, &GeneratedMessage { bytes, date, key }, queue.group())
+            .await
+    }
+
+    /// Returns the recipients and the key of the DSN. It goes to the sender, or for a failure to the postmaster if the sender
+    /// cannot be notified.
+    async fn dsn_recipients(
+        &self,
+        delivery: &QueuedDelivery,
+        how: Settled,
+    ) -> Result<Option<(DsnRecipients, DeliveryKey)>, NotifyError> {
+        let row = delivery.row();
+        let wanted = row
+            .requested_dsn
+            .clone()
+            .unwrap_or_default()
+            .recipient
+            .effective_notify();
+        let is_owed = match how {
+            Settled::Placed(_) => wanted.success,
+            Settled::Undeliverable(Undeliverable::Full | Undeliverable::Removed) => wanted.failure,
+            // A failed DSN causes no further DSN, except to the postmaster for a mailbox that stays full or for a removal.
+            Settled::Undeliverable(_) => wanted.failure && !row.sender.is_empty(),
+        };
+        if !is_owed {
+            return Ok(None);
+        }
+        let sender = sender_of(row);
+        let mut recipients = self.notifier.resolve_sender(&sender).await?;
+        if row.is_restored {
+            // Another site may already have received this DSN from the former cluster.
+            recipients = recipients.and_then(DsnRecipients::local_only);
+        }
+        Ok(Some(match (recipients, how) {
+            (Some(recipients), _) if matches!(sender, DsnTarget::Trusted(_)) => (recipients, delivery.dsn_key()),
+            // Anybody can forge a sender, and DSNs bypass the quota.
+            (Some(recipients), _) => (recipients, delivery.daily_key()),
+            (None, Settled::Placed(_)) => return Ok(None),
+            // The postmaster gets one DSN per mailbox, not per message.
+            (None, Settled::Undeliverable(Undeliverable::Full)) => {
+                (self.notifier.resolve_postmaster().await?, delivery.mailbox_full_key())
+            }
+            (None, Settled::Undeliverable(_)) => (self.notifier.resolve_postmaster().await?, delivery.dsn_key()),
+        }))
+    }
+}
+
+fn sender_of(row: &QueuedRow) -> DsnTarget {
+    match Mailbox::parse(&row.sender) {
+        Some(sender) if row.requested_dsn.is_some() || was_authenticated(&row.prefix) => DsnTarget::Trusted(sender),
+        Some(sender) => DsnTarget::Unverified(sender),
+        None => DsnTarget::Nobody,
+    }
+}
+
+fn remark(how: Settled, is_daily: bool) -> Option<&'static str> {
+    match how {
+        _ if is_daily => {
+            Some("The sender had not logged in. You get one such notice a day: other messages may have failed too.")
+        }
+        Settled::Undeliverable(Undeliverable::Full) => {
+            Some("The postmaster hears of a full mailbox once in some days, not for each message.")
+        }
+        Settled::Undeliverable(Undeliverable::Removed) => {
+            Some("An attempt that had already begun may still have delivered it.")
+        }
+        Settled::Undeliverable(_) | Settled::Placed(_) => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unreachable_mailbox_expires_with_a_temporary_status() {
+        assert_eq!(status(Undeliverable::Expired).0, StatusCode(4, 4, 7));
+    }
+}

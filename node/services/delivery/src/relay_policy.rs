@@ -1,0 +1,146 @@
+//! Whether mail may leave for other sites, and who may send it there.
+//!
+//! Invariants
+//! - Mail leaves only with `[outbound]` in the cluster file, and from [`Level::MAIL_OUT`] on.
+//! - A client may name remote recipients only as a [`Relayer`]. Nothing in an address or a message makes it one.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use cluster_config::{Networks, OutboundConfig};
+use cluster_directory::{Allowance, Directory, Read, Unavailable};
+use mail_model::{AccountId, Domain, GroupId, Host, Level, Mailbox, NodeId, ReversePath};
+use mailstore::record::StoredSender;
+use net::peer::Peer;
+use node_base::clock::now_ms;
+use tokio::sync::watch;
+use tokio::time::timeout;
+
+use super::limits::SRS_KEY_TIMEOUT;
+use super::srs::{SrsKeys, is_short_enough};
+
+/// A client that may relay to any address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Relayer {
+    /// A person who has logged in, and the group of the account.
+    Account(AccountId, GroupId),
+    /// A host of `relay_from`.
+    Host(IpAddr),
+}
+
+/// The rules and SRS keys for sending to other sites. Cheap to clone.
+#[derive(Clone, Default)]
+pub struct RelayPolicy(Arc<Shared>);
+
+#[derive(Default)]
+struct Shared {
+    config: Option<OutboundConfig>,
+    proxy_from: Networks,
+    node: Option<NodeId>,
+    /// Whether this node sends by MX.
+    is_sender: bool,
+    /// Caches that the directory has reached the level. A level never decreases.
+    has_level: AtomicBool,
+    srs: watch::Sender<Option<SrsKeys>>,
+}
+
+impl RelayPolicy {
+    pub fn new(config: Option<OutboundConfig>, proxy_from: Networks, node: NodeId, is_sender: bool) -> Self {
+        Self(Arc::new(Shared {
+            config,
+            proxy_from,
+            node: Some(node),
+            is_sender,
+            ..Shared::default()
+        }))
+    }
+
+    /// Whether outbound mail is enabled. A permanent refusal needs [`Read::Fresh`].
+    pub async fn is_enabled(&self, directory: &Directory, read: Read) -> Result<bool, Unavailable> {
+        let Shared { config, has_level, .. } = &*self.0;
+        if config.is_some() && !has_level.load(Ordering::Relaxed) && directory.level(read).await? >= Level::MAIL_OUT {
+            has_level.store(true, Ordering::Relaxed);
+        }
+        Ok(has_level.load(Ordering::Relaxed))
+    }
+
+    /// Returns the client at `peer` if it may relay without authentication. A load balancer never may, because its own address
+    /// stands for every client that it does not name.
+    pub fn relay_host(&self, peer: Peer) -> Option<Relayer> {
+        let (Peer::Ip(address), Some(config)) = (peer, &self.0.config) else {
+            return None;
+        };
+        let may = config.relay_from.contains(address) && !self.0.proxy_from.contains(address);
+        may.then(|| Relayer::Host(address.to_canonical()))
+    }
+
+    /// Selects the node that sends mail queued here for `host`: this node if it can, otherwise any sender (`None`).
+    pub(crate) fn node_for(&self, host: &Host) -> Option<NodeId> {
+        let has_smarthost = |config: &OutboundConfig| config.smarthosts_for(host).next().is_some();
+        let can_send = self.0.is_sender || self.0.config.as_ref().is_some_and(has_smarthost);
+        self.0.node.filter(|_| can_send)
+    }
+
+    /// The rate limit from the cluster file.
+    pub(super) fn rate_limit(&self) -> Allowance {
+        let config = self.0.config.as_ref();
+        Allowance {
+            per_hour: config.map_or(0, |config| config.recipients_per_hour),
+            per_day: config.map_or(0, |config| config.recipients_per_day),
+        }
+    }
+
+    /// Takes the keys for SRS from the content of their secret.
+    pub fn set_srs_keys(&self, secret: &[u8], made_ms: u64) {
+        self.0.srs.send_replace(SrsKeys::new(secret, made_ms));
+    }
+
+    /// `None` if this node cannot open the secret. A new cluster takes a moment to make it, so this waits for that.
+    pub(super) async fn srs_keys(&self) -> Option<SrsKeys> {
+        let mut keys = self.0.srs.subscribe();
+        timeout(SRS_KEY_TIMEOUT, keys.wait_for(Option::is_some))
+            .await
+            .ok()?
+            .ok()?
+            .clone()
+    }
+
+    /// The reverse path of mail from `sender` that `ours` forwards, and what the queue has to store for it. Without `may_store`
+    /// it may be too long for some servers. `None` without a key.
+    pub(super) async fn rewrite(
+        &self,
+        sender: &Mailbox,
+        ours: &Domain,
+        may_store: bool,
+    ) -> Option<(ReversePath, Option<StoredSender>)> {
+        let keys = self.srs_keys().await?;
+        let (address, stored) = match keys.rewrite(sender, ours, now_ms()) {
+            address if !may_store || address.as_ref().is_some_and(is_short_enough) => (address, None),
+            _ => keys.shorten(sender, ours, now_ms()).unzip(),
+        };
+        Some((address.map_or(ReversePath::Null, ReversePath::Mailbox), stored))
+    }
+}
+
+/// Whether `domain` can be the name of another site. `localhost` and `10.0.0.1` would lead into our own network.
+pub fn is_site(domain: &Domain) -> bool {
+    let top = domain.as_str().rsplit_once('.').map(|(_, top)| top);
+    top.is_some_and(|top| top != "localhost" && top.starts_with(|letter: char| letter.is_ascii_alphabetic()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn forwarded_mail_waits_for_the_first_srs_key() {
+        let way_out = RelayPolicy::default();
+        assert!(way_out.srs_keys().await.is_none());
+        let (keys, ()) = tokio::join!(way_out.srs_keys(), async {
+            tokio::time::sleep(SRS_KEY_TIMEOUT / 2).await;
+            way_out.set_srs_keys(&[7; 32], 0);
+        });
+        assert!(keys.is_some());
+    }
+}

@@ -1,0 +1,176 @@
+//! The worker that creates and withdraws keys, and selects the signing keys, while this node leads the system group.
+//!
+//! Invariant: each round derives its step from the directory and the DNS alone, so the next leader continues where this one
+//! stopped.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use cluster_config::sending::Algorithm;
+use cluster_directory::{AdvanceDkim, Directory, DkimDomain, DkimPair, DkimStep, Read, Subject};
+use futures::future::{join, join_all};
+use mail_model::{Domain, GroupId};
+use membership::contact::limits::CONTACT_LASTS;
+use membership::context::NodeContext;
+use net::resolver::Resolver;
+use node_base::clock::now_ms;
+use node_base::events::EventKind;
+use node_base::worker::Worker;
+use replication::GroupClient;
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, sleep_until, timeout};
+
+use super::limits::{DKIM_DOMAINS_AT_ONCE, DKIM_EVERY, DKIM_LACKING_EVERY, DKIM_SIGNING_EVERY};
+use super::plan::{self, KeyAction, Presence};
+use super::report::selectors;
+use super::{Dkim, KeyState, key, published};
+
+/// Rotates the DKIM keys and checks their DNS records.
+pub struct DkimRotator {
+    pub local: Arc<NodeContext>,
+    /// The keys in use.
+    pub dkim: Dkim,
+    pub directory: Directory,
+    pub resolver: Resolver,
+}
+
+/// When to check each domain again. This is only an optimization: a new leader or a new key pair starts with an empty schedule.
+#[derive(Default)]
+struct Schedule {
+    last_number: u64,
+    /// The next check time of each domain, and the interval that led to it.
+    due: BTreeMap<Domain, (Instant, Duration)>,
+}
+
+impl Worker for DkimRotator {
+    const NAME: &'static str = "dkim-keys";
+
+    async fn work(&self) {
+        let (mut updates, mut schedule) = (self.dkim.0.subscribe(), Schedule::default());
+        loop {
+            let state = updates.borrow_and_update().clone();
+            match state.filter(|_| self.local.replicator.leads(GroupId::SYSTEM)) {
+                Some(state) => match self.round(&state, &mut schedule).await {
+                    Ok(()) => {}
+                    Err(error) => tracing::debug!(%error, "failed to update the DKIM keys, will retry"),
+                },
+                None => schedule = Schedule::default(),
+            }
+            let _ = timeout(DKIM_EVERY, updates.changed()).await;
+        }
+    }
+}
+
+impl DkimRotator {
+    /// Takes at most one step.
+    async fn round(&self, state: &KeyState, schedule: &mut Schedule) -> anyhow::Result<()> {
+        let wrappers = state.wrappers.clone().context("the secret is not there yet")?;
+        let has_zone = self.local.config.service.zone.is_some();
+        let text = match plan::next(&state.keys, |pair| state.is_secret(pair), has_zone, now_ms()) {
+            None => return self.check_domains(state, schedule).await,
+            Some(KeyAction::Generate) => {
+                let keys = spawn_blocking(move || key::generate(&wrappers)).await??;
+                self.step(state, DkimStep::AddPair(keys)).await?;
+                "the cluster has made new DKIM keys; they sign for a domain once its name servers have their records"
+                    .to_owned()
+            }
+            Some(KeyAction::Withdraw(number)) => {
+                self.step(state, DkimStep::Withdraw(number)).await?;
+                let [rsa, ed25519] = Algorithm::ALL.map(|algorithm| algorithm.selector(number));
+                format!("the DKIM keys {rsa} and {ed25519} are withdrawn: no mail needs them any more")
+            }
+        };
+        let this = Subject::Node(self.local.id);
+        self.local.journal.record(EventKind::DkimChanged, this, text);
+        Ok(())
+    }
+
+    /// Asks the name servers of the domains that are due, and forgets those that the cluster no longer has.
+    async fn check_domains(&self, state: &KeyState, schedule: &mut Schedule) -> anyhow::Result<()> {
+        let domains = BTreeSet::from_iter(self.directory.domain_names(Read::Local).await?);
+        let (read_at, none) = (Instant::now(), DkimDomain::default());
+        let old = |domain: &Domain| state.domains.get(domain).unwrap_or(&none);
+        let due = schedule.due(state.keys.last_number, &domains);
+        let checks = due
+            .iter()
+            .map(|domain| self.select_keys(&state.keys.pairs, domain, old(domain)));
+        let found = Vec::from_iter(due.iter().cloned().zip(join_all(checks).await));
+
+        let gone = state.domains.keys().filter(|domain| !domains.contains(domain));
+        let gone = gone.map(|domain| (domain.clone(), none.clone()));
+        let changed = found.iter().filter(|(domain, new)| old(domain) != new).cloned();
+        let changes = Vec::from_iter(changed.chain(gone).take(DKIM_DOMAINS_AT_ONCE));
+        let switched = Vec::from_iter(changes.iter().filter(|(domain, new)| old(domain).pairs != new.pairs));
+        if self.local.config.service.zone.is_some() && !switched.is_empty() {
+            // From then on a node either serves the records, or answers SERVFAIL.
+            sleep_until(read_at + CONTACT_LASTS).await;
+        }
+        if !changes.is_empty() {
+            self.step(state, DkimStep::Sign(changes.clone())).await?;
+        }
+        for (domain, new) in switched {
+            let line = match selectors(&state.keys, new).join(" and ") {
+                none if none.is_empty() => format!("{domain}: unsigned"),
+                some => format!("{domain}: {some}"),
+            };
+            let text = "other DKIM keys sign for some domains".to_owned();
+            self.local.journal.record_in_series(EventKind::DkimChanged, text, line);
+        }
+        found
+            .into_iter()
+            .for_each(|(domain, new)| schedule.reschedule(domain, &new));
+        Ok(())
+    }
+
+    async fn select_keys(&self, pairs: &[DkimPair], domain: &Domain, old: &DkimDomain) -> DkimDomain {
+        let config = &self.local.config;
+        let (zone, wanted) = (config.service.zone.as_ref(), config.signatures());
+        let skipped = config
+            .outbound
+            .as_ref()
+            .map_or(&[][..], |it| &it.dkim.skipped_name_servers);
+        let mut presence = Vec::new();
+        for pair in pairs {
+            let [rsa, ed25519] = Algorithm::ALL.map(|algorithm| async move {
+                if !wanted.includes(algorithm) {
+                    return Presence::Nowhere(String::new());
+                }
+                let (selector, record) = (algorithm.selector(pair.number), key::record(pair, algorithm));
+                published::presence(&self.resolver, skipped, zone, (&selector, domain), &record).await
+            });
+            presence.push(join(rsa, ed25519).await.into());
+        }
+        plan::select_keys(wanted, pairs, old, &presence)
+    }
+
+    async fn step(&self, state: &KeyState, step: DkimStep) -> anyhow::Result<()> {
+        let after = state.keys.steps;
+        self.directory.change(AdvanceDkim { after, step }).await?;
+        Ok(())
+    }
+}
+
+impl Schedule {
+    /// The next few of `domains`, those first that have waited longest.
+    fn due(&mut self, last_number: u64, domains: &BTreeSet<Domain>) -> Vec<Domain> {
+        let is_current = std::mem::replace(&mut self.last_number, last_number) == last_number;
+        self.due.retain(|domain, _| is_current && domains.contains(domain));
+        let with_time = domains
+            .iter()
+            .map(|domain| (self.due.get(domain).map(|(at, _)| *at), domain));
+        let due = BTreeSet::from_iter(with_time.filter(|(at, _)| *at <= Some(Instant::now())));
+        let first = due.into_iter().take(DKIM_DOMAINS_AT_ONCE);
+        first.map(|(_, domain)| domain.clone()).collect()
+    }
+
+    fn reschedule(&mut self, domain: Domain, found: &DkimDomain) {
+        let interval = match self.due.get(&domain) {
+            _ if found.unused_key_reason.is_none() => DKIM_SIGNING_EVERY,
+            Some((_, interval)) if *interval < DKIM_SIGNING_EVERY => DKIM_LACKING_EVERY.min(2 * *interval),
+            _ => DKIM_EVERY,
+        };
+        self.due.insert(domain, (Instant::now() + interval, interval));
+    }
+}

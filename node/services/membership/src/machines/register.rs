@@ -1,0 +1,109 @@
+//! Registers this node's address in the directory after each start, and the labels and weights of its initial shelves once.
+//! Registers the node and its shelves again, with the same ids, if a recovered directory has lost them.
+
+use std::sync::Arc;
+
+use anyhow::Context;
+use cluster_config::{NodeEndpoint, NodeEntry, ShelfEntry};
+use cluster_directory::{AddNode, AddShelf, AddedShelf, ChangeError, Directory, Read, SetAddress, Topology};
+use mail_model::Level;
+use node_base::worker::Worker;
+use tokio::time::sleep;
+
+use super::{Machines, added_shelf, address};
+use crate::limits::INVENTORY_EVERY;
+
+/// The worker that registers this node in the directory.
+pub struct NodeRegistrar(pub Arc<Machines>, pub Directory);
+
+impl Worker for NodeRegistrar {
+    const NAME: &'static str = "introducer";
+
+    async fn work(&self) {
+        let mut inventory = self.0.inventory.subscribe();
+        loop {
+            self.0.wait_for_level(Level::GROWTH).await;
+            let recovered_ms = self.0.current().revision.0;
+            self.register_with_retries().await;
+            // `Machines` holds the sender.
+            let _ = inventory.wait_for(|now| now.revision.0 != recovered_ms).await;
+        }
+    }
+}
+
+impl NodeRegistrar {
+    async fn register_with_retries(&self) {
+        while let Err(error) = self.register().await {
+            if let Some(ChangeError::Rejected(_)) = error.downcast_ref() {
+                return tracing::error!(
+                    %error,
+                    "the directory rejected the registration of this node; if another node or shelf has taken its name, \
+                     stop this node, remove the other one, and start this node again"
+                );
+            }
+            tracing::debug!(%error, "failed to register this node's address in the directory, will retry");
+            sleep(INVENTORY_EVERY).await;
+        }
+    }
+
+    async fn register(&self) -> anyhow::Result<()> {
+        let Self(machines, directory) = self;
+        let (node, own, inventory) = (machines.id, &machines.own, machines.current());
+        let topology = directory
+            .topology(Read::Fresh)
+            .await?
+            .context("the directory is not bootstrapped")?;
+        let address = address(NodeEndpoint::of(own));
+        let shelves = unlisted_shelves(machines.own_entry(&inventory), &topology);
+        let Some(info) = topology.nodes.iter().find(|info| info.id == node) else {
+            // The directory refuses a node that it has removed.
+            directory
+                .change(AddNode {
+                    node,
+                    name: own.name.to_string(),
+                    address,
+                    shelves,
+                    replaces: None,
+                })
+                .await?;
+            return Ok(());
+        };
+        for founded in machines
+            .own_entry(&machines.bootstrap_inventory)
+            .map_or(&[][..], |entry| &entry.shelves)
+        {
+            if topology
+                .shelves
+                .iter()
+                .any(|info| info.id == founded.id && info.record.attributes.is_none())
+            {
+                // Labels that were edited after the bootstrap never took effect, and must not start moves now.
+                let configured = own.shelves.iter().find(|dir| dir.name.as_str() == founded.name);
+                let weight = configured.map_or(founded.weight, |dir| dir.weight);
+                let shelf = added_shelf(ShelfEntry {
+                    weight,
+                    ..founded.clone()
+                });
+                directory.change(AddShelf { node, shelf }).await?;
+            }
+        }
+        if info.record.address.as_ref() != Some(&address) {
+            directory.change(SetAddress { node, address }).await?;
+        }
+        for shelf in shelves {
+            directory.change(AddShelf { node, shelf }).await?;
+        }
+        Ok(())
+    }
+}
+
+/// The shelves of this node that the directory neither lists nor has removed.
+fn unlisted_shelves(own: Option<&NodeEntry>, topology: &Topology) -> Vec<AddedShelf> {
+    own.into_iter()
+        .flat_map(|entry| &entry.shelves)
+        .filter(|shelf| topology.shelves.iter().all(|info| info.id != shelf.id))
+        .filter(|shelf| topology.removed_shelves.iter().all(|removed| removed.id != shelf.id))
+        .cloned()
+        .map(added_shelf)
+        .collect()
+}

@@ -1,0 +1,88 @@
+//! Reports to the groups which shelves of this node should not lead, and which are low on space.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use mail_model::ShelfId;
+use node_base::replicator::NodeReplicator;
+use replication::FreeSpaceClass;
+
+use super::health::State;
+
+/// The shelf states that the groups see. Shared by the supervisors of all shelves.
+pub(super) struct ShelfConditions {
+    replicator: NodeReplicator,
+    shelves: Mutex<BTreeMap<ShelfId, ShelfCondition>>,
+}
+
+/// The part of a shelf's state that matters to groups.
+#[derive(Clone, Copy)]
+struct ShelfCondition {
+    state: State,
+    room: FreeSpaceClass,
+    /// An administrator wants it empty.
+    is_drained: bool,
+}
+
+impl ShelfConditions {
+    pub(super) fn new(replicator: NodeReplicator) -> Self {
+        let shelves = Mutex::default();
+        Self { replicator, shelves }
+    }
+
+    /// Publishes the current state of a shelf.
+    pub(super) fn update(&self, shelf: ShelfId, state: State, room: FreeSpaceClass) {
+        self.change(shelf, |condition| (condition.state, condition.room) = (state, room));
+    }
+
+    /// Sets whether a shelf is drained.
+    pub(super) fn set_drained(&self, shelf: ShelfId, is_drained: bool) {
+        if self.is_drained(shelf) != is_drained {
+            self.change(shelf, |condition| condition.is_drained = is_drained);
+        }
+    }
+
+    /// Whether a shelf is drained.
+    pub(super) fn is_drained(&self, shelf: ShelfId) -> bool {
+        self.lock().get(&shelf).is_some_and(|condition| condition.is_drained)
+    }
+
+    /// Stops reporting a shelf to the groups.
+    pub(super) fn forget(&self, shelf: ShelfId) {
+        let mut shelves = self.lock();
+        shelves.remove(&shelf);
+        self.publish(&shelves);
+    }
+
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<ShelfId, ShelfCondition>> {
+        self.shelves.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn change(&self, shelf: ShelfId, change: impl FnOnce(&mut ShelfCondition)) {
+        // Publish under the lock, so that an older state cannot overwrite a newer one.
+        let mut shelves = self.lock();
+        change(shelves.entry(shelf).or_insert(ShelfCondition {
+            state: State::Starting,
+            room: FreeSpaceClass::Enough,
+            is_drained: false,
+        }));
+        self.publish(&shelves);
+    }
+
+    fn publish(&self, shelves: &BTreeMap<ShelfId, ShelfCondition>) {
+        let short = shelves
+            .iter()
+            .filter(|(_, condition)| condition.room > FreeSpaceClass::Enough);
+        self.replicator
+            .set_low_space_shelves(short.map(|(shelf, condition)| (*shelf, condition.room)).collect());
+        let unfit = shelves.iter().filter(|(_, condition)| condition.is_unfit_to_lead());
+        self.replicator
+            .set_unfit_shelves(unfit.map(|(shelf, _)| *shelf).collect());
+    }
+}
+
+impl ShelfCondition {
+    fn is_unfit_to_lead(self) -> bool {
+        self.state != State::Healthy || self.room >= FreeSpaceClass::NoLeaders || self.is_drained
+    }
+}

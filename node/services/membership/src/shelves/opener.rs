@@ -1,0 +1,334 @@
+//! Examines a shelf that is not in use, and opens it if it is sound.
+//!
+//! Invariants
+//! - A directory without the right identity is not modified: an empty mount point stays empty (incident i07), unless an
+//!   administrator has requested a new shelf there. A shelf that only a newer program can read is not modified either.
+//! - Replicas start before the shelf is announced as available.
+//! - A shelf that has lost acknowledged writes is used, but none of its existing replicas runs.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use cluster_directory::DirectoryMachine;
+use mail_model::{GroupId, NodeId, ShelfId};
+use mailstore::MailMachine;
+use node_base::replicator::NodeReplicator;
+use replication::{FreeSpaceClass, ReplicaPlace, ReplicaSpec, StartError, StateMachine};
+use shelf::{
+    ErrorClass, Judgement, NextAction, OpenOutcome, RecoveryEvent, ReplicaState, ReplicaStore, SharedPool, Shelf,
+    ShelfConfig, ShelfError, ShelfIdentity, ShelfLabel, Verdict, examine, is_reserved, read_identity, read_level,
+    store_copy,
+};
+use tokio::task::{JoinError, spawn_blocking};
+
+use super::fault_history::FaultHistory;
+use super::health::Finding;
+use super::space::{Space, Watermarks};
+use super::{Copies, mount};
+use crate::limits::SHELF_END_WITHIN;
+
+/// The reason shown for a shelf that awaits replacement.
+const REPLACED: &str = "what was on it is lost, and a new disk takes its place, as an administrator says";
+
+/// Why an examined shelf is not in use.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct OpenFailure {
+    pub(super) finding: Finding,
+    /// The human-readable reason.
+    pub(super) reason: String,
+}
+
+impl OpenFailure {
+    fn new(finding: Finding, reason: impl ToString) -> Self {
+        let reason = reason.to_string();
+        Self { finding, reason }
+    }
+}
+
+impl From<JoinError> for OpenFailure {
+    /// A panic is our own bug, and no reason to retire the replicas of a shelf.
+    fn from(error: JoinError) -> Self {
+        Self::new(Finding::Unreachable, error)
+    }
+}
+
+impl From<ShelfError> for OpenFailure {
+    fn from(error: ShelfError) -> Self {
+        Self::new(Finding::Unreachable, error)
+    }
+}
+
+impl From<Judgement> for OpenFailure {
+    fn from(judged: Judgement) -> Self {
+        let finding = match (judged.next, judged.verdict) {
+            (NextAction::GiveUp, _) => Finding::Damage,
+            (_, Verdict::NoSpace) => Finding::NoSpace,
+            _ => Finding::Unreachable,
+        };
+        Self::new(finding, format_args!("{}: {}", judged.verdict, judged.reason))
+    }
+}
+
+/// A shelf in use.
+pub(super) struct InUse {
+    pub(super) shelf: Shelf,
+    /// The possible data loss that makes its replicas doubtful.
+    pub(super) doubt: Option<String>,
+}
+
+/// The dependencies needed to examine and open a shelf.
+#[derive(Clone)]
+pub(super) struct ShelfOpener {
+    pub(super) node: NodeId,
+    pub(super) id: ShelfId,
+    pub(super) marks: Watermarks,
+    pub(super) pool: SharedPool,
+    pub(super) replicator: NodeReplicator,
+    pub(super) copies: Copies,
+}
+
+impl ShelfOpener {
+    /// Opens the shelf and starts its replicas. `may_reinitialize` allows reinitializing a damaged shelf. Has no timeout. Adds
+    /// the findings to `history`.
+    pub(super) async fn examine_and_open(
+        self,
+        config: ShelfConfig,
+        history: Arc<Mutex<FaultHistory>>,
+        may_reinitialize: bool,
+    ) -> Result<InUse, OpenFailure> {
+        let opener = self.clone();
+        let InUse { shelf, doubt } = spawn_blocking(move || opener.open(&config, &history, may_reinitialize)).await??;
+        let doubt = match self.start_replicas(&shelf).await {
+            Ok(lost) => doubt.or(lost),
+            Err(failure) => {
+                // All other handles will be released, because the shelf has failed or its replicas never started.
+                let _ = spawn_blocking(move || while !shelf.close(SHELF_END_WITHIN) {}).await;
+                return Err(failure);
+            }
+        };
+        self.replicator.mark_shelf_available(self.id);
+        Ok(InUse { shelf, doubt })
+    }
+
+    fn open(
+        &self,
+        config: &ShelfConfig,
+        history: &Mutex<FaultHistory>,
+        may_reinitialize: bool,
+    ) -> Result<InUse, OpenFailure> {
+        let lock_history = || history.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(space) = Space::of(&config.dir)
+            && self.marks.space_level(space, FreeSpaceClass::Nothing) == FreeSpaceClass::Nothing
+        {
+            let label = ShelfLabel::new(&config.name, config.epoch);
+            let error = ShelfError::new(&label, ErrorClass::Full, "open shelf", no_space_reason(space));
+            lock_history().record(RecoveryEvent::OpenFailed(error));
+            return Err(OpenFailure::new(Finding::NoSpace, no_space_reason(space)));
+        }
+        if is_reserved(&config.dir) {
+            if !may_reinitialize {
+                return Err(OpenFailure::new(Finding::Damage, REPLACED));
+            }
+            let identity = ShelfIdentity {
+                cluster: config.cluster,
+                node: config.node,
+                shelf: self.id,
+            };
+            shelf::init(&config.name, &config.dir, &identity, &self.pool)?;
+            *lock_history() = FaultHistory::after_reinitialization(None, REPLACED.to_owned());
+        }
+        if let Err(error) = ensure_expected_shelf(config, self.id) {
+            let failure = OpenFailure::new(Finding::Unreachable, &error);
+            lock_history().record(RecoveryEvent::OpenFailed(error));
+            return Err(failure);
+        }
+        let in_use = match open_if_intact(config, &self.pool, history)? {
+            Ok(in_use) => in_use,
+            Err(judged) if may_reinitialize && judged.next == NextAction::GiveUp => {
+                // The log records where the old database was moved.
+                shelf::renew(config, &self.pool)?;
+                // The old errors do not apply to the new database.
+                *lock_history() = FaultHistory::after_reinitialization(Some(judged.verdict), judged.reason);
+                open_if_intact(config, &self.pool, history)?.map_err(OpenFailure::from)?
+            }
+            Err(judged) => return Err(judged.into()),
+        };
+        if let Err(error) = mount::record_mount_point(config) {
+            tracing::warn!(shelf = %config.name, %error, "failed to record the mount point of a shelf");
+        }
+        for (name, bytes) in self.copies.iter() {
+            if let Err(error) = store_copy(config, name, bytes) {
+                tracing::warn!(%error, "failed to copy a state file of the node to a shelf");
+            }
+        }
+        Ok(in_use)
+    }
+
+    /// Runs the replicas of a shelf. One that cannot run is reported and left out. Returns a description of the loss if other
+    /// nodes have seen writes that the shelf lacks: its own marks may be a second behind.
+    async fn start_replicas(&self, shelf: &Shelf) -> Result<Option<String>, OpenFailure> {
+        let place = ReplicaPlace {
+            node: self.node,
+            shelf: self.id,
+        };
+        let name = &shelf.label().name;
+        let (mut starting, mut names, mut doubtful) = (Vec::new(), Vec::new(), Vec::new());
+        for (state, store) in open_replica_stores(shelf).await? {
+            match store {
+                Ok(store) => {
+                    let (group, replica) = (store.group(), store.id());
+                    let app = state_machine_for(group);
+                    let one = ReplicaSpec { store, place, app };
+                    if state == ReplicaState::Doubtful {
+                        doubtful.push(one);
+                    } else {
+                        names.push((group, replica));
+                        starting.push(one);
+                    }
+                }
+                Err(error) => tracing::error!(shelf = %name, %error, "replica cannot be opened"),
+            }
+        }
+        self.replicator.register_doubtful(doubtful).await;
+        let outcomes = self.replicator.start_replicas(starting).await;
+        let lost = outcomes.iter().find_map(|outcome| match outcome {
+            Err(error @ StartError::LostData { .. }) => Some(format!(
+                "it lacks writes that it had acknowledged to other nodes ({error})"
+            )),
+            _ => None,
+        });
+        for ((group, replica), outcome) in names.into_iter().zip(outcomes) {
+            match outcome {
+                Ok(()) => {}
+                Err(StartError::GivenUp { .. }) => {
+                    tracing::info!(shelf = %name, %group, %replica, "replica is retired")
+                }
+                // Replicas that have lost writes are doubtful now, and get successors (`placement`).
+                Err(error) => tracing::error!(shelf = %name, %group, %replica, %error, "replica cannot run"),
+            }
+        }
+        if let Err(error) = self.replicator.bootstrap().await {
+            tracing::error!(error, "failed to bootstrap a group");
+        }
+        Ok(lost)
+    }
+}
+
+/// Refuses another shelf of this node, such as a removed one of the same name. Opening reports all other faults of an identity.
+fn ensure_expected_shelf(config: &ShelfConfig, id: ShelfId) -> Result<(), ShelfError> {
+    let label = ShelfLabel::new(&config.name, config.epoch);
+    match read_identity(&label, &config.dir) {
+        Ok(found) if (found.cluster, found.node) == (config.cluster, config.node) && found.shelf != id => {
+            let detail = format!(
+                "{} has another shelf of this node: is the right disk mounted?",
+                config.dir.display()
+            );
+            Err(ShelfError::new(&label, ErrorClass::Refused, "check identity", detail))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Opens a readable shelf. If it has lost data, marks its replicas as doubtful.
+fn open_if_intact(
+    config: &ShelfConfig,
+    pool: &SharedPool,
+    history: &Mutex<FaultHistory>,
+) -> Result<Result<InUse, Judgement>, ShelfError> {
+    // Never hold this lock during disk I/O: status requests must not wait for the disk.
+    let history = || history.lock().unwrap_or_else(PoisonError::into_inner);
+    if history().has_trials() && is_ours(config) {
+        let found = examine(config);
+        let judged = history().record(RecoveryEvent::Examined(found));
+        if judged.next != NextAction::Open {
+            return Ok(Err(judged));
+        }
+    }
+    let (shelf, trial) = match shelf::open(config, pool) {
+        Ok(OpenOutcome::Trusted(shelf, verdict)) => (Some(shelf), RecoveryEvent::Opened(verdict)),
+        Ok(OpenOutcome::Doubtful(doubtful)) => {
+            let judged = history().record(RecoveryEvent::Opened(doubtful.verdict()));
+            let shelf = doubtful.mark_replicas_doubtful()?;
+            let replicas = shelf.replicas()?;
+            let mut states = replicas.iter().map(|replica| replica.state);
+            // A new shelf that replaces a lost one has no doubtful replicas.
+            let doubt = states
+                .any(|state| state == ReplicaState::Doubtful)
+                .then_some(judged.reason);
+            return Ok(Ok(InUse { shelf, doubt }));
+        }
+        Err(error) => (None, RecoveryEvent::OpenFailed(error)),
+    };
+    let judged = history().record(trial);
+    let shelf = shelf.filter(|_| judged.next == NextAction::Use);
+    Ok(shelf.map(|shelf| InUse { shelf, doubt: None }).ok_or(judged))
+}
+
+/// Whether the directory may hold a shelf of this node. An examination writes a file, so it must skip a bare mount point and a
+/// shelf of a newer program. Opening reports those faults.
+fn is_ours(config: &ShelfConfig) -> bool {
+    let label = ShelfLabel::new(&config.name, config.epoch);
+    let found = read_identity(&label, &config.dir).and_then(|found| Ok((found, read_level(&label, &config.dir)?)));
+    match found {
+        Ok((found, mark)) => {
+            found.cluster == config.cluster && found.node == config.node && mark.level <= config.max_level
+        }
+        Err(error) => !matches!(error.class(), ErrorClass::Refused | ErrorClass::Newer),
+    }
+}
+
+/// Returns the reason text for a shelf that has too little free space to run.
+pub(super) fn no_space_reason(space: Space) -> String {
+    format!("its file system has {} MiB left", space.free >> 20)
+}
+
+/// Returns the state machine that applies the commands of a group.
+pub fn state_machine_for(group: GroupId) -> Arc<dyn StateMachine> {
+    match group {
+        GroupId::SYSTEM => Arc::new(DirectoryMachine),
+        _ => Arc::new(MailMachine),
+    }
+}
+
+/// Opens the replicas of a shelf that may run, and those that are doubtful.
+async fn open_replica_stores(
+    shelf: &Shelf,
+) -> Result<Vec<(ReplicaState, Result<ReplicaStore, ShelfError>)>, ShelfError> {
+    let shelf_clone = shelf.clone();
+    let listing = shelf.run_io(move || {
+        let all = shelf_clone.replicas()?.into_iter();
+        let unretired = all.filter(|replica| replica.state != ReplicaState::Retired);
+        Ok(unretired
+            .map(|replica| (replica.state, shelf_clone.replica(replica.id)))
+            .collect())
+    });
+    listing.await
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::{ClusterId, Level};
+
+    use super::*;
+    use crate::limits::NEW_SHELVES_CACHE_BYTES;
+
+    #[test]
+    fn another_shelf_of_the_same_node_and_name_is_refused() {
+        let dir = tempfile::tempdir().unwrap();
+        let (cluster, node, shelf) = (ClusterId([1; 16]), NodeId([2; 16]), ShelfId([3; 16]));
+        let config = ShelfConfig {
+            name: "a".to_owned(),
+            dir: dir.path().to_owned(),
+            cluster,
+            node,
+            state_dir: dir.path().join("state"),
+            siblings: Vec::new(),
+            epoch: 0,
+            max_level: Level::MAX_SUPPORTED,
+        };
+        let pool = SharedPool::new(1, NEW_SHELVES_CACHE_BYTES).unwrap();
+        shelf::init("a", dir.path(), &ShelfIdentity { cluster, node, shelf }, &pool).unwrap();
+        ensure_expected_shelf(&config, shelf).unwrap();
+        let error = ensure_expected_shelf(&config, ShelfId([4; 16])).unwrap_err();
+        assert_eq!(error.class(), ErrorClass::Refused);
+    }
+}

@@ -1,0 +1,40 @@
+//! Reports damaged pieces that were repaired outside of a scrub: for a reader, for another replica, or by garbage collection.
+//!
+//! Invariant: the first piece is reported at once. Later ones are aggregated, so that a failing disk cannot flood the journal.
+
+use tokio::sync::watch;
+use tokio::time::sleep;
+
+use crate::limits::MENDS_TOLD_EVERY;
+
+/// Watches [`shelf::Shelf::repaired_in_use`] until the shelf is dropped, and reports the number of newly repaired pieces.
+pub(super) async fn run(mut repaired: watch::Receiver<u64>, report: impl Fn(u64) + Send) {
+    let mut reported = 0;
+    while let Ok(all) = repaired.wait_for(|all| *all > reported).await.map(|all| *all) {
+        report(all - reported);
+        reported = all;
+        sleep(MENDS_TOLD_EVERY).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::sync::mpsc;
+    use tokio::time::Instant;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn later_repairs_are_reported_together_even_after_the_shelf_closes() {
+        let ((count, mended), (sender, mut told)) = (watch::channel(1), mpsc::unbounded_channel());
+        let began = Instant::now();
+        tokio::spawn(run(mended, move |pieces| {
+            sender.send((pieces, Instant::now())).unwrap()
+        }));
+        assert_eq!(told.recv().await, Some((1, began)));
+        count.send_replace(4);
+        drop(count);
+        assert_eq!(told.recv().await, Some((3, began + MENDS_TOLD_EVERY)));
+        assert_eq!(told.recv().await, None);
+    }
+}

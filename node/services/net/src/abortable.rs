@@ -1,0 +1,79 @@
+//! A stream that fails once its connection is displaced. The session then cleans up as after any broken connection.
+
+use std::io;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::task::{Context, Poll};
+
+use futures::task::AtomicWaker;
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+
+/// Aborts one stream.
+#[derive(Default)]
+pub struct StreamAborter {
+    is_aborted: AtomicBool,
+    /// One task reads and writes the stream.
+    task: AtomicWaker,
+}
+
+impl StreamAborter {
+    pub fn abort(&self) {
+        self.is_aborted.store(true, Ordering::Release);
+        self.task.wake();
+    }
+
+    pub fn is_aborted(&self) -> bool {
+        self.is_aborted.load(Ordering::Acquire)
+    }
+
+    fn check(&self, context: &Context<'_>) -> io::Result<()> {
+        self.task.register(context.waker());
+        match self.is_aborted() {
+            true => Err(io::ErrorKind::ConnectionAborted.into()),
+            false => Ok(()),
+        }
+    }
+}
+
+/// A stream that a [`StreamAborter`] can abort.
+pub struct AbortableStream<S> {
+    pub stream: S,
+    pub(crate) abort_handle: Arc<StreamAborter>,
+}
+
+impl<S: AsyncRead + Unpin> AsyncRead for AbortableStream<S> {
+    fn poll_read(mut self: Pin<&mut Self>, context: &mut Context<'_>, into: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
+        self.abort_handle.check(context)?;
+        Pin::new(&mut self.stream).poll_read(context, into)
+    }
+}
+
+impl<S: AsyncWrite + Unpin> AsyncWrite for AbortableStream<S> {
+    fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+        self.abort_handle.check(context)?;
+        Pin::new(&mut self.stream).poll_write(context, bytes)
+    }
+
+    // TLS sends several records with one call.
+    fn poll_write_vectored(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        slices: &[io::IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        self.abort_handle.check(context)?;
+        Pin::new(&mut self.stream).poll_write_vectored(context, slices)
+    }
+
+    fn is_write_vectored(&self) -> bool {
+        self.stream.is_write_vectored()
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_flush(context)
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.stream).poll_shutdown(context)
+    }
+}

@@ -1,0 +1,246 @@
+//! The pending DSNs of an outbound queue row (RFC 3461, RFC 3464): their recipients and their content.
+//!
+//! | the sender | gets DSNs for | if the sender cannot be notified |
+//! |---|---|---|
+//! | has logged in, may relay, or is of a domain that SPF or DKIM confirms | everything requested | the postmaster gets failures, one a day |
+//! | is any other unauthenticated client, and may be forged | failures, one a day, and only in a local account | the same |
+//! | is `<>` | nothing | |
+//!
+//! Failed forwarded mail that is not bounced to its sender and has no copy in a mailbox is retained as undeliverable before its
+//! DSN counts as sent.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use cluster_directory::{Read, ResolveError};
+use delivery::undeliverable::Retention;
+use delivery::{DsnRecipients, NotifyError};
+use mail_message::{Dsn, DsnAction, ReportedRecipient};
+use mail_model::{InternalDate, StatusCode};
+use mailstore::StoreError;
+use mailstore::command::RecipientSelection;
+use mailstore::front::GeneratedMessage;
+use mailstore::limits::QUEUED_MS;
+use mailstore::query::OutboundEntry;
+use mailstore::record::{DsnTarget, LocalCopy, OutboundRecipient, Progress};
+
+use super::env::OutboundEnv;
+use super::send_task::SendTask;
+
+/// The kind of a DSN. Recipients of the same kind share one DSN.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Kind {
+    Failed,
+    Delayed,
+    Relayed,
+}
+
+/// The target of a DSN.
+struct Addressee {
+    recipients: DsnRecipients,
+    /// As the To field has it; empty for the postmaster.
+    name: String,
+    /// Whether one DSN covers everything that the originator queued on one day. Otherwise unauthenticated clients could flood a
+    /// mailbox.
+    is_daily: bool,
+}
+
+/// One pending DSN of a row.
+#[derive(Clone, Copy)]
+struct PendingDsn {
+    number: u32,
+    kind: Kind,
+}
+
+impl PendingDsn {
+    fn concerns(self, to: &OutboundRecipient) -> bool {
+        to.pending_dsn == Some(self.number) && Kind::of(to.progress) == self.kind
+    }
+
+    /// A failure is also pending when the sender wants no bounce, if the message must be retained.
+    fn reports(self, to: &OutboundRecipient) -> bool {
+        self.concerns(to) && (self.kind != Kind::Failed || to.dsn.effective_notify().failure)
+    }
+}
+
+impl Kind {
+    fn of(progress: Progress) -> Self {
+        match progress {
+            Progress::Waiting | Progress::Delayed => Self::Delayed,
+            Progress::Sent => Self::Relayed,
+            Progress::Refused | Progress::Expired | Progress::Bounced => Self::Failed,
+        }
+    }
+
+    fn name(self) -> &'static str {
+        match self {
+            Self::Failed => "failed",
+            Self::Delayed => "delayed",
+            Self::Relayed => "relayed",
+        }
+    }
+}
+
+impl<P: OutboundEnv> SendTask<P> {
+    /// Sends the row's pending DSNs. Returns the numbers of those that need no retry.
+    pub(super) async fn send_dsns(&self) -> Vec<u32> {
+        let _permit = self.context.dsn_permits.acquire().await;
+        let recipients = self.entry.row.recipients.iter();
+        let pending: BTreeSet<_> = recipients
+            .filter_map(|to| Some((to.pending_dsn?, Kind::of(to.progress))))
+            .collect();
+        let mut sent: BTreeSet<_> = pending.iter().map(|(number, _)| *number).collect();
+        for (number, kind) in pending {
+            if let Err(error) = self.send_dsn(PendingDsn { number, kind }).await {
+                tracing::warn!(id = %self.entry.name.delivery, %error, "failed to queue the DSN, will retry");
+                sent.remove(&number);
+            }
+        }
+        sent.into_iter().collect()
+    }
+
+    async fn send_dsn(&self, pending: PendingDsn) -> Result<(), NotifyError> {
+        let PendingDsn { number, kind } = pending;
+        let addressee = match self.entry.row.recipients.iter().any(|to| pending.reports(to)) {
+            true => self.addressee(kind).await?,
+            false => None,
+        };
+        // The daily DSN does not count as a bounce of this message.
+        let is_bounced =
+            |to: &OutboundRecipient| pending.reports(to) && addressee.as_ref().is_some_and(|to| !to.is_daily);
+        let is_retained = self
+            .retain_undeliverable(self.lost(|to| pending.concerns(to) && !is_bounced(to)))
+            .await?;
+        let bounced = self.lost(is_bounced);
+        let Some(addressee) = addressee else {
+            return Ok(());
+        };
+        let mark = format!("{}.{number}.{}", self.entry.name.number, kind.name());
+        let date = self.context.zone.now();
+        let bytes = &self.write(pending, is_retained, &mark, &addressee, date).await?;
+        let key = match addressee.is_daily {
+            true => self.entry.daily_key(),
+            false => self.entry.dsn_key(&mark),
+        };
+        let notice = GeneratedMessage { bytes, date, key };
+        self.context
+            .notifier
+            .send_bounce(&addressee.recipients, &notice, self.queue.group(), bounced)
+            .await
+    }
+
+    /// Those of the selected recipients for whom the message would be lost with its row, if there are any.
+    fn lost(&self, is_selected: impl Fn(&OutboundRecipient) -> bool) -> Option<RecipientSelection> {
+        let all = (0..).zip(&self.entry.row.recipients);
+        let lost = all.filter(|(_, to)| to.would_be_lost() && is_selected(to));
+        let (name, places) = (self.entry.name, Vec::from_iter(lost.map(|(place, _)| place)));
+        (!places.is_empty()).then_some(RecipientSelection { name, indexes: places })
+    }
+
+    /// Retains the message for these recipients, unless the policy disables retention. Returns whether it is retained.
+    async fn retain_undeliverable(&self, lost: Option<RecipientSelection>) -> Result<bool, NotifyError> {
+        let Some(lost) = lost else { return Ok(false) };
+        if Retention::of(&self.context.notifier.directory.policy(Read::Fresh).await?).days == 0 {
+            return Ok(false);
+        }
+        if self.queue.retain_undeliverable(lost).await? {
+            metrics::counter!("holdfast_undeliverable_kept_total").increment(1);
+        }
+        Ok(true)
+    }
+
+    async fn addressee(&self, kind: Kind) -> Result<Option<Addressee>, NotifyError> {
+        let (notifier, to) = (&self.context.notifier, &self.entry.message.envelope.dsn_target);
+        let (sender, is_daily) = match to {
+            DsnTarget::Trusted(sender) => (sender, false),
+            DsnTarget::Unverified(sender) if kind == Kind::Failed => (sender, true),
+            DsnTarget::Unverified(_) | DsnTarget::Nobody => return Ok(None),
+        };
+        let (recipients, name, is_daily) = match notifier.resolve_sender(to).await? {
+            Some(recipients) => (recipients, sender.to_string(), is_daily),
+            None if kind != Kind::Failed => return Ok(None),
+            None => match notifier.resolve_postmaster().await {
+                Err(NotifyError::Unresolved(ResolveError::NoPostmaster)) => return Ok(None),
+                recipients => (recipients?, String::new(), true),
+            },
+        };
+        Ok(Some(Addressee {
+            recipients,
+            name,
+            is_daily,
+        }))
+    }
+
+    async fn write(
+        &self,
+        pending: PendingDsn,
+        is_retained: bool,
+        mark: &str,
+        to: &Addressee,
+        date: InternalDate,
+    ) -> Result<Vec<u8>, StoreError> {
+        let OutboundEntry { name, message, row } = &self.entry;
+        let listed: Vec<_> = row
+            .recipients
+            .iter()
+            .filter(|to| pending.reports(to))
+            .map(|to| (to, to.mailbox.to_string()))
+            .collect();
+        let has = |progress| listed.iter().any(|(to, _)| to.progress == progress);
+        let until = InternalDate {
+            utc_seconds: i64::try_from(row.since_ms.saturating_add(QUEUED_MS) / 1_000).unwrap_or(i64::MAX),
+            ..date
+        };
+        let notice = Dsn {
+            host: self.context.settings.host.as_str(),
+            id: &name.delivery.to_string(),
+            id_suffix: mark,
+            to: &to.name,
+            dsn: &message.envelope.dsn,
+            arrived: message.date,
+            date,
+            action: match pending.kind {
+                Kind::Failed => DsnAction::Failed,
+                Kind::Delayed => DsnAction::Delayed { until },
+                Kind::Relayed => DsnAction::Relayed,
+            },
+            recipients: &Vec::from_iter(listed.iter().map(|(to, address)| reported(to, address))),
+            remark: match () {
+                () if is_retained && to.name.is_empty() => Some(
+                    "You get one such notice a day: other messages may have failed too. The command \"holdfast queue list \
+                     --reason undeliverable\" shows this one and all others that are kept.",
+                ),
+                () if to.is_daily => Some("You get one such notice a day: other messages may have failed too."),
+                () if has(Progress::Expired) => Some("Delivery was tried for five days."),
+                () if has(Progress::Bounced) => Some("An attempt that had already begun may still have delivered it."),
+                () => None,
+            },
+        };
+        let read = async {
+            self.queue
+                .read(Bytes::new(), message.body)
+                .await?
+                .read_head(notice.original_bytes_needed())
+                .await
+        };
+        match read.await {
+            Ok(beginning) => Ok(notice.message(&beginning)),
+            // Every copy is damaged, which is why the message was not sent.
+            Err(StoreError::Damaged(_)) => Ok(notice.message(&[])),
+            Err(error) => Err(error),
+        }
+    }
+}
+
+fn reported<'a>(to: &'a OutboundRecipient, address: &'a str) -> ReportedRecipient<'a> {
+    let last = to.last_outcome.as_ref().filter(|_| to.progress != Progress::Bounced);
+    ReportedRecipient {
+        address,
+        original: to.dsn.original.as_deref(),
+        has_copy: to.copy() == Some(LocalCopy::InMailbox),
+        status: last.map_or(StatusCode(5, 0, 0), |last| last.status),
+        reason: last.map_or("an administrator removed it from the queue", |last| &last.text),
+        is_reply: last.is_some_and(|last| last.is_reply),
+        remote: last.and_then(|last| last.remote.as_deref()),
+    }
+}

@@ -1,0 +1,104 @@
+//! The dependencies of the outbound queue worker: the SMTP client, the other nodes, and the wall clock.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use cluster_directory::{Directory, Read, Topology};
+use mail_model::{GroupId, Host, NodeId};
+use membership::context::NodeContext;
+use replication::{GroupClient, Token};
+use tokio::sync::Mutex;
+
+use super::Fitness;
+use super::limits::FIRST_CHECK_AWAITED;
+use super::message::{Attempt, ClaimedMessage, NotTried};
+use super::sender_view::SenderView;
+use super::smtp_client::SmtpClient;
+
+/// The environment of the outbound queue worker. Tests replace it.
+pub(super) trait OutboundEnv: Send + Sync + 'static {
+    /// See [`SmtpClient::send`].
+    fn send(&self, message: ClaimedMessage) -> impl Future<Output = Result<Vec<Attempt>, NotTried>> + Send;
+
+    /// Whether this node can send to `host`.
+    fn can_reach(&self, host: &Host) -> bool;
+
+    /// `None` until this node knows whether it can send.
+    fn sender_view(&self) -> impl Future<Output = Option<SenderView>> + Send;
+
+    /// Milliseconds since 1970. This only decides when to ask a group; log time decides what is due.
+    fn now_ms(&self) -> u64;
+}
+
+/// The environment of a real node.
+pub(super) struct NodeOutboundEnv {
+    local: Arc<NodeContext>,
+    fitness: Fitness,
+    directory: Directory,
+    client: SmtpClient,
+    /// The undrained nodes, cached with the directory position at which they were read, because the topology is large.
+    undrained: Mutex<(Option<Token>, BTreeSet<NodeId>)>,
+}
+
+impl NodeOutboundEnv {
+    pub(super) fn new(local: Arc<NodeContext>, fitness: Fitness, directory: Directory, client: SmtpClient) -> Self {
+        Self {
+            local,
+            fitness,
+            directory,
+            client,
+            undrained: Mutex::default(),
+        }
+    }
+
+    fn has_fit_address(&self) -> bool {
+        !self.fitness.addresses().is_empty()
+    }
+
+    /// A sender that has just started must not hand its mail to others: that would change the address of retries.
+    fn awaits_check(&self) -> bool {
+        let NodeContext {
+            config,
+            name: node,
+            started,
+            ..
+        } = &*self.local;
+        let is_sender = config.node(node).is_some_and(|own| own.sender.is_some());
+        is_sender && !self.has_fit_address() && started.elapsed() < FIRST_CHECK_AWAITED
+    }
+}
+
+impl OutboundEnv for NodeOutboundEnv {
+    async fn send(&self, message: ClaimedMessage) -> Result<Vec<Attempt>, NotTried> {
+        self.client.send(message).await
+    }
+
+    fn can_reach(&self, host: &Host) -> bool {
+        !self.client.is_by_mx(host) || self.has_fit_address()
+    }
+
+    async fn sender_view(&self) -> Option<SenderView> {
+        let replicator = &self.local.replicator;
+        let (as_of, undrained) = &mut *self.undrained.lock().await;
+        let applied = replicator.local_applied_index(GroupId::SYSTEM);
+        if applied.is_none() || applied != *as_of {
+            let topology = self.directory.topology(Read::Local).await.ok()??;
+            (*as_of, *undrained) = (applied, undrained_in(&topology));
+        }
+        let relays_all = !self.client.has_mx_routes();
+        (relays_all || !self.awaits_check()).then(|| SenderView {
+            node: self.local.id,
+            healthy: &*undrained - &replicator.health().dead,
+            reaches_all: relays_all || self.has_fit_address(),
+        })
+    }
+
+    fn now_ms(&self) -> u64 {
+        node_base::clock::now_ms()
+    }
+}
+
+fn undrained_in(topology: &Topology) -> BTreeSet<NodeId> {
+    let shelves = topology.shelves.iter().filter(|shelf| !shelf.record.drained);
+    shelves.map(|shelf| shelf.record.node).collect()
+}

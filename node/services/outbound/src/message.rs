@@ -1,0 +1,111 @@
+//! The types that the queue passes to the SMTP client, and the results that it gets back.
+//!
+//! Must not know: how rows are stored, and how SMTP is spoken.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Duration;
+use std::{fmt, io};
+
+use bytes::Bytes;
+use cluster_config::sending::Signatures;
+use futures::stream::BoxStream;
+use mail_model::{Host, Mailbox, MessageDsn, RecipientDsn, ReversePath, StatusCode};
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+pub(crate) use mailstore::command::Verdict;
+
+/// One row under a claim: one message for one domain.
+pub struct ClaimedMessage {
+    /// What all its recipients have after the `@`.
+    pub host: Host,
+    pub sender: ReversePath,
+    pub(crate) dsn: MessageDsn,
+    /// At least one.
+    pub recipients: Vec<(Mailbox, RecipientDsn)>,
+    /// Whether it came with the parameter SMTPUTF8.
+    pub(crate) is_utf8: bool,
+    /// Bytes of its content, for the parameter SIZE.
+    pub bytes: u64,
+    pub(crate) content: Arc<dyn Content>,
+    /// When the claim expires. Renewals move this time, also backwards. Nothing that completes a message is written after it.
+    pub(crate) claim: watch::Receiver<Instant>,
+}
+
+/// The bytes of a message.
+pub(crate) trait Content: Send + Sync {
+    /// Streams the prefix, then the body. The SMTP client calls this once it has a connection, and again for each further host.
+    fn open(&self, form: Form) -> BoxStream<'static, io::Result<Bytes>>;
+}
+
+/// The form of the message that the next server accepts. The default accepts everything.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Form {
+    /// Which of our signatures it gets.
+    pub(crate) signatures: Signatures,
+    /// Whether 8-bit text has to be encoded for it.
+    pub(crate) is_seven_bit: bool,
+}
+
+/// The result for one recipient.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Attempt {
+    pub verdict: Verdict,
+    pub status: StatusCode,
+    /// One line without control characters, of at most [`smtp_wire::limits::REPLY_KEPT_BYTES_MAX`] bytes.
+    pub text: String,
+    /// Whether `text` is the remote server's reply with its code, as in `550 5.1.1 no such user`. Otherwise it is locally
+    /// generated.
+    pub(crate) is_reply: bool,
+    /// The last host that was tried.
+    pub(crate) remote: Option<Remote>,
+}
+
+/// The remote host of an attempt.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Remote {
+    /// The MX host or smarthost.
+    pub(crate) name: String,
+    pub(crate) address: IpAddr,
+    pub(crate) protection: Protection,
+}
+
+/// How a connection was protected.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Protection {
+    /// No TLS, or no connection.
+    Clear,
+    /// TLS with any certificate.
+    Encrypted,
+    /// TLS with a certificate that a CA vouches for: MTA-STS, or a smarthost.
+    Verified,
+    /// TLS with a certificate that a signed TLSA record names.
+    Dane,
+}
+
+/// The SMTP client did not try: too many messages wait for the same host, or the claim has expired. This does not count as an
+/// attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NotTried {
+    pub(crate) retry_after: Duration,
+}
+
+impl Protection {
+    /// One word, for logs and metrics.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Clear => "clear",
+            Self::Encrypted => "encrypted",
+            Self::Verified => "verified",
+            Self::Dane => "dane",
+        }
+    }
+}
+
+/// As in `mx.example.org (192.0.2.1, encrypted)`.
+impl fmt::Display for Remote {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} ({}, {})", self.name, self.address, self.protection.name())
+    }
+}

@@ -1,0 +1,168 @@
+//! Processes one claimed queue row: sends its pending DSNs, attempts delivery, and builds the settlement for the group.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use delivery::log::{AttemptResult, DeliveryRecord, LoggedOutcome};
+use mail_model::{DOMAIN_BYTES_MAX, Host, NodeId, ReversePath, StatusCode};
+use mailstore::command::{RecipientResult, Settlement, Verdict};
+use mailstore::front::OutboundQueue;
+use mailstore::limits::LAST_WORDS_BYTES_MAX;
+use mailstore::query::OutboundEntry;
+use mailstore::record::{ClaimPurpose, Originator, OutboundRecipient, RemoteOutcome, SubQueue};
+
+use super::claims::ClaimGuard;
+use super::content::{Queued, stored_body};
+use super::context::OutboundContext;
+use super::env::OutboundEnv;
+use super::message::{Attempt, ClaimedMessage, NotTried, Protection};
+
+/// The protocol name of outbound attempts in the delivery log.
+const PROTOCOL: &str = "outbound";
+
+/// The task that processes one claimed row.
+pub(super) struct SendTask<P> {
+    pub(super) context: Arc<OutboundContext<P>>,
+    pub(super) queue: OutboundQueue,
+    pub(super) node: NodeId,
+    /// Where the row was claimed from.
+    pub(super) lane: SubQueue,
+    pub(super) entry: OutboundEntry,
+}
+
+impl<P: OutboundEnv> SendTask<P> {
+    pub(super) async fn run(self, held: &ClaimGuard) -> Settlement {
+        let row = &self.entry.row;
+        let has_pending_dsn = row.recipients.iter().any(|to| to.pending_dsn.is_some());
+        // Boxed, so that the thousands of tasks that wait for a connection stay small.
+        let sent_dsns = if has_pending_dsn {
+            Box::pin(self.send_dsns()).await
+        } else {
+            Vec::new()
+        };
+        let host = row.waiting().next().map(|(_, to)| to.mailbox.host());
+        let reaches = host.is_none_or(|host| self.context.env.can_reach(host));
+        let attempts = match host.filter(|_| self.purpose() != ClaimPurpose::DsnsOnly) {
+            Some(host) if reaches => self.context.env.send(self.claimed_message(host, held)).await,
+            // No sender node has claimed the row. Recording an attempt makes that visible in the queue and triggers DSNs.
+            Some(_) if self.lane == SubQueue::AnySender => Ok(row.waiting().map(|_| without_sender()).collect()),
+            Some(_) | None => Ok(Vec::new()),
+        };
+        let pause = attempts
+            .as_ref()
+            .err()
+            .map(|NotTried { retry_after }| retry_after.as_millis());
+        let results = row
+            .waiting()
+            .zip(attempts.unwrap_or_default())
+            .map(|((index, to), attempt)| {
+                self.record(to, &attempt);
+                result(index, attempt)
+            });
+        Settlement {
+            name: held.name.0,
+            claim: held.name.1,
+            node: reaches.then_some(self.node),
+            completed_dsns: sent_dsns,
+            results: results.collect(),
+            retry_delay_ms: pause.unwrap_or(0).try_into().unwrap_or(u32::MAX),
+        }
+    }
+
+    fn purpose(&self) -> ClaimPurpose {
+        self.entry
+            .row
+            .claim
+            .map_or(ClaimPurpose::DsnsOnly, |claim| claim.purpose)
+    }
+
+    fn claimed_message(&self, host: &Host, held: &ClaimGuard) -> ClaimedMessage {
+        let OutboundEntry { message, row, .. } = &self.entry;
+        let envelope = &message.envelope;
+        ClaimedMessage {
+            host: host.clone(),
+            sender: envelope.sender.clone(),
+            dsn: envelope.dsn.clone(),
+            recipients: row
+                .waiting()
+                .map(|(_, to)| (to.mailbox.clone(), to.dsn.clone()))
+                .collect(),
+            is_utf8: envelope.is_utf8,
+            bytes: message.bytes,
+            content: Arc::new(Queued {
+                prefix: Bytes::copy_from_slice(&envelope.prefix),
+                body: stored_body(self.queue.clone(), message.body),
+                is_forwarded: matches!(envelope.originator, Originator::Forwarding(_)),
+                is_utf8: envelope.is_utf8,
+                dkim: self.context.notifier.dkim.clone(),
+            }),
+            claim: held.end(),
+        }
+    }
+
+    /// Counts an attempt, and writes its line of the delivery log.
+    fn record(&self, to: &OutboundRecipient, attempt: &Attempt) {
+        let OutboundEntry { name, message, row } = &self.entry;
+        let result = match attempt.verdict {
+            Verdict::Sent { .. } => AttemptResult::Sent,
+            Verdict::Deferred if self.purpose() == ClaimPurpose::LastAttempt => AttemptResult::Expired,
+            Verdict::Deferred => AttemptResult::Deferred,
+            Verdict::Failed => AttemptResult::Failed,
+        };
+        metrics::counter!("holdfast_outbound_attempts_total", "result" => result.name()).increment(1);
+        let remote = attempt.remote.as_ref();
+        self.context.delivery_log.record(DeliveryRecord {
+            time_ms: self.context.env.now_ms(),
+            id: name.delivery.to_string(),
+            node: self.context.settings.node.clone(),
+            protocol: PROTOCOL.to_owned(),
+            peer: remote.map_or_else(|| "local".to_owned(), |remote| remote.address.to_string()),
+            tls: remote.is_some_and(|remote| remote.protection != Protection::Clear),
+            helo: None,
+            sender: match &message.envelope.sender {
+                ReversePath::Null => String::new(),
+                ReversePath::Mailbox(sender) => sender.to_string(),
+            },
+            recipient: to.mailbox.to_string(),
+            accounts: Vec::new(),
+            message_id: message.message_id.clone(),
+            bytes: message.bytes,
+            screened: None,
+            outcome: LoggedOutcome::Attempted {
+                result,
+                attempt: row.attempts.saturating_add(1),
+                enhanced: attempt.status.to_string(),
+                text: attempt.text.clone(),
+                remote: remote.map(ToString::to_string),
+            },
+        });
+    }
+}
+
+fn without_sender() -> Attempt {
+    Attempt {
+        verdict: Verdict::Deferred,
+        status: StatusCode(4, 3, 5),
+        text: "no node can send to this domain: none has a sender address that passes its check".to_owned(),
+        is_reply: false,
+        remote: None,
+    }
+}
+
+/// Converts an attempt to the form that the queue stores.
+fn result(recipient: u16, attempt: Attempt) -> RecipientResult {
+    let clipped = |mut text: String, bytes_max| {
+        text.truncate(text.floor_char_boundary(bytes_max));
+        text
+    };
+    RecipientResult {
+        recipient,
+        verdict: attempt.verdict,
+        outcome: RemoteOutcome {
+            status: attempt.status,
+            text: clipped(attempt.text, LAST_WORDS_BYTES_MAX),
+            is_reply: attempt.is_reply,
+            remote: attempt.remote.map(|remote| clipped(remote.name, DOMAIN_BYTES_MAX)),
+        },
+    }
+}

@@ -1,0 +1,95 @@
+//! Decides which node claims from which lane (a sub-queue of a group), and when. No I/O, no clock.
+//!
+//! Invariant: every lane becomes due for every node in the end, so no mail waits for one node for ever.
+
+use std::collections::BTreeSet;
+
+use mail_model::NodeId;
+use mailstore::record::{OutboundSummary, SubQueue, SubQueueSummary};
+
+use super::limits::{DRAINED_WAITS_MS, STALLED_AFTER_MS, TAKEN_OVER_AFTER_MS};
+
+/// Who can send, as this node sees it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct SenderView {
+    pub(super) node: NodeId,
+    /// The nodes of the cluster that answer and are not drained.
+    pub(super) healthy: BTreeSet<NodeId>,
+    /// Whether this node can send to every host: it has a fit address, or a smarthost takes everything.
+    pub(super) reaches_all: bool,
+}
+
+/// The next claim of this node in a group.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct NextClaim {
+    pub(super) lane: SubQueue,
+    /// Whether the lane is meant for another node.
+    pub(super) is_takeover: bool,
+    /// In milliseconds since 1970.
+    pub(super) due_ms: u64,
+}
+
+impl SenderView {
+    /// `None` if nothing waits.
+    pub(super) fn next_claim(&self, queue: &OutboundSummary) -> Option<NextClaim> {
+        let claims = queue.sub_queues.iter().map(|lane| self.claim_for(lane));
+        claims.min_by_key(|claim| claim.due_ms)
+    }
+
+    fn claim_for(&self, summary: &SubQueueSummary) -> NextClaim {
+        let (lane, first_ms) = (summary.sub_queue, summary.first_ms);
+        let stalled_ms = first_ms.max(summary.served_ms).saturating_add(STALLED_AFTER_MS);
+        let (is_takeover, due_ms) = match lane {
+            SubQueue::For(node) if node == self.node => (false, first_ms),
+            SubQueue::For(node) if self.healthy.contains(&node) => (true, stalled_ms),
+            SubQueue::For(_) => (true, first_ms.saturating_add(TAKEN_OVER_AFTER_MS)),
+            SubQueue::AnySender if self.reaches_all => (false, first_ms),
+            SubQueue::AnySender => (true, stalled_ms),
+            SubQueue::ClaimedBy(node) => (node != self.node, first_ms),
+        };
+        let waits_ms = if self.healthy.contains(&self.node) {
+            0
+        } else {
+            DRAINED_WAITS_MS
+        };
+        NextClaim {
+            lane,
+            is_takeover,
+            due_ms: due_ms.saturating_add(waits_ms),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mailstore::testing::{N1, N2};
+
+    use super::*;
+
+    #[test]
+    fn lane_stays_with_its_node_while_it_is_healthy_and_active() {
+        let (first_ms, served_ms) = (1_000, 5_000);
+        for (lane, well, reaches_all, due_ms) in [
+            (SubQueue::For(N1), &[N1, N2][..], false, first_ms),
+            (SubQueue::For(N1), &[N2], true, first_ms + DRAINED_WAITS_MS),
+            (SubQueue::For(N2), &[N1, N2], true, served_ms + STALLED_AFTER_MS),
+            (SubQueue::For(N2), &[N1], false, first_ms + TAKEN_OVER_AFTER_MS),
+            (SubQueue::AnySender, &[N1], true, first_ms),
+            (SubQueue::AnySender, &[N1], false, served_ms + STALLED_AFTER_MS),
+            (SubQueue::ClaimedBy(N2), &[N1, N2], false, first_ms),
+        ] {
+            let view = SenderView {
+                node: N1,
+                healthy: well.iter().copied().collect(),
+                reaches_all,
+            };
+            let summary = SubQueueSummary {
+                sub_queue: lane,
+                rows: 1,
+                first_ms,
+                served_ms,
+            };
+            assert_eq!(view.claim_for(&summary).due_ms, due_ms, "{lane:?} {view:?}");
+        }
+    }
+}

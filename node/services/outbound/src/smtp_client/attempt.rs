@@ -1,0 +1,516 @@
+//! One delivery attempt for one message: tries its hosts in order until each recipient has a final result, or a limit is reached.
+//!
+//! Invariants
+//! - A recipient that a server has accepted, or may have accepted, is not offered to another server.
+//! - A message returns to the queue as untried only if no recipient has a final result.
+
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::net::{IpAddr, SocketAddr};
+use std::ops::ControlFlow::{self, Break, Continue};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use cluster_config::{Listener, Smarthost, SmarthostTls};
+use futures::future::join_all;
+use mail_model::{Domain, Host, StatusCode};
+use metrics::counter;
+use rand::seq::SliceRandom;
+use smtp_wire::client::{Envelope, Failure, Outcome};
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep_until, timeout_at};
+
+use super::Inner;
+use super::connection::{Connection, ConnectionParams, Connector, Via, is_expired};
+use super::error::{ConnectionError, local_result, refused, remote_result, unmet_requirement};
+use super::limits::{ADDRESSES_TRIED_MAX, PUT_OFF_MIN, SERVERS_TRIED_MAX};
+use super::routes::MxHost;
+use super::scheduler::{Denied, HostLimits, Lease};
+use super::tls::TlsRequirement;
+use crate::message::{Attempt, ClaimedMessage, NotTried, Protection, Remote, Verdict};
+
+struct DeliveryAttempt<'a> {
+    client: &'a Inner,
+    message: &'a ClaimedMessage,
+    /// The most informative result so far, for each recipient.
+    attempts: Vec<Option<Attempt>>,
+    /// The recipients to offer to the next server.
+    pending: Vec<usize>,
+    /// The last MX host that can never take mail. It fails the recipients only if no other host has left an answer.
+    permanent_failure: Option<Attempt>,
+    addresses_tried: usize,
+    servers_tried: usize,
+    /// The retry delay, if the next host cannot be tried now.
+    retry_after: Option<Duration>,
+    /// Whether a transaction is open. Its outcome is worth waiting for after the claim has ended.
+    in_transaction: &'a AtomicBool,
+}
+
+/// One address of one host.
+struct Endpoint<'a> {
+    address: SocketAddr,
+    params: ConnectionParams,
+    helo: &'a Domain,
+    smarthost: Option<&'a Smarthost>,
+}
+
+/// The result of using one connection.
+enum SessionResult {
+    /// The server has answered for some recipient, or may have the message.
+    Answered,
+    /// It ended before that.
+    Interrupted(Failure),
+}
+
+/// Returns one attempt for each recipient.
+pub(super) async fn attempt_delivery(client: &Inner, message: &ClaimedMessage) -> Result<Vec<Attempt>, NotTried> {
+    let in_transaction = AtomicBool::new(false);
+    let mut attempt = DeliveryAttempt {
+        client,
+        message,
+        attempts: vec![None; message.recipients.len()],
+        pending: (0..message.recipients.len()).collect(),
+        permanent_failure: None,
+        addresses_tried: 0,
+        servers_tried: 0,
+        retry_after: None,
+        in_transaction: &in_transaction,
+    };
+    let claim_expired = async {
+        wait_for_expiry(message.claim.clone()).await;
+        if in_transaction.load(Ordering::Relaxed) {
+            std::future::pending::<()>().await;
+        }
+    };
+    tokio::select! {
+        biased;
+        _ = attempt.run() => {}
+        () = claim_expired => {}
+    }
+    attempt.report()
+}
+
+async fn wait_for_expiry(mut claim: watch::Receiver<Instant>) {
+    while !is_expired(&claim) {
+        let end = *claim.borrow_and_update();
+        if let Ok(Err(_)) = timeout_at(end, claim.changed()).await {
+            sleep_until(end).await;
+        }
+    }
+}
+
+impl<'a> DeliveryAttempt<'a> {
+    async fn run(&mut self) -> ControlFlow<()> {
+        let smarthosts = Vec::from_iter(self.client.config.smarthosts_for(&self.message.host));
+        match smarthosts.is_empty() {
+            true => self.by_mx().await,
+            false => self.by_smarthosts(smarthosts).await,
+        }
+    }
+
+    fn report(self) -> Result<Vec<Attempt>, NotTried> {
+        let has_final = self
+            .attempts
+            .iter()
+            .flatten()
+            .any(|attempt| attempt.verdict != Verdict::Deferred);
+        let delay = self
+            .retry_after
+            .or(is_expired(&self.message.claim).then_some(PUT_OFF_MIN));
+        if let Some(retry_after) = delay.filter(|_| !has_final && self.servers_tried == 0) {
+            return Err(NotTried { retry_after });
+        }
+        let unasked = || local_result(StatusCode(4, 4, 2), "the connection ended before this recipient");
+        Ok(self
+            .attempts
+            .into_iter()
+            .map(|attempt| attempt.unwrap_or_else(unasked))
+            .collect())
+    }
+
+    async fn by_smarthosts(&mut self, smarthosts: Vec<&'a Smarthost>) -> ControlFlow<()> {
+        let Inner {
+            config,
+            routes,
+            service_name,
+            ..
+        } = self.client;
+        for smarthost in smarthosts {
+            let addresses = match &smarthost.host {
+                Host::Literal(address) => Ok(vec![*address]),
+                Host::Domain(name) => routes.smarthost(name).await,
+            };
+            let index = config.smarthosts.iter().take_while(|other| *other != smarthost).count();
+            for address in addresses
+                .map_err(|attempt| self.record_for_all(&attempt))
+                .unwrap_or_default()
+            {
+                let demand = match smarthost.tls {
+                    SmarthostTls::Starttls | SmarthostTls::Implicit => TlsRequirement::Verified,
+                    SmarthostTls::Optional => TlsRequirement::Opportunistic,
+                };
+                let (name, way) = (smarthost.name(), Via::Smarthost(index));
+                let endpoint = Endpoint {
+                    address: SocketAddr::new(address, smarthost.port),
+                    params: ConnectionParams {
+                        name,
+                        tls_requirement: demand,
+                        via: way,
+                    },
+                    helo: service_name,
+                    smarthost: Some(smarthost),
+                };
+                self.try_endpoint(&endpoint).await?;
+            }
+        }
+        Continue(())
+    }
+
+    async fn by_mx(&mut self) -> ControlFlow<()> {
+        let routes = &self.client.routes;
+        let domain = match &self.message.host {
+            Host::Domain(domain) => domain,
+            Host::Literal(address) => {
+                let host = routes.literal(*address);
+                return match host.is_ourselves || host.is_loopback {
+                    true => self.end_with(&self.loop_failure()),
+                    false => {
+                        self.try_host(&address.to_string(), &host, TlsRequirement::Opportunistic, true)
+                            .await
+                    }
+                };
+            }
+        };
+        let route = match routes.of(domain).await {
+            Ok(route) => route,
+            Err(attempt) => return self.end_with(&attempt),
+        };
+        for (rank, equals) in route.hosts.chunk_by(|one, next| one.0 == next.0).enumerate() {
+            let look_ups = equals.iter().map(async |(_, name)| (name, routes.mx_host(name).await));
+            let mut hosts = join_all(look_ups).await;
+            // RFC 5321 5.1: only hosts that are preferred to ourselves bring the message nearer.
+            if hosts
+                .iter()
+                .any(|(_, host)| host.as_ref().is_ok_and(|host| host.is_ourselves))
+            {
+                if rank == 0 {
+                    return self.end_with(&self.loop_failure());
+                }
+                break;
+            }
+            hosts.shuffle(&mut rand::rng());
+            for (name, host) in hosts {
+                match host.and_then(|host| Ok((route.tls_requirement(name, &host)?, host))) {
+                    Ok((demand, host)) => self.try_host(name.as_str(), &host, demand, route.is_implicit).await?,
+                    Err(attempt) => self.record_for_all(&attempt),
+                }
+            }
+        }
+        if let Some(dead_end) = self.permanent_failure.take() {
+            for attempt in &mut self.attempts {
+                attempt.get_or_insert_with(|| dead_end.clone());
+            }
+        }
+        Continue(())
+    }
+
+    /// `is_only` means that the domain has no MX record and is its own mail host.
+    async fn try_host(&mut self, name: &str, host: &MxHost, demand: TlsRequirement, is_only: bool) -> ControlFlow<()> {
+        if host.is_loopback {
+            let reason = format!("the mail server {name} has only a loopback or unspecified address");
+            self.permanent_failure = Some(local_result(StatusCode(5, 4, 6), reason));
+            return Continue(());
+        }
+        if host.addresses.is_empty() {
+            self.record_for_all(&match is_only {
+                true => local_result(
+                    StatusCode(5, 1, 2),
+                    format!("{name} has neither an MX record nor a usable address"),
+                ),
+                false => local_result(StatusCode(4, 4, 4), format!("the MX host {name} has no usable address")),
+            });
+            return Continue(());
+        }
+        let sources = self.client.fitness.addresses();
+        let Some(helo) = self.client.helo.as_ref().filter(|_| !sources.is_empty()) else {
+            self.retry_after = Some(PUT_OFF_MIN);
+            return Break(());
+        };
+        for address in &host.addresses {
+            let Some(source) = source_for(&self.message.host, *address, &sources) else {
+                let reason = format!("{name} is at {address}, and this node has no sender address of that family");
+                self.record_for_all(&local_result(StatusCode(4, 4, 4), reason));
+                continue;
+            };
+            let (name, demand, way) = (name.to_owned(), demand.clone(), Via::Mx(source));
+            let endpoint = Endpoint {
+                address: SocketAddr::new(*address, Listener::Smtp.standard_port()),
+                params: ConnectionParams {
+                    name,
+                    tls_requirement: demand,
+                    via: way,
+                },
+                helo,
+                smarthost: None,
+            };
+            self.try_endpoint(&endpoint).await?;
+        }
+        Continue(())
+    }
+
+    async fn try_endpoint(&mut self, endpoint: &Endpoint<'_>) -> ControlFlow<()> {
+        let client = self.client;
+        let share = HostLimits {
+            connections: endpoint
+                .smarthost
+                .map_or(client.mx_connections, |_| client.smarthost_connections),
+            is_for_all: endpoint.smarthost.is_some_and(|smarthost| smarthost.domains.is_empty()),
+        };
+        loop {
+            match client.scheduler.lease(endpoint.address, &endpoint.params, share).await {
+                Ok(_) if is_expired(&self.message.claim) => return Break(()),
+                // Boxed, so that the futures of thousands of waiting messages stay small.
+                Ok(lease) => {
+                    if Box::pin(self.use_lease(endpoint, lease)).await.is_break() {
+                        break;
+                    }
+                }
+                Err(Denied::InBackoff(error)) => {
+                    self.record_open_failure(endpoint, error);
+                    return Continue(());
+                }
+                Err(Denied::Busy(retry_after)) => {
+                    self.retry_after = Some(retry_after);
+                    return Break(());
+                }
+            }
+        }
+        self.addresses_tried += 1;
+        let is_spent = self.addresses_tried == ADDRESSES_TRIED_MAX || self.servers_tried == SERVERS_TRIED_MAX;
+        if is_spent || self.pending.is_empty() || is_expired(&self.message.claim) {
+            Break(())
+        } else {
+            Continue(())
+        }
+    }
+
+    /// Returns `Continue` if the message should wait for another connection to the same host.
+    async fn use_lease(&mut self, endpoint: &Endpoint<'_>, mut lease: Lease<'_, Connection>) -> ControlFlow<()> {
+        let mut reused = lease.reuse(|connection| connection.meets(&endpoint.params));
+        reused.take_if(|connection| !connection.is_still_idle());
+        loop {
+            let is_reused = reused.is_some();
+            let mut connection = match reused.take() {
+                Some(connection) => connection,
+                None => match self.open(endpoint, &mut lease).await {
+                    Ok(connection) => connection,
+                    Err(error) => {
+                        if lease.failed(&error) {
+                            return Continue(());
+                        }
+                        self.record_open_failure(endpoint, error);
+                        return Break(());
+                    }
+                },
+            };
+            self.in_transaction.store(true, Ordering::Relaxed);
+            let result = self.send_message(endpoint, &mut connection, &mut lease).await;
+            self.in_transaction.store(false, Ordering::Relaxed);
+            match result {
+                SessionResult::Interrupted(_) if is_expired(&self.message.claim) => return Break(()),
+                // Servers close connections that have been open for long, or have carried much.
+                SessionResult::Interrupted(_) if is_reused => continue,
+                SessionResult::Interrupted(failure) => {
+                    let is_rejected = matches!(failure, Failure::Refused(_));
+                    let error = ConnectionError::from(failure);
+                    self.record_for_all(&endpoint.with_remote(error.attempt.clone(), connection.protection()));
+                    // Any other end may be the fault of this one message.
+                    if is_rejected {
+                        lease.failed(&error);
+                    }
+                }
+                SessionResult::Answered if connection.is_reusable() => lease.return_to_pool(connection),
+                SessionResult::Answered => {}
+            }
+            self.servers_tried += 1;
+            return Break(());
+        }
+    }
+
+    async fn open(
+        &self,
+        endpoint: &Endpoint<'_>,
+        lease: &mut Lease<'_, Connection>,
+    ) -> Result<Connection, ConnectionError> {
+        let opening = Connector {
+            address: endpoint.address,
+            params: &endpoint.params,
+            helo: endpoint.helo,
+            smarthost: endpoint.smarthost,
+            tls: &self.client.tls,
+            tokens: &self.client.tokens,
+        };
+        let opened = Box::pin(opening.open(&mut lease.work_permit)).await;
+        match &opened {
+            Ok(connection) => {
+                lease.opened();
+                counter!("holdfast_outbound_connections_total", "protection" => connection.protection().name())
+            }
+            Err(error) => counter!("holdfast_outbound_connection_failures_total", "cause" => error.cause.name()),
+        }
+        .increment(1);
+        opened
+    }
+
+    /// Offers the message for all pending recipients, in as many transactions as the server wants.
+    async fn send_message(
+        &mut self,
+        endpoint: &Endpoint<'_>,
+        connection: &mut Connection,
+        lease: &mut Lease<'_, Connection>,
+    ) -> SessionResult {
+        let message = self.message;
+        let by_mx = self.client.config.dkim.signatures;
+        let signatures = endpoint.smarthost.map_or(by_mx, |smarthost| smarthost.signatures);
+        let (mut left, mut is_first) = (self.pending.clone(), true);
+        while !left.is_empty() && connection.is_ready() {
+            let envelope = Envelope {
+                sender: &message.sender,
+                dsn: &message.dsn,
+                recipients: left.iter().map(|at| &message.recipients[*at]).collect(),
+                is_utf8: message.is_utf8,
+                bytes: message.bytes,
+            };
+            let outcomes = match connection
+                .transact(&envelope, message, signatures, &mut lease.work_permit)
+                .await
+            {
+                Ok(outcomes) => outcomes,
+                Err(error) => {
+                    self.record_for_all(&local_result(StatusCode(4, 3, 0), format!("read the message: {error}")));
+                    self.pending.clear();
+                    break;
+                }
+            };
+            let is_unanswered =
+                |outcome: &Outcome| matches!(outcome, Outcome::Left | Outcome::CutOff { is_in_doubt: false, .. });
+            if let Some(Outcome::CutOff { failure, .. }) = outcomes.first()
+                && is_first
+                && outcomes.iter().all(is_unanswered)
+            {
+                return SessionResult::Interrupted(failure.clone());
+            }
+            is_first = false;
+            for (at, outcome) in std::mem::take(&mut left).into_iter().zip(outcomes) {
+                match self.classify(at, outcome, connection) {
+                    Some(attempt) => self.record_result(at, endpoint.with_remote(attempt, connection.protection())),
+                    None => left.push(at),
+                }
+            }
+        }
+        SessionResult::Answered
+    }
+
+    /// None if the recipient is left for the next transaction.
+    fn classify(&mut self, at: usize, outcome: Outcome, connection: &Connection) -> Option<Attempt> {
+        Some(match outcome {
+            Outcome::Left => return None,
+            Outcome::Taken(reply) => remote_result(
+                Verdict::Sent {
+                    remote_sends_dsn: connection.has_dsn(),
+                },
+                &reply,
+            ),
+            Outcome::Refused(reply) => refused(&reply),
+            // A host that is down now may have what this one lacks, and so may this one once it answers EHLO.
+            Outcome::Unfit(lack) if self.attempts[at].is_some() || connection.skips_ehlo() => {
+                local_result(StatusCode(4, 6, 0), lack)
+            }
+            Outcome::Unfit(lack) => unmet_requirement(lack),
+            Outcome::CutOff {
+                failure,
+                is_in_doubt: false,
+            } => ConnectionError::from(failure).attempt,
+            Outcome::CutOff {
+                failure,
+                is_in_doubt: true,
+            } => {
+                self.pending.retain(|open| *open != at);
+                self.attempts[at] = None;
+                local_result(
+                    StatusCode(4, 4, 2),
+                    format!("the message may have arrived, but {failure}"),
+                )
+            }
+        })
+    }
+
+    /// Records a result for one recipient. It replaces an earlier result unless it is less informative.
+    fn record_result(&mut self, at: usize, attempt: Attempt) {
+        let weight = |attempt: &Attempt| {
+            let is_of_security = attempt.status.1 == 7;
+            (
+                attempt.verdict != Verdict::Deferred,
+                attempt.is_reply,
+                is_of_security,
+                attempt.remote.is_some(),
+            )
+        };
+        if attempt.verdict != Verdict::Deferred {
+            self.pending.retain(|open| *open != at);
+        }
+        if self.attempts[at]
+            .as_ref()
+            .is_none_or(|earlier| weight(earlier) <= weight(&attempt))
+        {
+            self.attempts[at] = Some(attempt);
+        }
+    }
+
+    fn record_for_all(&mut self, attempt: &Attempt) {
+        for at in self.pending.clone() {
+            self.record_result(at, attempt.clone());
+        }
+    }
+
+    /// A smarthost that takes no mail is a mistake that the administrator can correct, so it only defers.
+    fn record_open_failure(&mut self, endpoint: &Endpoint<'_>, error: ConnectionError) {
+        match error.as_no_mail().filter(|_| endpoint.smarthost.is_none()) {
+            Some(no_mail) => self.permanent_failure = Some(endpoint.with_remote(no_mail, Protection::Clear)),
+            None => self.record_for_all(&endpoint.with_remote(error.attempt, Protection::Clear)),
+        }
+    }
+
+    fn end_with(&mut self, attempt: &Attempt) -> ControlFlow<()> {
+        self.record_for_all(attempt);
+        Break(())
+    }
+
+    fn loop_failure(&self) -> Attempt {
+        local_result(
+            StatusCode(5, 4, 6),
+            format!("mail for {} would come back to this site", self.message.host),
+        )
+    }
+}
+
+impl Endpoint<'_> {
+    fn with_remote(&self, attempt: Attempt, protection: Protection) -> Attempt {
+        let remote = Some(Remote {
+            name: self.params.name.clone(),
+            address: self.address.ip(),
+            protection,
+        });
+        Attempt { remote, ..attempt }
+    }
+}
+
+/// Selects the source address for a connection to `address`. All mail for one domain uses the same one, because greylisting
+/// expects the retry from it.
+fn source_for(host: &Host, address: IpAddr, sources: &[IpAddr]) -> Option<IpAddr> {
+    let of_family = sources.iter().filter(|source| source.is_ipv4() == address.is_ipv4());
+    of_family.copied().max_by_key(|source| {
+        let mut hasher = DefaultHasher::new();
+        (host, source).hash(&mut hasher);
+        hasher.finish()
+    })
+}

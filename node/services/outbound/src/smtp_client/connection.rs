@@ -1,0 +1,419 @@
+//! One connection to another site: moves bytes between its socket and the client of `smtp-wire`.
+//!
+//! Invariants
+//! - An open connection has met its [`ConnectionParams`]. Only [`TlsRequirement::Opportunistic`] falls back to clear text.
+//! - No part of a transaction is written after its claim has expired.
+
+use std::fmt::Display;
+use std::future::poll_fn;
+use std::io;
+use std::net::{IpAddr, SocketAddr};
+use std::pin::pin;
+use std::task::Poll;
+
+use cluster_config::sending::Signatures;
+use cluster_config::text::read_password;
+use cluster_config::{Smarthost, SmarthostSecret, SmarthostTls};
+use futures::{FutureExt, StreamExt};
+use mail_model::Domain;
+use nix::sys::socket::{setsockopt, sockopt};
+use smtp_wire::client::{self, Client, Envelope, Failure, Login, Outcome, Step};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpSocket, TcpStream};
+use tokio::sync::watch;
+use tokio::task::unconstrained;
+use tokio::time::{Instant, timeout, timeout_at};
+use tokio_rustls::client::TlsStream;
+use tokio_util::either::Either;
+
+use super::error::{Cause, ConnectionError};
+use super::limits::{CONNECT_SLOW_AFTER, CONNECT_WITHIN, PIECE_WITHIN, READ_BYTES, REPLY_SLOW_AFTER, TRANSACTIONS_MAX};
+use super::scheduler::WorkPermit;
+use super::tls::{Tls, TlsRequirement};
+use super::tokens::Tokens;
+use crate::message::{ClaimedMessage, Form, Protection};
+
+const CLAIM_ENDED: &str = "the claim on the message has ended";
+
+type Stream = Either<TcpStream, Box<TlsStream<TcpStream>>>;
+
+/// The requirements of a message for its connection to an address.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct ConnectionParams {
+    /// The name of the host.
+    pub(super) name: String,
+    pub(super) tls_requirement: TlsRequirement,
+    pub(super) via: Via,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Via {
+    /// To an MX host, from this address.
+    Mx(IpAddr),
+    /// To the smarthost at this index in the cluster file.
+    Smarthost(usize),
+}
+
+/// How a connection is made.
+pub(super) struct Connector<'a> {
+    pub(super) address: SocketAddr,
+    pub(super) params: &'a ConnectionParams,
+    pub(super) helo: &'a Domain,
+    pub(super) smarthost: Option<&'a Smarthost>,
+    pub(super) tls: &'a Tls,
+    /// The token caches of all smarthosts.
+    pub(super) tokens: &'a [Tokens],
+}
+
+/// An SMTP connection to another site. It sends QUIT when it is dropped.
+pub(super) struct Connection {
+    stream: Stream,
+    client: Client,
+    params: ConnectionParams,
+    transactions: u32,
+}
+
+/// Why a connection did not become ready.
+enum OpenError {
+    Handshake(String),
+    /// The server has closed the connection instead of answering EHLO.
+    AtEhlo(ConnectionError),
+    Other(ConnectionError),
+}
+
+impl Connector<'_> {
+    pub(super) async fn open(&self, permit: &mut WorkPermit<'_>) -> Result<Connection, ConnectionError> {
+        let (Via::Smarthost(index), Some(smarthost)) = (self.params.via, self.smarthost) else {
+            return self.open_as(None, self.tls, permit).await;
+        };
+        // The files are read each time, so that a new password needs no restart.
+        let tls = match smarthost.root.clone() {
+            Some(root) => self
+                .tls
+                .trusting(read(Cause::Tls, move || cluster_config::tls::roots(&root)).await?),
+            None => self.tls.clone(),
+        };
+        let Some(login) = &smarthost.login else {
+            return self.open_as(None, &tls, permit).await;
+        };
+        let oauth = match &login.secret {
+            SmarthostSecret::Oauth(oauth) => oauth,
+            SmarthostSecret::PasswordFile(file) => {
+                let file = file.clone();
+                let password = read(Cause::LogIn, move || read_password(&file)).await?;
+                return self
+                    .open_as(Some(Login::Password(login.user.clone(), password)), &tls, permit)
+                    .await;
+            }
+        };
+        let (tokens, mut may_retry) = (&self.tokens[index], true);
+        loop {
+            let token = permit.wait(REPLY_SLOW_AFTER, tokens.get(oauth)).await;
+            let token = token.map_err(|error| ConnectionError::new(Cause::LogIn, format!("{error:#}")))?;
+            let login = Login::Token(login.user.clone(), token.secret.clone());
+            let opened = self.open_as(Some(login), &tls, permit).await;
+            let is_refused = opened.as_ref().is_err_and(|trouble| trouble.cause == Cause::LogIn);
+            if is_refused {
+                tokens.discard(&token.secret).await;
+            }
+            if !(is_refused && token.is_cached && std::mem::take(&mut may_retry)) {
+                return opened;
+            }
+        }
+    }
+
+    /// Where TLS is optional, it falls back to clear text and then to HELO, each on a new connection.
+    async fn open_as(
+        &self,
+        login: Option<Login>,
+        tls: &Tls,
+        permit: &mut WorkPermit<'_>,
+    ) -> Result<Connection, ConnectionError> {
+        let is_implicit = self
+            .smarthost
+            .is_some_and(|smarthost| smarthost.tls == SmarthostTls::Implicit);
+        let mut tls_mode = match self.params.tls_requirement {
+            _ if is_implicit => client::Tls::Active,
+            TlsRequirement::Opportunistic => client::Tls::IfOffered,
+            _ => client::Tls::Required,
+        };
+        let mut says_ehlo = true;
+        loop {
+            let config = client::Config {
+                helo: self.helo.clone(),
+                tls: tls_mode,
+                login: login.clone(),
+            };
+            let client = if says_ehlo {
+                Client::new(config)
+            } else {
+                Client::without_ehlo(config)
+            };
+            match self.open_once(client, tls_mode, tls, permit).await {
+                Ok(connection) => return Ok(connection),
+                Err(OpenError::Handshake(_)) if tls_mode == client::Tls::IfOffered => tls_mode = client::Tls::Never,
+                Err(OpenError::AtEhlo(_))
+                    if says_ehlo && self.params.tls_requirement == TlsRequirement::Opportunistic =>
+                {
+                    says_ehlo = false
+                }
+                Err(OpenError::Handshake(reason)) => {
+                    return Err(self.with_tls_policy(ConnectionError::new(Cause::Tls, reason)));
+                }
+                Err(OpenError::AtEhlo(error) | OpenError::Other(error)) => return Err(self.with_tls_policy(error)),
+            }
+        }
+    }
+
+    async fn open_once(
+        &self,
+        mut client: Client,
+        tls_mode: client::Tls,
+        tls: &Tls,
+        permit: &mut WorkPermit<'_>,
+    ) -> Result<Connection, OpenError> {
+        let ConnectionParams {
+            name,
+            tls_requirement: demand,
+            via: way,
+        } = self.params;
+        let source = match way {
+            Via::Mx(source) => Some(*source),
+            Via::Smarthost(_) => None,
+        };
+        let tcp = permit.wait(CONNECT_SLOW_AFTER, connect(self.address, source)).await;
+        let unreachable =
+            |error| ConnectionError::new(Cause::Unreachable, format!("connect to {}: {error}", self.address));
+        let tcp = tcp.map_err(|error| OpenError::Other(unreachable(error)))?;
+        let secure = async |tcp, permit: &mut WorkPermit<'_>| {
+            let secured = permit.wait(REPLY_SLOW_AFTER, tls.connect(tcp, name, demand)).await;
+            secured
+                .map(|stream| Stream::Right(Box::new(stream)))
+                .map_err(OpenError::Handshake)
+        };
+        let mut stream = match tls_mode {
+            client::Tls::Active => secure(tcp, permit).await?,
+            _ => Stream::Left(tcp),
+        };
+        loop {
+            match (drive_client(&mut stream, &mut client, permit, None).await, stream) {
+                (Step::StartTls, Stream::Left(tcp)) => {
+                    stream = secure(tcp, permit).await?;
+                    client.tls_started();
+                }
+                (Step::Ready, stream) => {
+                    return Ok(Connection {
+                        stream,
+                        client,
+                        params: self.params.clone(),
+                        transactions: 0,
+                    });
+                }
+                // Under TLS 1.3 a server refuses a handshake after the client has finished it.
+                (Step::Failed(failure), Stream::Right(_))
+                    if client.is_lost_at_ehlo() && tls_mode == client::Tls::IfOffered =>
+                {
+                    return Err(OpenError::Handshake(failure.to_string()));
+                }
+                (Step::Failed(failure), _) if client.is_lost_at_ehlo() => {
+                    return Err(OpenError::AtEhlo(failure.into()));
+                }
+                (Step::Failed(failure), _) => return Err(OpenError::Other(failure.into())),
+                (step, _) => unreachable!("{step:?} while a connection opens"),
+            }
+        }
+    }
+
+    /// Adds to a TLS failure which policy required TLS.
+    fn with_tls_policy(&self, error: ConnectionError) -> ConnectionError {
+        let who = match (&self.params.tls_requirement, self.params.via) {
+            _ if error.cause != Cause::Tls => return error,
+            (_, Via::Smarthost(_)) => "the cluster file",
+            (TlsRequirement::Verified, _) => "MTA-STS",
+            _ => "DANE",
+        };
+        ConnectionError::new(Cause::Tls, format!("{who} demands TLS, and {}", error.attempt.text))
+    }
+}
+
+/// Reads a file of a smarthost on a thread that may block.
+async fn read<T: Send + 'static, E: Display>(
+    cause: Cause,
+    read: impl FnOnce() -> Result<T, E> + Send + 'static,
+) -> Result<T, ConnectionError> {
+    let read = tokio::task::spawn_blocking(move || read().map_err(|error| ConnectionError::new(cause, error)));
+    read.await.map_err(|error| ConnectionError::new(cause, error))?
+}
+
+/// Makes a TCP connection within [`CONNECT_WITHIN`].
+pub(super) async fn connect(address: SocketAddr, source: Option<IpAddr>) -> io::Result<TcpStream> {
+    let socket = if address.is_ipv4() {
+        TcpSocket::new_v4()?
+    } else {
+        TcpSocket::new_v6()?
+    };
+    if let Some(source) = source {
+        // Otherwise each connection of the last minute reserves its own port, and a busy node runs out of ports.
+        setsockopt(&socket, sockopt::IpBindAddressNoPort, &true)?;
+        socket.bind(SocketAddr::new(source, 0))?;
+    }
+    socket.set_nodelay(true)?;
+    let connected = timeout(CONNECT_WITHIN, socket.connect(address)).await;
+    connected.map_err(|_| io::Error::new(io::ErrorKind::TimedOut, "there is no answer"))?
+}
+
+impl Connection {
+    pub(super) fn protection(&self) -> Protection {
+        match self.stream {
+            Stream::Left(_) => Protection::Clear,
+            Stream::Right(_) => self.params.tls_requirement.protection(),
+        }
+    }
+
+    pub(super) fn has_dsn(&self) -> bool {
+        self.client.has_dsn()
+    }
+
+    pub(super) fn is_ready(&self) -> bool {
+        self.client.is_ready()
+    }
+
+    /// Whether it was opened without EHLO. The server may then have extensions that the next connection will see.
+    pub(super) fn skips_ehlo(&self) -> bool {
+        self.client.skips_ehlo()
+    }
+
+    /// Whether it may be reused for another message.
+    pub(super) fn is_reusable(&self) -> bool {
+        self.is_ready() && !self.skips_ehlo() && self.transactions < TRANSACTIONS_MAX
+    }
+
+    /// Whether it suits a message with these parameters. In clear text the host name does not matter, because the server never
+    /// received it.
+    pub(super) fn meets(&self, params: &ConnectionParams) -> bool {
+        let ConnectionParams {
+            name,
+            tls_requirement: demand,
+            via: way,
+        } = &self.params;
+        (demand, way) == (&params.tls_requirement, &params.via)
+            && (*name == params.name || self.protection() == Protection::Clear)
+    }
+
+    /// Whether the server has neither closed the connection nor said anything while it was idle.
+    pub(super) fn is_still_idle(&mut self) -> bool {
+        unconstrained(self.stream.read(&mut [0])).now_or_never().is_none()
+    }
+
+    /// Runs one transaction with the message's content and the selected `signatures`. An error means that the content could not
+    /// be read.
+    pub(super) async fn transact(
+        &mut self,
+        envelope: &Envelope<'_>,
+        message: &ClaimedMessage,
+        signatures: Signatures,
+        permit: &mut WorkPermit<'_>,
+    ) -> io::Result<Vec<Outcome>> {
+        self.transactions += 1;
+        self.client.begin(envelope);
+        let is_seven_bit = !self.client.has_eight_bit();
+        let (form, mut content) = (
+            Form {
+                signatures,
+                is_seven_bit,
+            },
+            None,
+        );
+        loop {
+            match drive_client(&mut self.stream, &mut self.client, permit, Some(&message.claim)).await {
+                Step::Content => {
+                    permit.resume().await;
+                    let pieces = content.get_or_insert_with(|| message.content.open(form));
+                    match timeout(PIECE_WITHIN, pieces.next()).await?.transpose()? {
+                        Some(piece) => self.client.content(&piece),
+                        None if is_expired(&message.claim) => self.client.fail(Failure::Lost(CLAIM_ENDED.to_owned())),
+                        None => {
+                            content = None;
+                            self.client.end_content();
+                        }
+                    }
+                }
+                Step::Done(outcomes) => return Ok(outcomes),
+                step => unreachable!("{step:?} within a transaction"),
+            }
+        }
+    }
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        let quit = self.client.quit();
+        // In any other state this could flush the end of a message that has been given up.
+        if !quit.is_empty() {
+            let leave = async {
+                self.stream.write_all(quit).await?;
+                self.stream.shutdown().await
+            };
+            let _ = unconstrained(leave).now_or_never();
+        }
+    }
+}
+
+/// Writes and reads until the client has another step.
+async fn drive_client(
+    stream: &mut Stream,
+    client: &mut Client,
+    permit: &mut WorkPermit<'_>,
+    claim: Option<&watch::Receiver<Instant>>,
+) -> Step {
+    let lost = |error: io::Error| match error.kind() {
+        io::ErrorKind::TimedOut => Failure::TimedOut,
+        io::ErrorKind::UnexpectedEof => Failure::Lost("the server has closed the connection".to_owned()),
+        _ => Failure::Lost(format!("the connection is lost: {error}")),
+    };
+    let (mut input, mut since) = (Vec::new(), Instant::now());
+    loop {
+        let output = client.take_output();
+        if !output.is_empty() {
+            if let Err(error) = write(stream, &output, claim).await {
+                client.fail(lost(error));
+            }
+            since = Instant::now();
+        }
+        drop(output);
+        let read_timeout = match client.step() {
+            Step::Read(read_timeout) => read_timeout,
+            other => return other,
+        };
+        input.clear();
+        input.reserve(READ_BYTES);
+        let read = timeout_at(since + read_timeout, stream.read_buf(&mut input));
+        match permit
+            .wait(REPLY_SLOW_AFTER, read)
+            .await
+            .map_err(io::Error::from)
+            .flatten()
+        {
+            Ok(0) => client.fail(lost(io::ErrorKind::UnexpectedEof.into())),
+            Ok(_) => client.receive(&input),
+            Err(error) => client.fail(lost(error)),
+        }
+    }
+}
+
+async fn write(stream: &mut Stream, bytes: &[u8], claim: Option<&watch::Receiver<Instant>>) -> io::Result<()> {
+    let mut write = pin!(async {
+        stream.write_all(bytes).await?;
+        stream.flush().await
+    });
+    // Check the clock before each write, because a timer may fire late in a suspended process.
+    let claimed = poll_fn(|context| match claim.is_some_and(is_expired) {
+        true => Poll::Ready(Err(io::Error::other(CLAIM_ENDED))),
+        false => write.as_mut().poll(context),
+    });
+    timeout(PIECE_WITHIN, claimed).await?
+}
+
+pub(super) fn is_expired(claim: &watch::Receiver<Instant>) -> bool {
+    *claim.borrow() <= Instant::now()
+}

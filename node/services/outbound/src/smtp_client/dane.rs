@@ -1,0 +1,190 @@
+//! Checks the certificate of an MX host against its TLSA records (RFC 7672 section 3). Pure.
+
+use aws_lc_rs::digest::{SHA256, SHA512, digest};
+use hickory_proto::rr::rdata::TLSA;
+use hickory_proto::rr::rdata::tlsa::{CertUsage, Matching, Selector};
+use mail_model::Domain;
+use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
+use rustls::crypto::WebPkiSupportedAlgorithms;
+use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls::server::ParsedCertificate;
+use rustls::{CertificateError, RootCertStore};
+use x509_parser::parse_x509_certificate;
+
+/// What the records of one host demand.
+#[derive(Debug, PartialEq, Eq, Hash)]
+pub(super) struct Dane {
+    /// The name that has the records. The handshake asks for it.
+    pub(super) base: String,
+    /// The recipients' domain, if a certificate may have that name in place of `base`.
+    domain: Option<Domain>,
+    /// At least one, all of them usable.
+    records: Vec<TLSA>,
+}
+
+impl Dane {
+    /// None if no record is usable. `domain` is that of the recipients, if its MX records are signed.
+    pub(super) fn of(base: &str, domain: Option<&Domain>, records: &[TLSA]) -> Option<Self> {
+        let records = Vec::from_iter(records.iter().filter(|record| is_usable(record)).cloned());
+        // Without it, domains that share a host can share its connections.
+        let names_count = records.iter().any(|record| record.cert_usage == CertUsage::DaneTa);
+        (!records.is_empty()).then(|| Self {
+            base: base.to_owned(),
+            domain: domain.filter(|_| names_count).cloned(),
+            records,
+        })
+    }
+
+    pub(super) fn check(
+        &self,
+        own: &CertificateDer<'_>,
+        chain: &[CertificateDer<'_>],
+        now: UnixTime,
+        algorithms: &WebPkiSupportedAlgorithms,
+    ) -> Result<(), rustls::Error> {
+        // DANE-EE: neither names nor dates count.
+        if self.matches(CertUsage::DaneEe, own) {
+            return Ok(());
+        }
+        // DANE-TA: the issuer is in the chain, or whole in a record.
+        let whole = self
+            .records
+            .iter()
+            .map(|record| CertificateDer::from(&record.cert_data[..]));
+        let issuers = chain
+            .iter()
+            .map(|issuer| CertificateDer::from(&issuer[..]))
+            .chain(whole);
+        let mut anchors = RootCertStore::empty();
+        anchors.add_parsable_certificates(issuers.filter(|issuer| self.matches(CertUsage::DaneTa, issuer)));
+        if anchors.is_empty() {
+            return Err(CertificateError::ApplicationVerificationFailure.into());
+        }
+        let own = ParsedCertificate::try_from(own)?;
+        verify_server_cert_signed_by_trust_anchor(&own, &anchors, chain, now, algorithms.all)?;
+        let covers = |name: &str| {
+            let name = ServerName::try_from(name).map_err(|_| CertificateError::NotValidForName)?;
+            verify_server_name(&own, &name)
+        };
+        match &self.domain {
+            Some(domain) if covers(domain.as_str()).is_ok() => Ok(()),
+            _ => covers(&self.base),
+        }
+    }
+
+    /// Whether a record of this usage names `certificate`.
+    fn matches(&self, usage: CertUsage, certificate: &[u8]) -> bool {
+        let mut records = self.records.iter().filter(|record| record.cert_usage == usage);
+        records.any(|record| {
+            let selected = match record.selector {
+                Selector::Spki => public_key(certificate),
+                _ => Some(certificate),
+            };
+            selected.is_some_and(|selected| match record.matching {
+                Matching::Sha256 => digest(&SHA256, selected).as_ref() == record.cert_data,
+                Matching::Sha512 => digest(&SHA512, selected).as_ref() == record.cert_data,
+                _ => selected == record.cert_data,
+            })
+        })
+    }
+}
+
+/// The `SubjectPublicKeyInfo` of a certificate of any version.
+pub(super) fn public_key(certificate: &[u8]) -> Option<&[u8]> {
+    let (_, parsed) = parse_x509_certificate(certificate).ok()?;
+    Some(parsed.tbs_certificate.subject_pki.raw)
+}
+
+/// RFC 7672 3.1.3: the usages that rely on public CAs are not for SMTP.
+fn is_usable(record: &TLSA) -> bool {
+    let is_whole = match record.matching {
+        Matching::Raw => !record.cert_data.is_empty(),
+        Matching::Sha256 => record.cert_data.len() == SHA256.output_len(),
+        Matching::Sha512 => record.cert_data.len() == SHA512.output_len(),
+        _ => false,
+    };
+    is_whole
+        && matches!(record.cert_usage, CertUsage::DaneEe | CertUsage::DaneTa)
+        && matches!(record.selector, Selector::Full | Selector::Spki)
+}
+
+#[cfg(test)]
+mod tests {
+    use rustls::crypto::aws_lc_rs::default_provider;
+
+    use super::*;
+    use crate::smtp_client::tests::Authority;
+
+    fn record(usage: u8, selector: u8, matching: u8, certificate: &[u8]) -> TLSA {
+        let selected = if selector == 1 {
+            public_key(certificate).unwrap()
+        } else {
+            certificate
+        };
+        let data = match matching {
+            1 => digest(&SHA256, selected).as_ref().to_vec(),
+            2 => digest(&SHA512, selected).as_ref().to_vec(),
+            _ => selected.to_vec(),
+        };
+        TLSA::new(usage.into(), selector.into(), matching.into(), data)
+    }
+
+    fn passes(record: TLSA, chain: &[CertificateDer<'static>], now: UnixTime) -> bool {
+        let dane = Dane::of("mx.far.test", Some(&Domain::new("far.test").unwrap()), &[record]).unwrap();
+        let algorithms = default_provider().signature_verification_algorithms;
+        dane.check(&chain[0], &chain[1..], now, &algorithms).is_ok()
+    }
+
+    /// After the end of every certificate.
+    fn much_later() -> UnixTime {
+        UnixTime::since_unix_epoch(std::time::Duration::from_secs(1 << 37))
+    }
+
+    #[test]
+    fn dane_ee_ignores_names_and_dates() {
+        let authority = Authority::new();
+        let [chain, other] = ["elsewhere.test"; 2].map(|name| authority.issue(name).0);
+        for (selector, matching) in [(0, 0), (0, 1), (0, 2), (1, 0), (1, 1), (1, 2)] {
+            assert!(passes(record(3, selector, matching, &chain[0]), &chain, much_later()));
+            assert!(!passes(
+                record(3, selector, matching, &other[0]),
+                &chain,
+                UnixTime::now()
+            ));
+            assert!(!passes(
+                record(3, selector, matching, &chain[1]),
+                &chain,
+                UnixTime::now()
+            ));
+        }
+    }
+
+    #[test]
+    fn dane_ta_checks_signature_name_and_dates() {
+        let (authority, now) = (Authority::new(), UnixTime::now());
+        let chain = authority.issue("mx.far.test").0;
+        let issuer = || record(2, 1, 1, &chain[1]);
+        assert!(passes(issuer(), &chain, now));
+        assert!(passes(issuer(), &authority.issue("far.test").0, now));
+        assert!(passes(record(2, 0, 0, &chain[1]), &chain[..1], now));
+        assert!(!passes(issuer(), &chain[..1], now));
+        assert!(!passes(issuer(), &chain, much_later()));
+        assert!(!passes(issuer(), &authority.issue("elsewhere.test").0, now));
+        let forged = [Authority::new().issue("mx.far.test").0.remove(0), chain[1].clone()];
+        assert!(!passes(issuer(), &forged, now));
+    }
+
+    #[test]
+    fn records_for_public_cas_and_unknown_ones_are_not_usable() {
+        let own = &Authority::new().issue("mx.far.test").0[0];
+        let cut = TLSA::new(CertUsage::DaneEe, Selector::Spki, Matching::Sha256, vec![1; 31]);
+        let records = [
+            record(0, 0, 1, own),
+            record(1, 1, 1, own),
+            record(3, 2, 1, own),
+            record(3, 1, 3, own),
+            cut,
+        ];
+        assert_eq!(Dane::of("mx.far.test", None, &records), None);
+    }
+}

@@ -1,0 +1,174 @@
+//! Converts failures and replies into the text and status code of an [`Attempt`] (RFC 3463), and classifies their cause.
+
+use std::fmt::Display;
+
+use mail_model::StatusCode;
+use net::resolver::LookupError;
+use smtp_wire::client::{Failure, Reply, UnmetRequirement};
+use smtp_wire::limits::REPLY_KEPT_BYTES_MAX;
+
+use crate::message::{Attempt, Verdict};
+
+/// Why a connection did not become ready, or failed later.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct ConnectionError {
+    pub(super) cause: Cause,
+    /// Always deferred.
+    pub(super) attempt: Attempt,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Cause {
+    Unreachable,
+    /// The server does not serve us, or does not speak SMTP.
+    Refused,
+    /// The required TLS is not available.
+    Tls,
+    LogIn,
+}
+
+impl Cause {
+    pub(super) const ALL: [Self; 4] = [Self::Unreachable, Self::Refused, Self::Tls, Self::LogIn];
+
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::Unreachable => "unreachable",
+            Self::Refused => "refused",
+            Self::Tls => "tls",
+            Self::LogIn => "login",
+        }
+    }
+
+    /// Whether the failure affects all mail for the host. Otherwise it affects only mail with the same connection parameters.
+    pub(super) fn affects_host(self) -> bool {
+        matches!(self, Self::Unreachable | Self::Refused)
+    }
+}
+
+impl ConnectionError {
+    pub(super) fn new(cause: Cause, text: impl Display) -> Self {
+        let (subject, detail) = match cause {
+            Cause::Unreachable => (4, 1),
+            Cause::Refused => (5, 0),
+            Cause::Tls => (7, 5),
+            Cause::LogIn => (7, 8),
+        };
+        let attempt = local_result(StatusCode(4, subject, detail), text);
+        Self { cause, attempt }
+    }
+
+    /// The failure, if the server has said that it never takes mail (RFC 7504 3). With x.7.x it refuses only our address.
+    pub(super) fn as_no_mail(&self) -> Option<Attempt> {
+        let is_of_policy = self.attempt.status.1 == 7;
+        (self.attempt.is_reply && self.attempt.text.starts_with("521") && !is_of_policy).then(|| Attempt {
+            verdict: Verdict::Failed,
+            status: StatusCode(5, 3, 2),
+            ..self.attempt.clone()
+        })
+    }
+}
+
+impl From<Failure> for ConnectionError {
+    fn from(failure: Failure) -> Self {
+        match &failure {
+            // A rejected connection says nothing about the recipient.
+            Failure::Refused(reply) => Self {
+                cause: Cause::Refused,
+                attempt: remote_result(Verdict::Deferred, reply),
+            },
+            Failure::Lost(_) | Failure::TimedOut => Self {
+                cause: Cause::Unreachable,
+                attempt: local_result(StatusCode(4, 4, 2), &failure),
+            },
+            Failure::NoTls | Failure::TlsRefused(_) => Self::new(Cause::Tls, failure),
+            Failure::NoMechanism | Failure::NoTokenMechanism | Failure::LogIn(_) => Self::new(Cause::LogIn, failure),
+            Failure::Garbled(_) | Failure::EndlessReply | Failure::OutOfTurn(_) => Self::new(Cause::Refused, failure),
+        }
+    }
+}
+
+/// Builds a result with locally generated text. The class of `status` gives the verdict.
+pub(super) fn local_result(status: StatusCode, text: impl Display) -> Attempt {
+    // The text may quote a certificate or a DNS record.
+    let mut text = text.to_string().replace(|letter| !matches!(letter, ' '..='~'), "?");
+    text.truncate(REPLY_KEPT_BYTES_MAX);
+    Attempt {
+        verdict: if status.0 == 5 {
+            Verdict::Failed
+        } else {
+            Verdict::Deferred
+        },
+        status,
+        text,
+        is_reply: false,
+        remote: None,
+    }
+}
+
+/// Builds a result from the remote server's reply.
+pub(super) fn remote_result(verdict: Verdict, reply: &Reply) -> Attempt {
+    let StatusCode(class, subject, detail) = reply.status();
+    Attempt {
+        verdict,
+        status: StatusCode(if verdict == Verdict::Deferred { 4 } else { class }, subject, detail),
+        text: reply.to_string(),
+        is_reply: true,
+        remote: None,
+    }
+}
+
+pub(super) fn refused(reply: &Reply) -> Attempt {
+    // 530 asks for authentication or TLS. The administrator can fix that, and the sender cannot.
+    // RFC 5321 4.5.3.1.10: old servers say 552 for too many recipients, where 452 is meant.
+    let is_too_many = (reply.code(), reply.status()) == (552, StatusCode(5, 5, 3));
+    let is_permanent = reply.code() >= 500 && reply.code() != 530 && !is_too_many;
+    remote_result(
+        if is_permanent {
+            Verdict::Failed
+        } else {
+            Verdict::Deferred
+        },
+        reply,
+    )
+}
+
+pub(super) fn unmet_requirement(lack: UnmetRequirement) -> Attempt {
+    let (subject, detail) = match lack {
+        UnmetRequirement::Room(_) => (3, 4),
+        UnmetRequirement::Utf8Address => (6, 7),
+        UnmetRequirement::Utf8Header => (6, 9),
+    };
+    local_result(StatusCode(5, subject, detail), lack)
+}
+
+impl From<LookupError> for Attempt {
+    fn from(failure: LookupError) -> Self {
+        match failure {
+            LookupError::Bogus { .. } => local_result(StatusCode(4, 7, 5), failure),
+            LookupError::Failed { .. } => local_result(StatusCode(4, 4, 3), failure),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_521_that_blocks_our_address_only_defers() {
+        for (status, words, expected) in [
+            (StatusCode(4, 0, 0), "521 far.test", Some(Verdict::Failed)),
+            (StatusCode(4, 3, 2), "521 5.3.2 no mail here", Some(Verdict::Failed)),
+            (StatusCode(4, 7, 1), "521 5.7.1 blocked using list.test", None),
+        ] {
+            let trouble = ConnectionError {
+                cause: Cause::Refused,
+                attempt: Attempt {
+                    is_reply: true,
+                    ..local_result(status, words)
+                },
+            };
+            assert_eq!(trouble.as_no_mail().map(|attempt| attempt.verdict), expected, "{words}");
+        }
+    }
+}

@@ -1,0 +1,140 @@
+//! Fetches an MTA-STS policy over HTTPS (RFC 8461 section 3.3). Requires a valid certificate, follows no redirects, and limits
+//! the size.
+
+use std::net::{IpAddr, SocketAddr};
+
+use anyhow::{Context, anyhow, ensure};
+use bytes::Bytes;
+use cluster_config::Listener;
+use futures::StreamExt;
+use http_body_util::{BodyExt, Empty};
+use hyper::header::{CONNECTION, CONTENT_LENGTH, CONTENT_TYPE, HOST, TRANSFER_ENCODING, USER_AGENT};
+use hyper::{Request, StatusCode};
+use hyper_util::rt::TokioIo;
+use net::http::PRODUCT;
+use tokio::io::{AsyncRead, AsyncWrite};
+
+use crate::smtp_client::connection::connect;
+use crate::smtp_client::limits::POLICY_BYTES_MAX;
+use crate::smtp_client::tls::{Tls, TlsRequirement};
+
+/// The policy at `host`, from the first of its addresses that takes a connection.
+pub(super) async fn fetch(tls: &Tls, host: &str, addresses: &[IpAddr]) -> anyhow::Result<String> {
+    let mut failure = anyhow!("{host} has no address");
+    for address in addresses {
+        match connect(SocketAddr::new(*address, Listener::Https.standard_port()), None).await {
+            Ok(tcp) => {
+                let stream = tls.connect(tcp, host, &TlsRequirement::Verified).await;
+                return get(stream.map_err(anyhow::Error::msg)?, host).await;
+            }
+            Err(error) => failure = anyhow!(error).context(format!("connect to {address}")),
+        }
+    }
+    Err(failure)
+}
+
+async fn get(stream: impl AsyncRead + AsyncWrite + Unpin, host: &str) -> anyhow::Result<String> {
+    let mut http = hyper::client::conn::http1::Builder::new();
+    let (mut sender, connection) = http
+        .max_buf_size(POLICY_BYTES_MAX)
+        .handshake(TokioIo::new(stream))
+        .await?;
+    let request = Request::get("/.well-known/mta-sts.txt")
+        .header(HOST, host)
+        .header(USER_AGENT, PRODUCT)
+        .header(CONNECTION, "close");
+    let exchange = async {
+        let (head, body) = sender
+            .send_request(request.body(Empty::<Bytes>::new())?)
+            .await?
+            .into_parts();
+        ensure!(head.status == StatusCode::OK, "the server answers {}", head.status);
+        let kind = head
+            .headers
+            .get(CONTENT_TYPE)
+            .and_then(|kind| kind.to_str().ok()?.split(';').next());
+        ensure!(
+            kind.is_some_and(|kind| kind.trim().eq_ignore_ascii_case("text/plain")),
+            "it is not text/plain"
+        );
+        let has_length = [CONTENT_LENGTH, TRANSFER_ENCODING]
+            .iter()
+            .any(|name| head.headers.contains_key(name));
+        let (mut pieces, mut text) = (body.into_data_stream(), Vec::new());
+        while let Some(piece) = pieces.next().await {
+            match piece {
+                Ok(piece) => text.extend_from_slice(&piece),
+                // Simple servers close the connection without a TLS shutdown. Having no policy would allow clear text, so accept
+                // complete lines: a policy truncated between lines is no weaker.
+                Err(_) if !has_length && text.ends_with(b"\n") => break,
+                Err(error) => return Err(error.into()),
+            }
+            ensure!(
+                text.len() <= POLICY_BYTES_MAX,
+                "it has more than {POLICY_BYTES_MAX} bytes"
+            );
+        }
+        String::from_utf8(text).context("it is not UTF-8")
+    };
+    // The exchange learns how the connection has ended.
+    let driven = async {
+        let _ = connection.await;
+        std::future::pending().await
+    };
+    tokio::select! {
+        text = exchange => text,
+        never = driven => never,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io;
+
+    use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex, join, split};
+    use tokio_util::io::StreamReader;
+
+    use super::*;
+
+    /// The server closes the connection without ending TLS.
+    async fn got(response: String) -> Result<String, String> {
+        let (ours, mut theirs) = duplex(1 << 20);
+        tokio::spawn(async move {
+            let mut request = [0; 512];
+            let len = theirs.read(&mut request).await.unwrap();
+            // As a web firewall does.
+            if !String::from_utf8_lossy(&request[..len]).contains("\r\nuser-agent: holdfast/") {
+                return theirs.write_all(b"HTTP/1.1 403 Forbidden\r\n\r\n").await.unwrap();
+            }
+            theirs.write_all(response.as_bytes()).await.unwrap();
+        });
+        let (read, write) = split(ours);
+        let end = futures::stream::iter([Err::<Bytes, _>(io::Error::from(io::ErrorKind::UnexpectedEof))]);
+        get(join(read.chain(StreamReader::new(end)), write), "mta-sts.far.test")
+            .await
+            .map_err(|error| error.to_string())
+    }
+
+    #[tokio::test]
+    async fn only_a_whole_short_text_with_the_status_200_is_a_policy() {
+        let ok = "HTTP/1.1 200 OK\r\nContent-Type: Text/Plain; charset=utf-8\r\n";
+        assert_eq!(
+            got(format!("{ok}Content-Length: 6\r\n\r\npolicy")).await.as_deref(),
+            Ok("policy")
+        );
+        assert_eq!(got(format!("{ok}\r\npolicy\n")).await.as_deref(), Ok("policy\n"));
+        for (response, why) in [
+            (
+                "HTTP/1.1 301 Moved\r\nLocation: /other\r\n\r\n".to_owned(),
+                "answers 301",
+            ),
+            (ok.replace("Plain", "html") + "\r\npolicy", "not text/plain"),
+            (format!("{ok}\r\n{}", "x".repeat(POLICY_BYTES_MAX + 1)), "more than"),
+            (format!("{ok}\r\nmax_age: 8"), "body"),
+            (format!("{ok}Content-Length: 99\r\n\r\npolicy\n"), "body"),
+        ] {
+            let error = got(response).await.unwrap_err();
+            assert!(error.contains(why), "{error}");
+        }
+    }
+}

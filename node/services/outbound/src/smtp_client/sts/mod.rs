@@ -1,0 +1,164 @@
+//! MTA-STS (RFC 8461): fetches the policies of domains, and caches them in the node's state directory.
+//!
+//! Invariant: a policy stays valid until its `max_age` expires or a newer one is fetched. It survives DNS failures, fetch
+//! failures and restarts.
+
+mod fetch;
+mod policy;
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::{fs, io};
+
+use anyhow::Context;
+use hickory_proto::rr::RecordType;
+use mail_model::Domain;
+use membership::keys::write_private;
+use net::resolver::{LookupError, Resolver};
+use node_base::clock::now_ms;
+use tokio::sync::Semaphore;
+use tokio::time::timeout;
+
+pub(super) use self::policy::Policy;
+use super::limits::{POLICIES_KEPT_MAX, POLICY_FETCHES_MAX, POLICY_RETRY_AFTER, POLICY_WITHIN};
+use super::routes::{addresses_of, interleave_families, is_remote_address};
+use super::tls::Tls;
+use super::ttl_cache::TtlCache;
+
+const FILE: &str = "mta-sts.json";
+
+/// By domain.
+type PolicyMap = BTreeMap<String, Policy>;
+
+/// The persistent cache of MTA-STS policies.
+pub(super) struct Policies {
+    state_dir: PathBuf,
+    resolver: Resolver,
+    tls: Tls,
+    cache: Mutex<PolicyMap>,
+    is_saved: AtomicBool,
+    /// The result of the last fetch for a domain and policy id.
+    fetched: TtlCache<(Domain, String), Result<Option<Policy>, LookupError>>,
+    fetches: Semaphore,
+}
+
+impl Policies {
+    /// A file that cannot be read counts as empty. Blocks.
+    pub(super) fn open(state_dir: PathBuf, resolver: Resolver, tls: Tls) -> Self {
+        let path = state_dir.join(FILE);
+        let read = fs::read(&path).and_then(|text| Ok(serde_json::from_slice(&text)?));
+        let cache = read.unwrap_or_else(|error| {
+            if error.kind() != io::ErrorKind::NotFound {
+                tracing::warn!(path = %path.display(), %error, "failed to read the MTA-STS cache, will fetch all policies again");
+            }
+            PolicyMap::new()
+        });
+        Self {
+            state_dir,
+            resolver,
+            tls,
+            cache: Mutex::new(cache),
+            is_saved: true.into(),
+            fetched: TtlCache::new(),
+            fetches: Semaphore::new(POLICY_FETCHES_MAX),
+        }
+    }
+
+    /// Returns the policy of `domain`, if it has one in mode `enforce`. If none is cached and the fetch fails for any reason, the
+    /// domain counts as having none (RFC 8461 3.3).
+    pub(super) async fn enforced_by(&self, domain: &Domain) -> Option<Arc<Policy>> {
+        let cached = self
+            .cache()
+            .get(domain.as_str())
+            .filter(|cached| cached.is_valid(now_ms()))
+            .cloned();
+        let policy = match self.fetch_if_newer(domain, cached.as_ref()).await {
+            Ok(Some(newer)) => Some(newer),
+            Ok(None) => cached,
+            Err(error) => {
+                report_failure(domain, &error.into());
+                cached
+            }
+        };
+        policy.filter(|policy| policy.is_enforced).map(Arc::new)
+    }
+
+    /// Writes the cache file if a policy was fetched since the last write.
+    pub(super) async fn save(&self) {
+        self.fetched.evict_expired();
+        if self.is_saved.swap(true, Ordering::Relaxed) {
+            return;
+        }
+        self.cache().retain(|_, policy| policy.is_valid(now_ms()));
+        let (dir, cache) = (self.state_dir.clone(), self.cache().clone());
+        let write = move || write_private(&dir, FILE, &serde_json::to_string(&cache)?);
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(write).await {
+            tracing::warn!("failed to write the MTA-STS cache, a restart would lose new policies: {error:#}");
+        }
+    }
+
+    async fn fetch_if_newer(&self, domain: &Domain, cached: Option<&Policy>) -> Result<Option<Policy>, LookupError> {
+        let answer = self
+            .resolver
+            .lookup(&format!("_mta-sts.{domain}"), RecordType::TXT)
+            .await?;
+        match policy::id_in(answer.texts()) {
+            Some(id) if !cached.is_some_and(|cached| cached.id == id && cached.is_fresh(now_ms())) => {
+                let fetch = async || {
+                    let fetched = self.fetch(domain, &id).await;
+                    let cached = if fetched.is_ok() {
+                        POLICY_RETRY_AFTER
+                    } else {
+                        Default::default()
+                    };
+                    (fetched, cached)
+                };
+                self.fetched.get(&(domain.clone(), id.clone()), fetch).await
+            }
+            _ => Ok(None),
+        }
+    }
+
+    async fn fetch(&self, domain: &Domain, id: &str) -> Result<Option<Policy>, LookupError> {
+        let host = format!("mta-sts.{domain}");
+        let mut addresses =
+            interleave_families(&addresses_of(&self.resolver, &host, &[RecordType::A, RecordType::AAAA]).await?);
+        addresses.retain(|address| is_remote_address(*address));
+        let _permit = self.fetches.acquire().await;
+        let text = timeout(POLICY_WITHIN, fetch::fetch(&self.tls, &host, &addresses)).await;
+        let text = text.context("it takes too long").flatten();
+        match text.and_then(|text| Policy::parse(&text, id, now_ms()).context("it is no policy")) {
+            Ok(policy) => {
+                self.insert(domain, policy.clone());
+                Ok(Some(policy))
+            }
+            Err(error) => {
+                report_failure(domain, &error);
+                Ok(None)
+            }
+        }
+    }
+
+    fn insert(&self, domain: &Domain, policy: Policy) {
+        let mut cache = self.cache();
+        cache.insert(domain.to_string(), policy);
+        if cache.len() > POLICIES_KEPT_MAX
+            && let Some((oldest, _)) = cache.iter().min_by_key(|(_, policy)| policy.fetched_ms)
+        {
+            let oldest = oldest.clone();
+            cache.remove(&oldest);
+        }
+        self.is_saved.store(false, Ordering::Relaxed);
+    }
+
+    fn cache(&self) -> MutexGuard<'_, PolicyMap> {
+        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn report_failure(domain: &Domain, error: &anyhow::Error) {
+    metrics::counter!("holdfast_outbound_sts_failures_total").increment(1);
+    tracing::info!(%domain, error = ?format!("{error:#}"), "failed to fetch the MTA-STS policy");
+}
