@@ -135,7 +135,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          description: "A renewed certificate for mail programs counts after a reload of the node, any other after a restart."
+          description: "A renewed certificate for mail clients counts after a reload of the node, any other after a restart."
       - alert: HoldfastCertificateFailed
         expr: max(holdfast_certificates_failing) > 0
         for: 2h

@@ -597,6 +597,8 @@ const LIMIT_WORDS: &[&str] = &[
 const NOT_LIMITS: &[(&str, &[&str])] = &[
     ("cli/src/bootstrap/pki.rs", &["BACKDATED", "DAY"]),
     ("cli/src/bootstrap/recovery.rs", &["KEY_BYTES"]),
+    ("node/crates/backup-archive/src/base.rs", &["LIST_ENTRY_BYTES"]),
+    ("node/crates/backup-archive/src/pack.rs", &["TABLE_ROW_BYTES"]),
     ("node/crates/imap-wire/src/syntax/date.rs", &["SECONDS_PER_DAY"]),
     ("node/crates/mail-model/src/calendar.rs", &["SECONDS_PER_DAY"]),
     ("node/crates/mail-message/src/reader.rs", &["DEFAULT_TYPE_BYTES"]),
@@ -611,14 +613,14 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
         &["HOT_ROW_BYTES_MAX", "HOT_ROW_BYTES_MIN"],
     ),
     ("node/crates/replication/src/record.rs", &["ROW_BYTES"]),
-    ("node/crates/replication/src/raft/snapshot/receive.rs", &["VALUE_BYTES"]),
+    ("node/crates/replication/src/raft/snapshot/receive.rs", &["HASH_BYTES"]),
     ("node/crates/shelf/src/encode.rs", &["OP_BYTES"]),
     ("node/crates/shelf/src/engine.rs", &["OP_OVERHEAD_BYTES"]),
     ("node/crates/shelf/src/high_water.rs", &["CHECKED_BYTES", "SLOT_BYTES"]),
     ("node/crates/shelf/src/incident.rs", &["DAY"]),
     ("node/crates/shelf/src/key.rs", &["PREFIX_BYTES"]),
     ("node/crates/shelf/src/log_records.rs", &["BLOCK_BYTES", "HEADER_BYTES"]),
-    ("node/crates/shelf/src/mem_engine.rs", &["SYNCED_KEPT"]),
+    ("node/crates/shelf/src/mem_engine.rs", &["UNDOABLE_BATCHES_MAX"]),
     ("node/crates/shelf/src/piece.rs", &["HEADER_BYTES"]),
     ("node/crates/shelf/src/record.rs", &["HEADER_BYTES"]),
     ("node/crates/shelf/src/state_cache.rs", &["ROW_OVERHEAD_BYTES"]),
@@ -651,7 +653,10 @@ fn stray_limits(text: &str) -> BTreeSet<&str> {
 fn limits_are_defined_in_limits_files() {
     let mut findings = Vec::new();
     for (path, text) in sources() {
-        let is_of_tests = path.contains("tests") || path.ends_with("/testing.rs") || path.ends_with("/transcript.rs");
+        let is_of_tests = path.contains("tests")
+            || path.ends_with("/testing.rs")
+            || path.ends_with("/transcript.rs")
+            || path.contains("/node-testing/");
         let is_of_product = ["cli/", "cluster-config/", "node/"]
             .iter()
             .any(|dir| path.starts_with(dir));

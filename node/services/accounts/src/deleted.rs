@@ -39,8 +39,11 @@ pub fn undelete_days(policy: &Policy) -> u32 {
 
 /// The worker that drops deleted mail, by age or to free space.
 pub struct DeletedMailWorker {
+    /// The store from which deleted mail is dropped.
     pub store: Mailstore,
+    /// The source of the policy for deleted mail.
     pub directory: Directory,
+    /// Tells which of the groups that this node leads are low on space.
     pub local: Arc<NodeContext>,
 }
 

@@ -114,6 +114,7 @@ pub struct AdminApi {
 }
 
 impl AdminApi {
+    /// Builds the router with all admin calls, which share `context`.
     pub fn new(context: AdminContext) -> Self {
         let context = Arc::new(context);
         let router = Router::new()

@@ -151,6 +151,7 @@ impl Authenticator {
         self.issuer = issuer.map(Issuer::new);
     }
 
+    /// The issuer of OAuth tokens, if one is configured.
     pub fn issuer(&self) -> Option<&Issuer> {
         self.issuer.as_ref()
     }

@@ -29,7 +29,9 @@ pub(super) type ServerSignature = [u8; KEY_BYTES];
 /// The parameters from which a client derives the keys of its password.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Salt {
+    /// The salt itself, not in base64.
     pub bytes: Vec<u8>,
+    /// The iteration count of the key derivation.
     pub iterations: NonZeroU32,
 }
 
@@ -38,7 +40,9 @@ pub struct Salt {
 pub struct ScramProof {
     /// The salt that was sent to the client.
     pub salt: Salt,
+    /// The `AuthMessage` of the RFC: the messages of the exchange that the proof covers.
     pub auth_message: String,
+    /// The `ClientProof` of the RFC: the client key XOR the client signature.
     pub client_proof: [u8; KEY_BYTES],
 }
 

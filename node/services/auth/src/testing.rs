@@ -16,7 +16,9 @@ use serde_json::{Value, json};
 use super::authenticator::{Authenticator, LoggedIn};
 use super::error::LoginError;
 
+/// The client address from which [`Cluster::log_in`] logs in.
 pub const HOME_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
+/// A client address in another network than [`HOME_IP`].
 pub const OTHER_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(198, 51, 100, 7));
 
 pub(super) fn secret(text: &str) -> Secret {
@@ -36,6 +38,7 @@ pub struct Signer {
 }
 
 impl Signer {
+    /// Generates an ES256 key pair with the key id `id`.
     pub fn new(id: &'static str) -> Self {
         let key = EncodingKey::from_ec_der(&rcgen::KeyPair::generate().expect("a key").serialize_der());
         Self { id, key }
@@ -47,12 +50,14 @@ impl Signer {
         json!({ "iss": issuer, "aud": "mail", "exp": exp, "email": email })
     }
 
+    /// The public key as a JSON Web Key, with its key id.
     pub fn jwk(&self) -> Value {
         let mut jwk = Jwk::from_encoding_key(&self.key, Algorithm::ES256).expect("a public key");
         jwk.common.key_id = Some(self.id.to_owned());
         json!(jwk)
     }
 
+    /// Returns an ES256 JWT with these claims and the key id in its header.
     pub fn sign(&self, claims: &Value) -> String {
         let mut header = Header::new(Algorithm::ES256);
         header.kid = Some(self.id.to_owned());
@@ -78,11 +83,13 @@ pub struct Cluster {
     #[cfg_attr(not(test), expect(dead_code, reason = "only the tests of this crate read it"))]
     pub(super) client: SystemGroup,
     pub(super) directory: Directory,
+    /// Checks logins against the directory of this test cluster.
     pub authenticator: Authenticator,
     pub(super) ann: AccountId,
 }
 
 impl Cluster {
+    /// Bootstraps a cluster with the account of Ann, who has this password.
     pub async fn with_ann(password: &str) -> Self {
         let client = empty_group();
         let directory = Directory::new(client.clone());
@@ -120,11 +127,13 @@ impl Cluster {
         self.directory.add_account(command).await.expect("added").account
     }
 
+    /// Replaces Ann's credentials with those for `password`.
     pub async fn set_password(&self, password: &str) {
         let (account, credentials) = (self.ann, self.make_credentials(password).await);
         self.change(SetCredentials { account, credentials }).await;
     }
 
+    /// Tries a password login from [`HOME_IP`].
     pub async fn log_in(&self, name: &str, password: &str) -> Result<LoggedIn, LoginError> {
         self.authenticator.log_in(name, &secret(password), HOME_IP).await
     }

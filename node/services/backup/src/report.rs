@@ -18,6 +18,7 @@ use super::readback::ReadbackResults;
 /// A snapshot of the backup status on this node.
 #[derive(Clone, Debug, Default)]
 pub struct BackupSnapshot {
+    /// The backup settings and the progress of every group.
     pub state: BackupState,
     /// How long entries of the local replicas have waited to be archived, in seconds.
     pub behind_s: BTreeMap<GroupId, u64>,

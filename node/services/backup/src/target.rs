@@ -13,7 +13,9 @@ use minicbor::bytes::ByteVec;
 
 /// A backup destination that this node can write to.
 pub struct Target {
+    /// Where the archive is stored.
     pub address: Address,
+    /// What this node authenticates with at the destination.
     pub credential: Credential,
     key: SealingKey,
     place: Arc<dyn Place>,

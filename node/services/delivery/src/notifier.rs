@@ -23,9 +23,13 @@ use crate::DeliveryContext;
 /// Resolves the recipients of DSNs and delivers to them. Cheap to clone.
 #[derive(Clone)]
 pub struct Notifier {
+    /// Stores the DSNs.
     pub store: Mailstore,
+    /// Resolves the addresses that DSNs go to.
     pub directory: Directory,
+    /// Decides whether DSNs can go to other sites.
     pub relay_policy: RelayPolicy,
+    /// The keys for signing DSNs.
     pub dkim: Dkim,
 }
 
@@ -46,19 +50,25 @@ impl DsnRecipients {
 /// Why a DSN could not be sent yet.
 #[derive(Debug, thiserror::Error)]
 pub enum NotifyError {
+    /// The address to notify could not be resolved.
     #[error(transparent)]
     Unresolved(#[from] ResolveError),
+    /// The directory could not be read.
     #[error(transparent)]
     Directory(#[from] Unavailable),
+    /// A call to the mail store failed.
     #[error(transparent)]
     Store(#[from] StoreError),
+    /// The DKIM keys are not ready for signing.
     #[error(transparent)]
     Dkim(#[from] NotReady),
+    /// The DSN would have to go to another site, and outbound mail is not configured.
     #[error("the recipients are at other sites, and the cluster file has no [outbound]")]
     OutboundDisabled,
 }
 
 impl Notifier {
+    /// Clones the handles that it needs from `context`.
     pub fn new(context: &DeliveryContext) -> Self {
         Self {
             store: context.store.clone(),

@@ -46,6 +46,7 @@ struct Shared {
 }
 
 impl RelayPolicy {
+    /// `config` is the `[outbound]` section of the cluster file, if there is one.
     pub fn new(config: Option<OutboundConfig>, proxy_from: Networks, node: NodeId, is_sender: bool) -> Self {
         Self(Arc::new(Shared {
             config,

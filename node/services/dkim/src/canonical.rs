@@ -9,12 +9,15 @@ use aws_lc_rs::digest::{Context, SHA256};
 
 use super::limits::HASHED_AT_ONCE_BYTES;
 
+/// The line ending of messages and of their canonical forms.
 pub const CRLF: &[u8] = b"\r\n";
 
 /// How much of the white space a signature covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Form {
+    /// White space is signed as written (RFC 6376 sections 3.4.1 and 3.4.3).
     Simple,
+    /// Runs of white space count as one space, and field names as lower case (RFC 6376 sections 3.4.2 and 3.4.4).
     Relaxed,
 }
 
@@ -28,10 +31,12 @@ pub struct Field<'a> {
 }
 
 impl Field<'_> {
+    /// Whether the field has this name, ignoring case and white space before the colon.
     pub fn is(&self, name: &str) -> bool {
         self.name.trim_ascii_end().eq_ignore_ascii_case(name.as_bytes())
     }
 
+    /// Returns the whole field, name included, as it is hashed in this form.
     pub fn canonical(&self, form: Form) -> Vec<u8> {
         if form == Form::Simple {
             return [self.name, b":", self.value].concat();
@@ -58,6 +63,7 @@ pub fn fields(mut header: &[u8]) -> Vec<Field<'_>> {
     fields
 }
 
+/// Whether the byte is a space or a tab.
 pub fn is_blank(byte: &u8) -> bool {
     matches!(byte, b' ' | b'\t')
 }
@@ -73,6 +79,7 @@ pub struct Body {
 }
 
 impl Body {
+    /// Starts the SHA-256 hash of a body in this canonical form.
     pub fn new(form: Form) -> Self {
         Self {
             form,

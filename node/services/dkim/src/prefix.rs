@@ -12,6 +12,7 @@ pub struct Prefix<'a> {
 }
 
 impl<'a> Prefix<'a> {
+    /// Separates the leading signature fields, with their continuation lines, from what follows them.
     pub fn split(mut rest: &'a [u8]) -> Self {
         let mut signatures = Vec::new();
         while rest.starts_with(FIELD_START) {
@@ -23,6 +24,7 @@ impl<'a> Prefix<'a> {
         Self { signatures, rest }
     }
 
+    /// Whether the prefix starts with at least one signature field. Nothing is verified.
     pub fn is_signed(&self) -> bool {
         !self.signatures.is_empty()
     }

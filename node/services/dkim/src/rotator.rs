@@ -29,10 +29,13 @@ use super::{Dkim, KeyState, key, published};
 
 /// Rotates the DKIM keys and checks their DNS records.
 pub struct DkimRotator {
+    /// This node. It rotates keys only while it leads the system group.
     pub local: Arc<NodeContext>,
     /// The keys in use.
     pub dkim: Dkim,
+    /// Lists the domains whose records are checked.
     pub directory: Directory,
+    /// Looks up the DKIM records of the domains.
     pub resolver: Resolver,
 }
 

@@ -256,7 +256,7 @@ impl Selected {
         channel: &mut Channel,
         positions: &[usize],
     ) -> Result<(), Failure> {
-        for (at, modseq) in modseqs(&self.view, positions).await? {
+        for (at, modseq) in modseqs(&self.view, positions).await.map_err(Failure::of_selected)? {
             self.write_flags_of(&mut channel.out, seq_at(at), true, Some(modseq));
             channel.flush_if_full().await?;
         }

@@ -62,6 +62,7 @@ pub fn now() -> Instant {
 
 /// A session's buffered connection to its client.
 pub struct Channel {
+    /// The underlying connection, below buffering and compression.
     pub connection: Connection,
     /// The compression layer, after COMPRESS.
     pub deflate: Option<Box<Deflate>>,
@@ -81,6 +82,7 @@ pub struct Channel {
 }
 
 impl Channel {
+    /// Starts uncompressed. The maximum lifetime in `limits`, if any, counts from now.
     pub fn new(connection: Connection, limits: &'static ChannelLimits, stopping: watch::Receiver<bool>) -> Self {
         Self {
             connection,

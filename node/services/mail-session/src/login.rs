@@ -44,9 +44,11 @@ pub const IMAP: &str = "imap";
 /// A client that wants to log in.
 #[derive(Clone, Copy)]
 pub struct LoginClient<'a> {
+    /// The node's services that sessions share.
     pub context: &'a SessionContext,
     /// The protocol's name in the log and in the list of sessions.
     pub protocol: &'static str,
+    /// The connection on which the login is attempted.
     pub connection: &'a Connection,
 }
 
@@ -54,6 +56,7 @@ pub struct LoginClient<'a> {
 pub type Admitted = (LoggedIn, Pass);
 
 impl LoginClient<'_> {
+    /// The client's IP address, without the port.
     pub fn peer(self) -> IpAddr {
         self.connection.peer().ip()
     }

@@ -48,7 +48,9 @@ impl From<WrongAnswer> for End {
 
 /// Drives a wire machine over a [`Channel`].
 pub struct Pump<M> {
+    /// Carries the machine's input and output.
     pub channel: Channel,
+    /// The state machine of the wire protocol.
     pub machine: M,
     /// When the session times out, regardless of client activity.
     pub deadline: Option<Instant>,

@@ -22,6 +22,7 @@ pub struct ConfirmedTopology {
     asked_at: Instant,
     /// The position of the directory's log.
     pub token: Token,
+    /// The topology that a majority confirmed.
     pub topology: Arc<Topology>,
 }
 
@@ -40,6 +41,7 @@ pub struct Contact {
 }
 
 impl Contact {
+    /// The first poll is due at once.
     pub fn new(replicator: &NodeReplicator) -> Self {
         Self {
             replicator: replicator.clone(),

@@ -27,20 +27,27 @@ pub type ReportFn = Arc<dyn Fn() -> NodeReport + Send + Sync>;
 pub struct NodeContext {
     /// The plan from which the cluster was bootstrapped.
     pub plan: BootstrapPlan,
+    /// Identifies this node in the cluster.
     pub id: NodeId,
     /// The name of this node.
     pub name: String,
     /// The cluster file as it was at startup.
     pub config: ClusterConfig,
+    /// When this run of the node began.
     pub started: Instant,
+    /// Maps node and shelf ids to names.
     pub names: Arc<Names>,
+    /// This node's view of the nodes, shelves and keys of the cluster.
     pub machines: Arc<Machines>,
+    /// The shelves that this node manages.
     pub shelves: Arc<Shelves>,
     /// The resources that the shelves share.
     pub pool: SharedPool,
     /// The key that other nodes and administrators see.
     pub key: Arc<OwnKey>,
+    /// Runs the local replicas and gives access to the groups.
     pub replicator: NodeReplicator,
+    /// Records the events of this node.
     pub journal: Journal,
     /// The replica placement, as last read from the directory.
     pub directory_view: watch::Sender<DirectoryView>,
@@ -50,6 +57,7 @@ pub struct NodeContext {
     pub max_known_level: Level,
     /// The level that the cluster may use.
     pub allowed_level: AllowedLevel,
+    /// Turns true when the node begins to shut down.
     pub stopping: watch::Receiver<bool>,
 }
 

@@ -20,6 +20,7 @@ pub struct NodeCalls {
 }
 
 impl NodeCalls {
+    /// Sets up a TLS client that presents this node's current key and never resumes sessions.
     pub fn new(credentials: &Credentials, local: &NodeContext) -> anyhow::Result<Self> {
         let mut config = tls::admin_client_config(credentials)?;
         config.client_auth_cert_resolver = local.key.clone();

@@ -18,11 +18,13 @@ pub struct StreamAborter {
 }
 
 impl StreamAborter {
+    /// Makes the stream fail with `ConnectionAborted`, and wakes the task that waits on it.
     pub fn abort(&self) {
         self.is_aborted.store(true, Ordering::Release);
         self.task.wake();
     }
 
+    /// Whether [`Self::abort`] has been called.
     pub fn is_aborted(&self) -> bool {
         self.is_aborted.load(Ordering::Acquire)
     }
@@ -38,6 +40,7 @@ impl StreamAborter {
 
 /// A stream that a [`StreamAborter`] can abort.
 pub struct AbortableStream<S> {
+    /// The wrapped stream. Using it directly bypasses the abort check.
     pub stream: S,
     pub(crate) abort_handle: Arc<StreamAborter>,
 }

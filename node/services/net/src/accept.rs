@@ -22,7 +22,9 @@ enum Socket {
 
 /// An accepted connection.
 pub enum Stream {
+    /// From a TCP port.
     Tcp(TcpStream),
+    /// From a Unix domain socket.
     Unix(UnixStream),
 }
 
@@ -34,11 +36,13 @@ pub struct Acceptor {
 }
 
 impl Acceptor {
+    /// Accepts on a bound TCP socket. `name` appears in logs and metrics.
     pub fn tcp(name: &'static str, socket: TcpListener, stopping: watch::Receiver<bool>) -> Self {
         let socket = Socket::Tcp(socket);
         Self { name, socket, stopping }
     }
 
+    /// Accepts on a bound Unix socket, and owns its socket file. `name` appears in logs and metrics.
     pub fn unix(
         name: &'static str,
         (listener, _file): (UnixListener, SocketFile),

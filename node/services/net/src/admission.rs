@@ -33,12 +33,15 @@ use crate::peer::Peer;
 /// The connection limits of a listener.
 #[derive(Clone, Debug)]
 pub struct AdmissionLimits {
+    /// The most connections at once, of all clients together.
     pub total_max: usize,
+    /// The most connections at once from one host. Also the burst size of its connection rate.
     pub client_max: usize,
     /// Time after which a client may make one more connection.
     pub client_interval: Duration,
     /// Whether the two limits of a client count connections that have logged in, too.
     pub counts_logged_in: bool,
+    /// The networks that are exempt from the per-client limits (`service.trusted_from`).
     pub trusted: Networks,
 }
 
@@ -61,6 +64,7 @@ impl AdmissionLimits {
         Self::total(ADMIN_CONNECTIONS_MAX).with_client_max(ADMIN_CONNECTIONS_PER_CLIENT_MAX)
     }
 
+    /// Returns these limits with another maximum of connections per client.
     pub fn with_client_max(self, client_max: usize) -> Self {
         Self { client_max, ..self }
     }
@@ -135,6 +139,7 @@ pub struct Ticket {
 }
 
 impl Admission {
+    /// Starts with no connections. A client's rate limit allows a burst of `client_max` connections.
     pub fn new(limits: AdmissionLimits) -> Self {
         let burst = u32::try_from(limits.client_max).unwrap_or(u32::MAX);
         let counts = Mutex::new(Counts {

@@ -27,6 +27,7 @@ use rustls::sign::CertifiedKey;
 /// A certificate with its chain and its key. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Identity {
+    /// The chain and the signing key, in the form that rustls uses.
     pub certified: Arc<CertifiedKey>,
     /// When it expires, in milliseconds since 1970.
     pub expires_ms: u64,

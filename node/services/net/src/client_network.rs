@@ -49,6 +49,7 @@ impl ClientNetwork {
         [NetworkSize::Host, NetworkSize::Site, NetworkSize::Provider].map(|size| Self::of(client, size))
     }
 
+    /// Whether this is the network of a host, a site or a provider.
     pub fn size(self) -> NetworkSize {
         self.size
     }

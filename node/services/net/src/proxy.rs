@@ -30,18 +30,25 @@ pub enum ProxyError {
     /// The connection closed before its first byte, as port checks without a header do.
     #[error("the connection ended without a header")]
     Nothing,
+    /// The balancer sent the text header of version 1, which is not supported.
     #[error("the PROXY header is of version 1; have the balancer send version 2")]
     Version1,
+    /// The connection does not start with a version 2 header.
     #[error("there is no PROXY header of version 2; have the balancer send it, or take it out of service.proxy_from")]
     Missing,
+    /// The header did not arrive within `PROXY_HEADER_WITHIN`.
     #[error("no PROXY header came within {} s", PROXY_HEADER_WITHIN.as_secs())]
     TooSlow,
+    /// The header has this many bytes, more than `PROXY_HEADER_BYTES_MAX`.
     #[error("the PROXY header has {0} bytes, at most {PROXY_HEADER_BYTES_MAX} are taken")]
     TooLong(usize),
+    /// The header could not be parsed.
     #[error("the PROXY header is malformed")]
     Malformed,
+    /// The source address in the header is unspecified or multicast.
     #[error("the PROXY header is for {0}, which is no address of a client")]
     NoClient(IpAddr),
+    /// Reading from the connection failed.
     #[error(transparent)]
     Io(#[from] io::Error),
 }

@@ -16,8 +16,11 @@ use crate::limits::{REFUSALS_NETWORKS_MAX, REFUSALS_TOLD_EVERY};
 /// What was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Refused {
+    /// A new connection that was not admitted.
     Connection,
+    /// A request of a client that has reached this limit.
     Limit(ReachedLimit),
+    /// A failed login attempt.
     LogIn,
     /// A login with the right password to a disabled account.
     Disabled,

@@ -54,12 +54,20 @@ pub struct Answer {
 pub enum LookupError {
     /// The resolver has records, and their signatures are wrong or missing.
     #[error("the {kind} records of {name} are bogus: they fail the check of DNSSEC")]
-    Bogus { name: String, kind: RecordType },
+    Bogus {
+        /// The DNS name that was looked up.
+        name: String,
+        /// The record type that was asked for.
+        kind: RecordType,
+    },
     /// Anything else.
     #[error("look up the {kind} records of {name}: {why}")]
     Failed {
+        /// The DNS name that was looked up.
         name: String,
+        /// The record type that was asked for.
         kind: RecordType,
+        /// The cause, as human-readable text.
         why: String,
     },
 }

@@ -19,6 +19,7 @@ struct Tables {
 }
 
 impl Names {
+    /// Adds or replaces the names from the inventory and from the removed shelves.
     pub fn update(&self, inventory: &Inventory, removed: &[RemovedShelf]) {
         let Tables { nodes, shelves } = &mut *self.0.write().unwrap_or_else(PoisonError::into_inner);
         for node in &inventory.nodes {

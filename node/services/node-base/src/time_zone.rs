@@ -68,9 +68,13 @@ pub async fn look_up(name: &str) -> Option<TimeZone> {
 
 /// Follows the policy, and updates of the machine's zone data.
 pub struct ZoneFollower {
+    /// The shared time zone that this worker keeps current.
     pub zone: ClusterZone,
+    /// The source of the policy that names the zone.
     pub directory: Directory,
+    /// Receives an event if this machine lacks the zone.
     pub journal: Journal,
+    /// The local node, which is the subject of that event.
     pub node: NodeId,
 }
 

@@ -66,6 +66,7 @@ impl Record {
 }
 
 impl Supervisor {
+    /// Starts without workers. Events about them go to `journal`.
     pub fn new(node: NodeId, journal: Journal) -> Self {
         let records = Arc::default();
         Self { node, journal, records }

@@ -15,6 +15,7 @@ pub use replication::testing::Fault;
 pub struct FaultyNode {
     /// Sessions with the services of this node meet no faults.
     pub node: TestNode,
+    /// The wrapper around the groups in which tests set faults.
     pub groups: Arc<FaultyGroups<Replicator<TokioTypes>>>,
     /// Sessions with these services do.
     pub services: Arc<TestServices>,
@@ -31,6 +32,7 @@ impl FaultyNode {
     }
 }
 
+/// Starts a test node with this many accounts and no faults set.
 pub async fn faulty_node(accounts: usize) -> FaultyNode {
     let node = node_with_accounts(accounts).await;
     let groups = Arc::new(FaultyGroups::new(node.replicator.clone()));

@@ -38,7 +38,9 @@ const READY_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The node; everything ends when it is dropped.
 pub struct TestNode {
+    /// The services that sessions with this node use.
     pub services: Arc<TestServices>,
+    /// Direct access to the node's groups.
     pub replicator: Replicator<TokioTypes>,
     /// Turns `services.session.stopping` true.
     pub stop: watch::Sender<bool>,
@@ -305,11 +307,13 @@ async fn node_at(
 
 /// A second front node over the same groups: it knows nothing of what the first one has seen.
 pub struct OtherNode {
+    /// This node's own services, over the groups of the first node.
     pub services: Arc<TestServices>,
     _dir: tempfile::TempDir,
 }
 
 impl OtherNode {
+    /// Builds a front node that reaches the groups through the replicator of `node`.
     pub fn of(node: &TestNode) -> Self {
         Self::over(node, Arc::new(node.replicator.clone()))
     }

@@ -36,15 +36,18 @@ pub struct Client {
 
 /// A certificate, with those who trust it.
 pub struct TestTls {
+    /// The server's TLS settings, with the self-signed certificate.
     pub server: Arc<ServerConfig>,
     client: Arc<ClientConfig>,
 }
 
 impl TestTls {
+    /// Generates a self-signed certificate, for clients with the default TLS versions of rustls.
     pub fn new() -> Self {
         Self::for_clients_of(rustls::DEFAULT_VERSIONS)
     }
 
+    /// Generates a self-signed certificate, for clients that offer only these TLS versions.
     pub fn for_clients_of(versions: &[&'static SupportedProtocolVersion]) -> Self {
         let made = rcgen::generate_simple_self_signed([HOST.to_owned()]).expect("makes a certificate");
         let certificate: CertificateDer<'static> = made.cert.der().clone();
@@ -88,6 +91,7 @@ pub fn pair(peer: Peer, tls: Option<&TestTls>) -> (Client, Connection) {
 }
 
 impl Client {
+    /// Wraps the client's end of an open stream, and buffers reads.
     pub fn over(stream: impl Stream + 'static) -> Self {
         let stream: Box<dyn Stream> = Box::new(stream);
         let stream = BufReader::new(stream);
@@ -110,12 +114,14 @@ impl Client {
         (Self::over(stream), exporter.expect("keys"), certificate)
     }
 
+    /// Writes and flushes the octets, without a timeout.
     pub async fn try_send(&mut self, octets: &[u8]) -> io::Result<()> {
         let stream = self.stream.get_mut();
         stream.write_all(octets).await?;
         stream.flush().await
     }
 
+    /// Writes and flushes the octets. Panics on an error or after `LINE_TIMEOUT`.
     pub async fn send(&mut self, octets: &[u8]) {
         let sent = timeout(LINE_TIMEOUT, self.try_send(octets)).await;
         sent.expect("the session reads in time").expect("the session reads");

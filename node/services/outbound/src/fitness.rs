@@ -90,9 +90,11 @@ impl Verdict {
 
 /// The worker that checks the addresses of a sender.
 pub struct SenderCheck {
+    /// The node that runs the checks.
     pub local: Arc<NodeContext>,
     /// Receives the results.
     pub fitness: Fitness,
+    /// Looks up the PTR records of a sender's address and the addresses of its HELO name.
     pub resolver: Resolver,
 }
 

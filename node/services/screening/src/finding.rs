@@ -11,12 +11,15 @@ use super::limits::{FIELD_LINE_BYTES, FIELD_TEXT_BYTES_MAX};
 pub struct Finding {
     /// The name of the step, such as the name of a filter.
     pub step: String,
+    /// What the step asks to be done with the message.
     pub action: Action,
+    /// The category of the finding, such as a rule, spam or a virus.
     pub ground: Ground,
     /// For recipients and administrators. A sender learns only the ground.
     pub reason: String,
     /// Whole header lines that stand before the message, maybe none.
     pub fields: String,
+    /// The recipients for whom the finding counts.
     pub scope: Scope,
 }
 
@@ -25,9 +28,13 @@ pub struct Finding {
 pub enum Action {
     /// Overrides all findings except those about viruses.
     Allow,
+    /// Raises no objection, and overrides no other finding.
     Pass,
+    /// Accepts the message, but as junk.
     Junk,
+    /// Rejects the message temporarily, so that the sender tries again.
     Defer,
+    /// Rejects the message permanently.
     Refuse,
 }
 
@@ -42,13 +49,16 @@ pub enum Ground {
     Rule,
     /// A rule of this account, which gets the message or forwards it.
     OwnRule(AccountId),
+    /// Whether the message is unsolicited mail.
     Spam,
+    /// Whether the message carries malware. [`Action::Allow`] does not override such a finding.
     Virus,
 }
 
 /// The recipients for whom a finding counts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Scope {
+    /// Every recipient in the envelope.
     All,
     /// The recipients at these indexes in the envelope.
     Only(BTreeSet<usize>),
@@ -69,6 +79,7 @@ impl Finding {
 }
 
 impl Scope {
+    /// Whether the scope includes the recipient at this index in the envelope.
     pub fn has(&self, recipient: usize) -> bool {
         match self {
             Self::All => true,

@@ -59,6 +59,7 @@ pub struct Envelope {
     pub client_name: Option<Domain>,
     /// The client's HELO name.
     pub hello: Option<String>,
+    /// The reverse path from MAIL FROM.
     pub sender: ReversePath,
     /// One for each account and each address elsewhere that gets the message. Empty until the message is whole.
     pub recipients: Vec<Recipient>,
@@ -96,6 +97,7 @@ impl Recipient {
 /// What all steps have found in a message.
 #[derive(Default)]
 pub struct ScreeningResult {
+    /// The findings for all recipients; the scope of each says for whom it counts.
     pub findings: Vec<Finding>,
     /// Whether SPF or DKIM confirms the domain of the reverse path.
     pub is_sender_confirmed: bool,
@@ -138,10 +140,12 @@ impl Screening {
         }))
     }
 
+    /// The filters of the cluster file, as this node reaches them.
     pub fn filters(&self) -> &Filters {
         &self.0.filters
     }
 
+    /// This node's cached rules and subscribed lists.
     pub fn lists(&self) -> &Lists {
         &self.0.lists
     }

@@ -18,6 +18,7 @@ pub const JUNK_FIELD: &str = "X-Spam-Flag: YES\r\n";
 /// The screening result for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
+    /// The outcome of all findings that count for this recipient.
     pub disposition: Disposition,
     /// Whole header lines for this recipient, at most [`FIELDS_BYTES_MAX`].
     pub fields: String,
@@ -30,9 +31,13 @@ pub struct Verdict {
 /// Where a message goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Disposition {
+    /// It is accepted and delivered normally.
     Inbox,
+    /// It is accepted and delivered as junk.
     Junk,
+    /// It is rejected temporarily, so that the sender tries again.
     Deferred,
+    /// It is rejected permanently, on this ground.
     Refused(Ground),
 }
 

@@ -24,6 +24,7 @@ use crate::limits::{HELD_EVERY, HELD_READ_AGAIN_AFTER};
 pub struct HeldMail(Arc<Mutex<Vec<HeldRow>>>);
 
 impl HeldMail {
+    /// Returns a copy of the rows that the monitor last published.
     pub fn rows(&self) -> Vec<HeldRow> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -31,8 +32,11 @@ impl HeldMail {
 
 /// The worker that counts held mail and reports it.
 pub struct HeldMailMonitor {
+    /// Gives access to the queues that are scanned.
     pub context: Arc<DeliveryContext>,
+    /// Receives an event when a sender's mail starts to be held.
     pub journal: Journal,
+    /// Where the monitor publishes its counts.
     pub held: HeldMail,
 }
 

@@ -13,7 +13,9 @@ use crate::limits::BACKUP_LOG_LATE;
 
 /// The archive that the cluster writes to, with its state in the directory when the job was submitted.
 pub struct LiveArchive {
+    /// The backup settings and the progress of every group when the job was submitted.
     pub state: BackupState,
+    /// This node's access to the groups of the running cluster.
     pub replicator: NodeReplicator,
 }
 

@@ -31,11 +31,15 @@ pub struct Job {
     pub directory: Directory,
     /// Receives the restored mail.
     pub store: Mailstore,
+    /// Reads and decrypts the archive to restore from.
     pub reader: Reader,
+    /// The restore request as it was submitted.
     pub order: RestoreSpec,
     /// The validated arguments of the order.
     pub accounts: Option<Vec<Address>>,
+    /// The address of the account that receives the mail. `None` restores each account to itself.
     pub to: Option<Address>,
+    /// Selects the mail in the backup that is restored.
     pub filter: RestoreFilter,
     /// The last archived position of each group that the cluster currently cannot archive. No file shows that gap yet.
     pub stalled: BTreeMap<GroupId, LogPosition>,

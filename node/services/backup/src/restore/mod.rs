@@ -48,6 +48,7 @@ struct ProgressState {
 }
 
 impl Restores {
+    /// Starts without jobs. Only one job runs at a time.
     pub fn new(local: Arc<NodeContext>, calls: NodeCalls, state_dir: PathBuf) -> Self {
         Self {
             disks: ScratchDisks::new(local.clone(), state_dir),

@@ -131,6 +131,7 @@ pub enum AttemptResult {
 }
 
 impl AttemptResult {
+    /// Every result, in the order of declaration.
     pub const ALL: [Self; 4] = [Self::Sent, Self::Deferred, Self::Failed, Self::Expired];
 
     /// As the log and the metrics have it.

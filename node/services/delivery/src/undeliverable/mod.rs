@@ -24,12 +24,14 @@ use crate::log::{DeliveryRecord, LoggedOutcome};
 /// What the policy says about such mail.
 #[derive(Clone, Copy, Debug)]
 pub struct Retention {
+    /// How long undeliverable mail is kept.
     pub days: u32,
     /// For all groups together; `None` is no limit.
     pub bytes: Option<u64>,
 }
 
 impl Retention {
+    /// Reads the policy, with defaults for unset values. A byte limit of 0 means no limit.
     pub fn of(policy: &Policy) -> Self {
         let bytes = policy.undeliverable_bytes.unwrap_or(UNDELIVERABLE_BYTES_DEFAULT);
         Self {
@@ -38,6 +40,7 @@ impl Retention {
         }
     }
 
+    /// The retention in `days`, converted to milliseconds.
     pub fn duration_ms(self) -> u64 {
         u64::from(self.days) * 86_400_000
     }
@@ -77,6 +80,7 @@ pub async fn remove(
 #[derive(Default)]
 pub struct Removed {
     messages: u64,
+    /// How many recipients were removed, over all messages.
     pub recipients: usize,
 }
 

@@ -25,16 +25,22 @@ pub struct Recipients {
 /// Why a message was not released.
 #[derive(Debug, thiserror::Error)]
 pub enum ReleaseError {
+    /// This text is not an address that mail can be sent to.
     #[error("{0:?} is no address that mail can go to")]
     NoAddress(String),
+    /// This address could not be resolved, with the reason.
     #[error("{0}: {1}")]
     Unresolved(String, ResolveError),
+    /// The mail would have to go to another site, and outbound mail is not configured.
     #[error("mail leaves for other sites only if the cluster file has [outbound]")]
     OutboundDisabled,
+    /// This node does not yet have the SRS key for rewriting the sender.
     #[error("this node does not have the SRS key yet")]
     NoKey,
+    /// The directory could not be read.
     #[error(transparent)]
     Directory(#[from] Unavailable),
+    /// A call to the mail store failed.
     #[error(transparent)]
     Store(#[from] StoreError),
 }

@@ -198,7 +198,7 @@ impl FetchWriter<'_> {
     async fn write_rows(&mut self, positions: &[usize], needs: RequiredData, cached: &[Fields]) -> Result<(), Failure> {
         let (structure, mut cached) = (needs.structure(), cached.iter());
         let mut pages = Pages::new(&self.selected.view, positions);
-        let mut page = pages.summaries(structure).await?;
+        let mut page = pages.summaries(structure).await.map_err(Failure::of_selected)?;
         while !page.is_empty() {
             // Prefetch the next page while this one is sent. The read is polled first, so that it starts before a write blocks.
             let (next, written) = join!(
@@ -206,7 +206,7 @@ impl FetchWriter<'_> {
                 self.write_page(page, needs, &mut cached, &[])
             );
             written?;
-            page = next?;
+            page = next.map_err(Failure::of_selected)?;
         }
         Ok(())
     }
@@ -214,7 +214,11 @@ impl FetchWriter<'_> {
     async fn write_cold_rows(&mut self, positions: &[usize]) -> Result<(), Failure> {
         let mut pages = Pages::new(&self.selected.view, positions);
         while !pages.is_done() {
-            let page = pages.details(self.needs.structure()).await?.into_iter();
+            let page = pages
+                .details(self.needs.structure())
+                .await
+                .map_err(Failure::of_selected)?
+                .into_iter();
             let (page, cold): (Vec<_>, Vec<_>) = page
                 .map(|(at, details)| {
                     let (summary, cold) = details.map(|details| (details.summary, details.cold)).unzip();
@@ -360,7 +364,7 @@ impl Reader<'_> {
     /// The next messages; empty when there is none left.
     async fn next(&mut self) -> Result<Vec<Message>, Failure> {
         if self.batches.is_empty() && !self.pages.is_done() {
-            self.batches = batches(self.pages.details(self.structure).await?);
+            self.batches = batches(self.pages.details(self.structure).await.map_err(Failure::of_selected)?);
         }
         let count = self.batches.len().min(BATCHES_AT_ONCE);
         let loads = self

@@ -40,10 +40,13 @@ use super::{Acme, AcmeState, names};
 
 /// Orders and renews the cluster's certificates.
 pub struct Orderer {
+    /// This node. It orders certificates only while it leads the system group.
     pub local: Arc<NodeContext>,
     /// The ACME state in the directory.
     pub acme: Acme,
+    /// Stores each step of an order.
     pub directory: Directory,
+    /// The ACME settings of the cluster file.
     pub config: AcmeConfig,
 }
 

@@ -60,6 +60,7 @@ struct State {
 }
 
 impl Floating {
+    /// Starts with no address bound and no lease.
     pub fn new(kernel: Kernel, local: &Arc<NodeContext>, directory: &Directory, calls: NodeCalls) -> Arc<Self> {
         Arc::new(Self {
             local: local.clone(),

@@ -137,10 +137,12 @@ impl OwnKey {
         }))
     }
 
+    /// Returns the keys in use now. A later replacement does not change the returned value.
     pub fn keys(&self) -> Arc<Keys> {
         self.keys.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
+    /// The directory that holds the key file.
     pub fn state_dir(&self) -> &Path {
         &self.state_dir
     }

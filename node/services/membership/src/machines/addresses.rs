@@ -13,6 +13,7 @@ use crate::limits::PEERS_EVERY;
 
 /// The worker that resolves the addresses of the other nodes.
 pub struct PeerAddresses {
+    /// Provides the inventory of nodes and holds the table of their addresses.
     pub machines: Arc<Machines>,
     /// The peers listed in the cluster file.
     pub configured: Vec<Peer>,

@@ -19,7 +19,9 @@ use crate::shelves::{ShelfSpec, Shelves};
 
 /// The worker that applies inventory changes to this node.
 pub struct InventoryFollower {
+    /// Provides the inventory that is followed.
     pub machines: Arc<Machines>,
+    /// The local shelves to which changes are applied.
     pub shelves: Arc<Shelves>,
     /// The cluster file.
     pub file: PathBuf,

@@ -48,7 +48,9 @@ pub struct Machines {
     keys: KnownKeys,
     /// Why the inventory is not saved, or a shelf of it is not opened.
     pub problem: watch::Sender<Option<String>>,
+    /// Maps node and shelf ids to names.
     pub names: Arc<Names>,
+    /// The socket addresses at which the other nodes are called.
     pub peers: PeerTable,
 }
 

@@ -77,6 +77,7 @@ fn node(info: &NodeInfo, shelves: &[&ShelfInfo], initial: &[ShelfEntry]) -> Node
     }
 }
 
+/// Converts a node's key to a `KeyEntry`, which also names the node.
 pub fn key_entry(node: NodeId, key: &NodeKey) -> KeyEntry {
     KeyEntry {
         node,
@@ -86,6 +87,7 @@ pub fn key_entry(node: NodeId, key: &NodeKey) -> KeyEntry {
     }
 }
 
+/// Converts an endpoint to a `NodeAddress` with the same host and ports.
 pub fn address(at: NodeEndpoint) -> NodeAddress {
     NodeAddress {
         host: at.host,
@@ -94,6 +96,7 @@ pub fn address(at: NodeEndpoint) -> NodeAddress {
     }
 }
 
+/// Converts a shelf entry to an `AddedShelf`, with its labels and weight as attributes.
 pub fn added_shelf(shelf: ShelfEntry) -> AddedShelf {
     let (id, name, labels, weight) = (shelf.id, shelf.name, shelf.labels, shelf.weight);
     let traits = ShelfAttributes { labels, weight };

@@ -53,6 +53,7 @@ use crate::limits::PROBED_WITHIN;
 
 /// A shelf for this node to manage.
 pub struct ShelfSpec {
+    /// Identifies the shelf in the cluster.
     pub id: ShelfId,
     /// The settings for opening it. The epoch is that of the previous open.
     pub config: ShelfConfig,
@@ -66,22 +67,31 @@ pub type RetireFn = Arc<dyn Fn(ShelfId) -> BoxFuture<'static, Result<(), String>
 
 /// What all shelves of a node have in common.
 pub struct Common {
+    /// The node that the shelves belong to.
     pub node: NodeId,
+    /// The human-readable name of that node.
     pub node_name: String,
+    /// The resources that the shelves share.
     pub pool: SharedPool,
+    /// Runs the replicas on the shelves.
     pub replicator: NodeReplicator,
+    /// Records events about the shelves.
     pub journal: Journal,
+    /// Retires all replicas of a shelf in the cluster's directory.
     pub retire: RetireFn,
     /// The fill limit of a shelf, in percent.
     pub full_percent: u32,
     /// The length of the first probation after a fault.
     pub probation: Duration,
+    /// Small files that are copied to every shelf, by name.
     pub copies: Copies,
 }
 
 /// A handle to one shelf of this node.
 pub struct ShelfHandle {
+    /// The name by which administrators know the shelf.
     pub name: String,
+    /// Identifies the shelf in the cluster.
     pub id: ShelfId,
     /// The settings of the first open.
     config: ShelfConfig,
@@ -169,6 +179,7 @@ pub async fn close(shelves: &Shelves) {
 }
 
 impl ShelfHandle {
+    /// The directory that holds the shelf's files.
     pub fn dir(&self) -> &std::path::Path {
         &self.config.dir
     }

@@ -39,6 +39,7 @@ const REINIT_BLOCKED: &str = "; it does not begin anew yet: ";
 /// The published status of a shelf.
 #[derive(Clone)]
 pub struct ShelfSnapshot {
+    /// The condition of the shelf, as its supervisor judges it.
     pub state: State,
     /// When it entered this state, in milliseconds since 1970.
     pub since_ms: u64,
@@ -52,7 +53,9 @@ pub struct ShelfSnapshot {
     pub doubt: Option<String>,
     /// When the probation of a suspect shelf ends, if there is no further incident.
     pub(crate) trusted_at: Option<Instant>,
+    /// The size and usage of the shelf's file system, if known.
     pub space: Option<Space>,
+    /// How scarce free space is on the shelf.
     pub space_level: FreeSpaceClass,
     /// The handle from the last open. That shelf may have failed since.
     pub(super) opened: Option<Shelf>,

@@ -36,14 +36,21 @@ use crate::shelves::Shelves;
 
 /// The worker that plans and carries out replica placement.
 pub struct Upkeep {
+    /// The node that this worker runs on.
     pub node: NodeId,
     /// The highest level that this binary supports.
     pub supported_level: Level,
+    /// Maps node and shelf ids to names.
     pub names: Arc<Names>,
+    /// This node's view of the nodes, shelves and keys of the cluster.
     pub machines: Arc<Machines>,
+    /// Holds the replica placement.
     pub directory: Directory,
+    /// Runs the local replicas and gives access to the groups.
     pub replicator: NodeReplicator,
+    /// The shelves that this node manages.
     pub shelves: Arc<Shelves>,
+    /// Records the events of this worker.
     pub journal: Journal,
     /// Publishes the state read from the directory.
     pub view: watch::Sender<DirectoryView>,
@@ -63,6 +70,7 @@ pub struct DirectoryView {
     /// The same rows, indexed by group. There may be hundreds of groups, and each is checked every second.
     pub groups: Arc<Groups>,
     levels: Arc<Levels>,
+    /// The goal of the cluster, and its groups that take no accounts yet.
     pub seats: Arc<Seats>,
     gone: Arc<RetiredReplicaIds>,
     /// How far this node had applied the directory's log.

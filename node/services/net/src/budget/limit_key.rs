@@ -22,9 +22,13 @@ pub enum Client {
 /// The key of a budget share or a token bucket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum LimitKey {
+    /// The clients in this network that have not logged in.
     Network(ClientNetwork),
+    /// The clients that are logged in to this account.
     Account(AccountId),
+    /// The total of all untrusted clients that have not logged in.
     Unauthenticated,
+    /// The total of all clients of this node, trusted ones included.
     Node,
 }
 

@@ -23,27 +23,41 @@ pub use self::uploads::{Upload, Uploads};
 /// The budgets of a node.
 #[derive(Default)]
 pub struct Budgets {
+    /// Accounts for the unfinished messages of the node.
     pub uploads: uploads::Uploads,
+    /// The rate limits for messages, bytes and refused recipients.
     pub senders: senders::SenderLimits,
+    /// Limits how many heavy commands run at once.
     pub heavy_commands: heavy_commands::HeavyCommandLimiter,
+    /// Limits how many connections use compression at once.
     pub compressed: compressed::CompressionPermits,
 }
 
 /// A limit that a client has reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ReachedLimit {
+    /// The memory for unfinished messages.
     UploadMemory,
+    /// The disk space for unfinished messages.
     UploadDisk,
+    /// The time that the upload of a message may take.
     UploadTime,
+    /// The rate of messages.
     Messages,
+    /// The rate of message bytes.
     MessageBytes,
+    /// The rate of recipients that were refused.
     RefusedRecipients,
+    /// The number of simultaneous connections of one account.
     AccountConnections,
+    /// The number of heavy commands that run at once.
     HeavyCommands,
+    /// The number of connections that use compression at once.
     CompressedConnections,
 }
 
 impl ReachedLimit {
+    /// Every limit, in the order of declaration.
     pub const ALL: [Self; 9] = [
         Self::UploadMemory,
         Self::UploadDisk,

@@ -22,6 +22,7 @@ pub struct RateLimiter {
 }
 
 impl RateLimiter {
+    /// A bucket holds `at_once` tokens, at least one, and takes `refilled_after` to fill from empty.
     pub fn new(at_once: u64, refilled_after: Duration) -> Self {
         Self {
             burst: at_once.max(1),

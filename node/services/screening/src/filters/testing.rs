@@ -11,9 +11,11 @@ use tokio::net::{TcpListener, TcpStream};
 /// How the fake behaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Behavior {
+    /// It answers pings, and gives verdicts that depend on keywords in the request.
     Healthy,
     /// It closes each connection at once.
     Dead,
+    /// It keeps the connection open and never gives a verdict.
     Hung,
     /// It answers pings as it should, and nothing else.
     Garbled,
@@ -29,6 +31,7 @@ pub struct FakeSpamd {
 }
 
 impl FakeSpamd {
+    /// Listens on a free port of 127.0.0.1 and serves in a background task.
     pub async fn start(behavior: Behavior) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("binds");
         let fake = Self {

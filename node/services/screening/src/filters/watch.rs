@@ -20,8 +20,11 @@ const PROBE: &[u8] = b"Subject: Holdfast probes this filter\r\n\r\nNobody gets t
 
 /// The worker that probes the filter hosts.
 pub struct FilterWatch {
+    /// Holds the filters to probe.
     pub screening: Screening,
+    /// Records events about the filter hosts.
     pub journal: Journal,
+    /// The node that sends the probes.
     pub node: NodeId,
     /// The name of that node.
     pub name: String,

@@ -12,12 +12,16 @@ use super::limits::{ACCOUNT_RULES_MAX, FIELD_RULES_MAX, RULE_ATTEMPTS, SITE_RULE
 /// Why a rule is not set, or may not be.
 #[derive(Debug, thiserror::Error)]
 pub enum SetRuleError {
+    /// The pattern would match too much.
     #[error(transparent)]
     TooBroad(#[from] TooBroad),
+    /// The list is at a limit: the maximum count, and the kind of rules that it applies to.
     #[error("the list has {0} {1} already: remove some")]
     Full(usize, &'static str),
+    /// The directory could not be read.
     #[error(transparent)]
     Unavailable(#[from] Unavailable),
+    /// The change to the directory failed.
     #[error(transparent)]
     Change(#[from] ChangeError),
 }

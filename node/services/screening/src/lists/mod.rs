@@ -42,6 +42,7 @@ use crate::Screening;
 /// All lists of one node.
 #[derive(Default)]
 pub struct Lists {
+    /// This node's cache of the rules, and their unreported hits.
     pub rules: Rules,
     /// In the order of the cluster file.
     subscribed: Vec<Arc<Subscribed>>,

@@ -20,7 +20,12 @@ pub enum Pattern {
     /// The sender's own host connects from there.
     Network(Network),
     /// A header field of this name contains the text. Both are in lower case; the text may be empty.
-    Field { name: String, text: String },
+    Field {
+        /// The name of the header field, in lower case.
+        name: String,
+        /// The substring to look for, in lower case; may be empty.
+        text: String,
+    },
 }
 
 /// Why a text is no pattern.
