@@ -45,7 +45,7 @@ struct Arguments {
     #[arg(long)]
     init_shelves: bool,
     /// Act as an older version that supports levels up to this one, to test an upgrade
-    #[arg(long, value_name = "N", hide = true, value_parser = clap::value_parser!(u32).range(..=i64::from(KNOWN)), default_value_t = SUPPORTED_LEVEL)]
+    #[arg(long, value_name = "N", hide = true, value_parser = clap::value_parser!(u32).range(..=i64::from(SUPPORTED_LEVEL)), default_value_t = SUPPORTED_LEVEL)]
     knows_level: u32,
     /// Age the node's key by this many days, to test its renewal
     #[arg(long, value_name = "DAYS", hide = true, default_value_t = 0)]

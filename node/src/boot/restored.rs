@@ -10,7 +10,6 @@ use std::path::Path;
 use anyhow::{Context, anyhow};
 use backup::Seeder;
 use cluster_config::restored::{BackupSource, RestorePlan, SOURCE_FILE};
-use replication::Seeder;
 use shelf::ReplicaStore;
 
 use super::groups::bootstrap_command;
@@ -29,7 +28,7 @@ pub(super) fn seed_replicas(
     let (file, scratch) = (dir.join(SOURCE_FILE), dir.join(SCRATCH_DIR));
     let remove_scratch = || ignore_not_found(&scratch, fs::remove_dir_all(&scratch));
     remove_scratch()?;
-    stores.retain(|store| !Seeder::is_done(store));
+    stores.retain(|store| !replication::Seeder::is_done(store));
     if !stores.is_empty() {
         let source = BackupSource::load(dir).map_err(|error| anyhow!(error))?;
         fs::create_dir(&scratch).with_context(|| format!("make {}", scratch.display()))?;

@@ -5,8 +5,8 @@ use imap_wire::command::CopyCommand;
 use imap_wire::response::Code;
 use mail_model::{MailboxId, MailboxName, Uid};
 use mail_session::channel::Channel;
-use mailbox::Transfer;
 use mailbox::rows::uids;
+use mailbox::{Transfer, TransferPermit};
 use mailstore::front::Freshness;
 use mailstore::{Account, Rejection};
 
@@ -18,6 +18,7 @@ use super::session::Session;
 
 impl Session {
     pub(super) async fn copy(&mut self, command: CopyCommand) -> CommandResult {
+        let permit = self.transfer_permit(&command).await?;
         let account = self.account()?.clone();
         let selected = self.selected.as_mut().ok_or(Failure::NOT_SELECTED)?;
         let channel = &mut self.channel;
@@ -28,21 +29,36 @@ impl Session {
             source: selected.view.mailbox(),
             uids: &uids,
             target,
+            permit: &permit,
         };
-        let mut progress = ProgressLines::new(channel, &selected.view, &self.context);
-        match self.context.mail.copy(transfer, &mut progress).await {
+        match self.context.mail.copy(transfer).await {
             Ok(copied) => {
                 selected.mark_changed(target);
                 let code = CopyUid::new(&copied).map_or(DoneCode::None, DoneCode::CopyUid);
                 Ok(Done::with(code, "copied"))
             }
             Err(error) => {
-                let failure = progress.failure(error, Failure::from_target_error);
                 // The mailbox that is missing may be the selected one.
                 selected.try_report_updates(channel, update_mode).await?;
-                Err(failure)
+                Err(Failure::from_target_error(error))
             }
         }
+    }
+
+    /// Waits for the permit of a COPY or MOVE.
+    pub(super) async fn transfer_permit(&mut self, command: &CopyCommand) -> Result<TransferPermit, Failure> {
+        let selected = self.selected.as_ref().ok_or(Failure::NOT_SELECTED)?;
+        // An invalid set fails later, when it is resolved.
+        let count = selected
+            .positions(command.numbering, &command.set)
+            .map_or(0, |positions| positions.len());
+        let mut progress = ProgressLines::new(&mut self.channel, &selected.view, &self.context);
+        let permit = self
+            .context
+            .mail
+            .transfer_permit(selected.view.account(), count, &mut progress)
+            .await;
+        permit.map_err(|error| progress.failure(error))
     }
 }
 

@@ -8,12 +8,12 @@ use mailbox::Transfer;
 use super::copy::resolve_transfer;
 use super::error::Failure;
 use super::outcome::{CommandResult, CopyUid};
-use super::progress::ProgressLines;
 use super::selected::UpdateMode;
 use super::session::Session;
 
 impl Session {
     pub(super) async fn move_messages(&mut self, command: CopyCommand) -> CommandResult {
+        let permit = self.transfer_permit(&command).await?;
         let account = self.account()?.clone();
         let selected = self.selected.as_mut().ok_or(Failure::NOT_SELECTED)?;
         if !selected.is_writable() {
@@ -30,19 +30,18 @@ impl Session {
             source: selected.view.mailbox(),
             uids: &uids,
             target,
+            permit: &permit,
         };
-        let mut progress = ProgressLines::new(channel, &selected.view, &self.context);
         // Batches before a failed one have moved their messages, so report those too.
-        let (moved, error) = self.context.mail.move_messages(transfer, &mut progress).await;
-        let failure = error.map(|error| progress.failure(error, Failure::from_target_error));
+        let (moved, error) = self.context.mail.move_messages(transfer).await;
         if let Some(copy) = CopyUid::new(&moved) {
             let text = "they are there now";
             write_untagged(&mut channel.out, Status::Ok, Some(&copy.code()), text);
         }
         // The mailbox that is missing may be the selected one: then this ends the session.
         selected.try_report_updates(channel, update_mode).await?;
-        if let Some(failure) = failure {
-            return Err(failure);
+        if let Some(error) = error {
+            return Err(Failure::from_target_error(error));
         }
         Ok(selected.expunge_done("moved"))
     }

@@ -4,7 +4,6 @@ use futures::future::BoxFuture;
 use imap_wire::response::{Code, Status, write_untagged};
 use mail_session::channel::Channel;
 use mailbox::{Cancelled, Observer, Progress};
-use mailstore::StoreError;
 use mailstore::front::MailboxView;
 use net::budget::ReachedLimit;
 
@@ -30,10 +29,10 @@ impl<'a> ProgressLines<'a> {
         }
     }
 
-    /// Maps the error of the operation to a reply. `of_store` maps errors of the mail store.
-    pub(super) fn failure(self, error: mailbox::Error, of_store: fn(StoreError) -> Failure) -> Failure {
+    /// Maps the error of the operation to a reply.
+    pub(super) fn failure(self, error: mailbox::Error) -> Failure {
         match error {
-            mailbox::Error::Store(error) => of_store(error),
+            mailbox::Error::Store(error) => Failure::from_selected_error(error),
             mailbox::Error::Limit(limit) => Failure::no(Code::Limit, limit.to_string()),
             mailbox::Error::Busy => {
                 let client = self.channel.connection.peer().ip();

@@ -256,7 +256,10 @@ impl Selected {
         channel: &mut Channel,
         positions: &[usize],
     ) -> Result<(), Failure> {
-        for (at, modseq) in modseqs(&self.view, positions).await.map_err(Failure::of_selected)? {
+        for (at, modseq) in modseqs(&self.view, positions)
+            .await
+            .map_err(Failure::from_selected_error)?
+        {
             self.write_flags_of(&mut channel.out, seq_at(at), true, Some(modseq));
             channel.flush_if_full().await?;
         }

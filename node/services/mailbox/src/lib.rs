@@ -23,4 +23,4 @@ pub use self::error::{Error, LimitExceeded};
 pub use self::filter::{AddressField, DayRange, Filter};
 pub use self::layer::MailLayer;
 pub use self::operation::{Cancelled, Observer, Progress};
-pub use self::transfer::Transfer;
+pub use self::transfer::{Transfer, TransferPermit};

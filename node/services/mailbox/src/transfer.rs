@@ -1,8 +1,9 @@
 //! Copies and moves messages between the mailboxes of an account. A transfer into or out of Junk trains the spam filters.
 
 use mail_model::{MailboxId, Uid};
-use mailstore::Account;
 use mailstore::command::Copied;
+use mailstore::{Account, StoreError};
+use net::budget::HeavyCommandPermit;
 
 use crate::limits::LIGHT_MESSAGES_MAX;
 use crate::operation::Operation;
@@ -19,49 +20,58 @@ pub struct Transfer<'a> {
     pub uids: &'a [Uid],
     /// The mailbox that gets them.
     pub target: MailboxId,
+    /// From [`MailLayer::transfer_permit`].
+    pub permit: &'a TransferPermit,
+}
+
+/// Allows one transfer. A permit for many messages counts as a heavy operation until it is dropped.
+pub struct TransferPermit {
+    _heavy: Option<HeavyCommandPermit>,
 }
 
 impl MailLayer {
+    /// Waits until `account` may transfer `count` messages. That can take minutes, so look up the messages and the target afterwards.
+    ///
+    /// # Errors
+    /// Fails if no permit becomes free in time, or `observer` cancels the wait.
+    pub async fn transfer_permit(
+        &self,
+        account: &Account,
+        count: usize,
+        observer: &mut dyn Observer,
+    ) -> Result<TransferPermit, Error> {
+        let mut operation = Operation::start(self, observer);
+        let heavy = operation.permit_if(count > LIGHT_MESSAGES_MAX, account.id()).await?;
+        Ok(TransferPermit { _heavy: heavy })
+    }
+
     /// Copies all of the messages or none.
     ///
     /// # Errors
-    /// Fails if the store does, no permit becomes free, or `observer` cancels the wait for it.
-    pub async fn copy(&self, transfer: Transfer<'_>, observer: &mut dyn Observer) -> Result<Vec<Copied>, Error> {
+    /// As [`Account::copy`].
+    pub async fn copy(&self, transfer: Transfer<'_>) -> Result<Vec<Copied>, StoreError> {
         let Transfer {
             account,
             source,
-            uids,
             target,
+            ..
         } = transfer;
-        let mut operation = Operation::start(self, observer);
-        let _permit = operation
-            .permit_if(uids.len() > LIGHT_MESSAGES_MAX, account.id())
-            .await?;
-        let copied = account.copy(source, uids, target).await?;
+        let copied = account.copy(source, transfer.uids, target).await?;
         self.screening.record_move(account, source, target, &copied);
         Ok(copied)
     }
 
     /// Moves the messages in batches. Returns the batches that were moved, and the error that stopped the rest, if any.
-    pub async fn move_messages(
-        &self,
-        transfer: Transfer<'_>,
-        observer: &mut dyn Observer,
-    ) -> (Vec<Copied>, Option<Error>) {
+    pub async fn move_messages(&self, transfer: Transfer<'_>) -> (Vec<Copied>, Option<StoreError>) {
         let Transfer {
             account,
             source,
-            uids,
             target,
+            ..
         } = transfer;
-        let mut operation = Operation::start(self, observer);
-        let _permit = match operation.permit_if(uids.len() > LIGHT_MESSAGES_MAX, account.id()).await {
-            Ok(permit) => permit,
-            Err(error) => return (Vec::new(), Some(error)),
-        };
-        let (moved, error) = match account.move_messages(source, uids, target).await {
+        let (moved, error) = match account.move_messages(source, transfer.uids, target).await {
             Ok(moved) => (moved, None),
-            Err((moved, error)) => (moved, Some(error.into())),
+            Err((moved, error)) => (moved, Some(error)),
         };
         self.screening.record_move(account, source, target, &moved);
         (moved, error)

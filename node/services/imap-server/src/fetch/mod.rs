@@ -198,7 +198,7 @@ impl FetchWriter<'_> {
     async fn write_rows(&mut self, positions: &[usize], needs: RequiredData, cached: &[Fields]) -> Result<(), Failure> {
         let (structure, mut cached) = (needs.structure(), cached.iter());
         let mut pages = Pages::new(&self.selected.view, positions);
-        let mut page = pages.summaries(structure).await.map_err(Failure::of_selected)?;
+        let mut page = pages.summaries(structure).await.map_err(Failure::from_selected_error)?;
         while !page.is_empty() {
             // Prefetch the next page while this one is sent. The read is polled first, so that it starts before a write blocks.
             let (next, written) = join!(
@@ -206,7 +206,7 @@ impl FetchWriter<'_> {
                 self.write_page(page, needs, &mut cached, &[])
             );
             written?;
-            page = next.map_err(Failure::of_selected)?;
+            page = next.map_err(Failure::from_selected_error)?;
         }
         Ok(())
     }
@@ -217,7 +217,7 @@ impl FetchWriter<'_> {
             let page = pages
                 .details(self.needs.structure())
                 .await
-                .map_err(Failure::of_selected)?
+                .map_err(Failure::from_selected_error)?
                 .into_iter();
             let (page, cold): (Vec<_>, Vec<_>) = page
                 .map(|(at, details)| {
@@ -364,7 +364,12 @@ impl Reader<'_> {
     /// The next messages; empty when there is none left.
     async fn next(&mut self) -> Result<Vec<Message>, Failure> {
         if self.batches.is_empty() && !self.pages.is_done() {
-            self.batches = batches(self.pages.details(self.structure).await.map_err(Failure::of_selected)?);
+            self.batches = batches(
+                self.pages
+                    .details(self.structure)
+                    .await
+                    .map_err(Failure::from_selected_error)?,
+            );
         }
         let count = self.batches.len().min(BATCHES_AT_ONCE);
         let loads = self

@@ -31,7 +31,7 @@ impl Session {
         let (view, filter) = (&selected.view, filter(&command.key, selected));
         let mut progress = ProgressLines::new(&mut self.channel, view, &self.context);
         let found = self.context.mail.search(view, &filter, &mut progress).await;
-        let found = found.map_err(|error| progress.failure(error, Failure::from_selected_error));
+        let found = found.map_err(|error| progress.failure(error));
         self.report_found(tag, &command, found, write_search).await
     }
 
@@ -40,7 +40,7 @@ impl Session {
         let (view, filter) = (&selected.view, filter(&search.key, selected));
         let mut progress = ProgressLines::new(&mut self.channel, view, &self.context);
         let sorted = self.context.mail.sort(view, &filter, &order, &mut progress).await;
-        let sorted = sorted.map_err(|error| progress.failure(error, Failure::from_selected_error));
+        let sorted = sorted.map_err(|error| progress.failure(error));
         self.report_found(tag, &search, sorted, write_sort).await
     }
 
@@ -49,7 +49,7 @@ impl Session {
         let (view, filter) = (&selected.view, filter(&search.key, selected));
         let mut progress = ProgressLines::new(&mut self.channel, view, &self.context);
         let tokens = self.context.mail.thread(view, &filter, algorithm, &mut progress).await;
-        let tokens = tokens.map_err(|error| progress.failure(error, Failure::from_selected_error))?;
+        let tokens = tokens.map_err(|error| progress.failure(error))?;
         let numbered = tokens.into_iter().filter_map(|token| match token {
             ThreadToken::Message(at) => number_at(view, search.numbering, at as usize).map(ThreadToken::Message),
             parenthesis => Some(parenthesis),
