@@ -13,6 +13,9 @@ use crate::budget::ReachedLimit;
 use crate::client_network::{ClientNetwork, NetworkSize};
 use crate::limits::{REFUSALS_NETWORKS_MAX, REFUSALS_TOLD_EVERY};
 
+/// Administrators search their logs for these lines, so the target must not change.
+const TARGET: &str = "node::refusals";
+
 /// What was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Refused {
@@ -43,7 +46,7 @@ impl Refusals {
     pub fn report(&self, limit: ReachedLimit, client: IpAddr) {
         metrics::counter!("holdfast_limit_reached_total", "limit" => limit.as_str()).increment(1);
         if let Some(untold) = self.count(Refused::Limit(limit), client) {
-            tracing::warn!(%client, limit = limit.as_str(), untold, "limit reached");
+            tracing::warn!(target: TARGET, %client, limit = limit.as_str(), untold, "limit reached");
         }
     }
 

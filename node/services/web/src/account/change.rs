@@ -18,6 +18,9 @@ use tokio::time::timeout;
 use super::{AccountPageState, Action, Fields, Notice, Page, SignedIn, refusal};
 use crate::limits::{OWNERS_CHANGE_WITHIN, OWNERS_LIST_WITHIN};
 
+/// Administrators search their logs for these lines, so the target must not change.
+const TARGET: &str = "node::web::account::change";
+
 /// An authenticated account owner.
 pub(super) struct Owner {
     pub(super) state: AccountPageState,
@@ -141,12 +144,12 @@ impl Owner {
         let (account, client) = (&self.user.address, self.client);
         match timeout(OWNERS_CHANGE_WITHIN, self.state.context.directory.change(command)).await {
             Ok(Ok(_) | Err(ChangeError::Unreadable(_))) => {
-                tracing::info!(%account, %client, name, "{what}");
+                tracing::info!(target: TARGET, %account, %client, name, "{what}");
                 Ok(())
             }
             Ok(Err(ChangeError::Rejected(rejection))) => Err(rejected(&rejection)),
             Ok(Err(ChangeError::Proposal(ProposeError::Uncertain { .. }))) | Err(_) => {
-                tracing::info!(%account, %client, name, "outcome unknown: {what}");
+                tracing::info!(target: TARGET, %account, %client, name, "outcome unknown: {what}");
                 let text = "The servers cannot tell yet whether your change was made. Sign in again in a few minutes, and look.";
                 Err(Notice::new(StatusCode::GATEWAY_TIMEOUT, text))
             }
