@@ -1,5 +1,5 @@
-//! `bench all`: runs the benchmark for every performance goal, and its floor. Each part runs in its own process, so that none
-//! inherits the memory state of another.
+//! `bench all`: runs the benchmark for every performance goal, together with its floor. Each benchmark (a "part") runs in a
+//! separate process, so that no part inherits the memory state of another.
 
 use std::ffi::OsStr;
 use std::path::Path;
@@ -78,7 +78,7 @@ pub(crate) fn run(dir: &Path, second: Option<&Build>) -> anyhow::Result<()> {
     eprintln!("all: {:.0} s", started.elapsed().as_secs_f64());
     ensure!(
         failed.is_empty(),
-        "these did not come to their end: {}",
+        "these benchmarks failed: {}",
         failed.join(", ")
     );
     Ok(())

@@ -52,7 +52,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     };
     restic(&["init"]).context("install it with .ci/packages bench")?;
     fs::create_dir(&archive)?;
-    let to = archive.to_str().context("the directory has no name in UTF-8")?;
+    let to = archive.to_str().context("the archive path is not valid UTF-8")?;
 
     let mut server = Kind::ThreeNodes.start(place.path(), options.base_port)?;
     let mut mail = Mail::new(maildir)?;
@@ -89,7 +89,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let found = mail.runtime.block_on(imap::count_inboxes(&server))?;
     ensure!(
         found == mail.acknowledged,
-        "{} were acknowledged, and {found} are there",
+        "{} messages were acknowledged, but the inboxes hold {found}",
         mail.acknowledged
     );
     let started = Instant::now();
@@ -171,7 +171,7 @@ impl Mail {
         Ok(())
     }
 
-    /// Delivers at a steady rate while `work` runs. Returns the duration of `work` and the p99 latency in milliseconds.
+    /// Delivers at a steady rate while `action` runs. Returns the duration of `action` and the p99 latency in milliseconds.
     fn measure_under_load(
         &mut self,
         server: &Server,
@@ -191,7 +191,7 @@ impl Mail {
             let started = Instant::now();
             let took = work().map(|()| started.elapsed());
             ends.store(true, Ordering::Relaxed);
-            let mut waits = clients.join().map_err(|_| anyhow!("a client ended"))??;
+            let mut waits = clients.join().map_err(|_| anyhow!("the delivery thread panicked"))??;
             Ok((took?, p99_ms(&mut waits)))
         })
     }

@@ -13,7 +13,7 @@ use crate::limits::{CHECKED_BYTES, PROBE_BYTES, PROBE_FOR};
 use crate::process_io;
 
 fn is_in_memory(dir: &Path) -> anyhow::Result<bool> {
-    let found = statfs(dir).with_context(|| format!("look at {}", dir.display()))?;
+    let found = statfs(dir).with_context(|| format!("statfs {}", dir.display()))?;
     Ok(found.filesystem_type() == TMPFS_MAGIC)
 }
 
@@ -91,7 +91,7 @@ pub(crate) fn evict_from_page_cache(dir: &Path) -> anyhow::Result<()> {
 }
 
 fn evict_file(file: &File) -> anyhow::Result<()> {
-    posix_fadvise(file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED).context("drop a file from memory")
+    posix_fadvise(file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED).context("evict a file from the page cache")
 }
 
 /// Reads part of a file and checks that the read went to the disk.
@@ -104,7 +104,7 @@ fn ensure_on_disk(path: &Path) -> anyhow::Result<()> {
     let read = process_io::of(std::process::id())?.read_bytes - before;
     ensure!(
         read >= CHECKED_BYTES as u64,
-        "{} stays in memory: this file system cannot be measured cold",
+        "{} stays in the page cache: cold reads cannot be measured on this file system",
         path.display()
     );
     evict_file(&file)

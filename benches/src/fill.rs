@@ -61,12 +61,12 @@ async fn try_fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
         });
     }
     while let Some(ended) = tasks.join_next().await {
-        ended.context("a client ended")??;
+        ended.context("a client task failed")??;
     }
     let answer = first.run("SELECT INBOX").await?;
     let exists = answer
         .number("EXISTS")
-        .context("SELECT does not say how many messages there are")?;
-    ensure!(exists == mailbox.messages as u64, "it has {exists} messages");
+        .context("the SELECT response has no EXISTS")?;
+    ensure!(exists == mailbox.messages as u64, "the mailbox has {exists} messages");
     first.log_out().await
 }

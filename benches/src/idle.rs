@@ -118,7 +118,7 @@ fn measure(runtime: &Runtime, server: &Server, sessions: usize) -> anyhow::Resul
     sleep(IDLE_WATCH);
     let waiting = server.cpu()?.saturating_sub(cpu_opened);
     let told = runtime.block_on(deliver_and_expect_notifications(server, clients));
-    told.with_context(|| format!("tell the sessions of {} of a message", server.name))?;
+    told.with_context(|| format!("notify the sessions of {} of a new message", server.name))?;
     #[expect(clippy::cast_precision_loss, reason = "a number of sessions")]
     let opening_cpu = cpu_opened.saturating_sub(cpu_before).as_secs_f64() / sessions as f64;
     let found = Measurement {
@@ -158,7 +158,7 @@ async fn open(server: &Server, sessions: usize) -> anyhow::Result<Vec<IdleSessio
     }
     let mut clients = Vec::with_capacity(sessions);
     while let Some(ended) = tasks.join_next().await {
-        clients.extend(ended.context("a client ended")??);
+        clients.extend(ended.context("a client task failed")??);
     }
     Ok(clients)
 }
@@ -176,7 +176,7 @@ async fn enter_idle(
     let answer = client.run("SELECT INBOX").await?;
     let exists = answer
         .number("EXISTS")
-        .context("SELECT does not say how many messages there are")?;
+        .context("the SELECT response has no EXISTS")?;
     let tag = client.next_tag();
     client.send(format!("{tag} IDLE\r\n").as_bytes()).await?;
     client.wait_for("+").await?;
@@ -214,7 +214,7 @@ async fn deliver_and_expect_notifications(server: &Server, waiters: Vec<IdleSess
         told += 1;
     }
     eprintln!(
-        "{told} sessions were told within {:.2} s",
+        "{told} sessions were notified within {:.2} s",
         started.elapsed().as_secs_f64()
     );
     Ok(())

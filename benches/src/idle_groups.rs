@@ -68,7 +68,7 @@ fn measure(server: &mut Server, settle: Duration, wanted: Duration) -> anyhow::R
     server.restart(false)?;
     let led_after = started.elapsed().as_secs_f64();
     sleep(settle);
-    eprintln!("{}: left alone from now on", server.name);
+    eprintln!("{}: idle from now on", server.name);
     let of_nodes =
         || -> anyhow::Result<Vec<Duration>> { server.roots().iter().map(|pid| cpu::of_trees(&[*pid])).collect() };
     let (began, before, machine_before) = (Instant::now(), of_nodes()?, cpu::of_machine()?);

@@ -35,7 +35,7 @@ pub(crate) const WARM_UP: Duration = Duration::from_millis(500);
 pub(crate) const CLIENT_READ_BYTES: usize = 256 << 10;
 /// Concurrent clients that fill a mailbox when the server lacks MULTIAPPEND.
 pub(crate) const FILL_CLIENTS: usize = 16;
-/// Messages that each of them sends before it waits.
+/// Messages that each of those clients sends before it waits for the replies.
 pub(crate) const FILL_BATCH: usize = 100;
 /// Message size for benchmarks where only the message count matters.
 pub(crate) const SHORT_MESSAGE_BYTES: usize = 1 << 10;
@@ -50,7 +50,7 @@ pub(crate) const APPEND_BATCH: usize = 50;
 pub(crate) const LOGIN_CLIENTS: [usize; 2] = [1, 16];
 /// Clients of the mixed load.
 pub(crate) const MIXED_CLIENTS: usize = 20;
-/// Messages in the INBOX of each.
+/// Messages in the INBOX of each client of the mixed load.
 pub(crate) const MIXED_MESSAGES: usize = 200;
 /// Steps in one client session, excluding login and other setup.
 pub(crate) const MIXED_STEPS: usize = 20;
@@ -71,7 +71,7 @@ pub(crate) const DESCRIPTORS: u64 = 20_000;
 
 /// Maximum megabytes delivered to measure write amplification.
 pub(crate) const WRITTEN_MEGABYTES_MAX: u64 = 4_096;
-/// Timeout for delivering them.
+/// Timeout for delivering the mail of the write amplification benchmark.
 pub(crate) const WRITTEN_WITHIN: Duration = Duration::from_secs(240);
 /// Compactions count as finished once a server has written almost nothing for this long.
 pub(crate) const WRITTEN_QUIET: Duration = Duration::from_secs(3);
@@ -80,7 +80,7 @@ pub(crate) const WRITTEN_SETTLE_WITHIN: Duration = Duration::from_secs(30);
 
 /// Maximum messages on a node that is restarted.
 pub(crate) const RESTART_MESSAGES_MAX: u64 = 10_000_000;
-/// Timeout for delivering them.
+/// Timeout for the deliveries that fill a server.
 pub(crate) const FILL_WITHIN: Duration = Duration::from_secs(600);
 /// Poll interval for a starting node, and therefore the resolution of the measured start time.
 pub(crate) const RESTART_LOOK_EVERY: Duration = Duration::from_millis(20);
@@ -88,12 +88,12 @@ pub(crate) const RESTART_LOOK_EVERY: Duration = Duration::from_millis(20);
 pub(crate) const BACKUP_MESSAGE_BYTES: usize = 2 << 10;
 /// The clients reconnect after this many messages, because a node closes a connection that has carried too many.
 pub(crate) const BACKUP_FILL_STEP: u64 = 50_000;
-/// Before the second backup, one message is added for each this many.
+/// Before the second backup, the message count divided by this number of messages is added.
 pub(crate) const BACKUP_CHANGED_SHARE: u64 = 100;
 
 /// Clients that deliver during a shelf rebuild: few enough to leave most of the machine to the rebuild.
 pub(crate) const REBUILD_CLIENTS: usize = 4;
-/// How long their latency is measured before the rebuild.
+/// How long the clients' latency is measured before the rebuild.
 pub(crate) const REBUILD_WATCH: Duration = Duration::from_secs(8);
 /// Interval between checks that all replicas are back.
 pub(crate) const REBUILD_LOOK_EVERY: Duration = Duration::from_millis(200);
@@ -107,14 +107,14 @@ pub(crate) const REBUILD_LOADED_SHARE: u64 = 4;
 pub(crate) const GROW_FULL_PERCENT: u64 = 80;
 /// Bytes delivered between two checks of the disk usage.
 pub(crate) const GROW_FILL_BYTES: u64 = 32 << 20;
-/// Messages delivered in each [`REBUILD_LOOK_EVERY`] while the cluster grows. More would fill the disks.
+/// Messages delivered in each [`REBUILD_POLL_INTERVAL`] while the cluster grows. More would fill the disks.
 pub(crate) const GROW_MESSAGES_PER_LOOK: u64 = 8;
 /// Interval between two rows of the time series.
 pub(crate) const GROW_ROW_EVERY: Duration = Duration::from_secs(15);
 /// Settling time of a node with many groups before its CPU time is measured. Leaders are rebalanced during this time, five a
 /// second.
 pub(crate) const IDLE_GROUPS_SETTLE: Duration = Duration::from_secs(35);
-/// The same with one group.
+/// Settling time of a node with one group before its CPU time is measured.
 pub(crate) const IDLE_GROUP_SETTLE: Duration = Duration::from_secs(6);
 
 /// Maximum run time of one cell, in seconds: the written data must fit on the disk.
@@ -138,13 +138,14 @@ pub(crate) const SETTLE_WITHIN: Duration = Duration::from_secs(4);
 
 /// Maximum outbound messages submitted to a server.
 pub(crate) const QUEUE_MESSAGES_MAX: u64 = 1_000_000;
-/// Timeout for sending them.
+/// Timeout for a server to send all queued outbound messages.
 pub(crate) const QUEUE_WITHIN: Duration = Duration::from_mins(30);
-/// Interval between memory samples while it sends. With hundreds of processes a sample is expensive.
+/// Interval between memory samples while a server drains its queue. With hundreds of processes a sample is expensive.
 pub(crate) const QUEUE_LOOK_EVERY: Duration = Duration::from_secs(5);
 /// Postfix's SMTP client processes: as many as a node has outbound connections.
 pub(crate) const POSTFIX_SENDERS: usize = 256;
-/// Their connect timeout. With the default of 30 s, hosts that drop packets would tie up all of them.
+/// Connect timeout of Postfix's SMTP clients. With the default of 30 s, hosts that drop packets would tie up all client
+/// processes.
 pub(crate) const POSTFIX_CONNECT_WITHIN: Duration = Duration::from_secs(1);
 
 /// Messages in the mailbox that the microbenchmarks open and read.

@@ -79,7 +79,7 @@ impl Stamp {
     }
 }
 
-/// Delivers over connections that are spread round-robin over `addresses`. `numbers` supplies unique message numbers. One
+/// Delivers over connections that are spread round-robin over `addresses`. `next_number` supplies unique message numbers. One
 /// operation is one message for one account.
 ///
 /// # Errors
@@ -101,7 +101,7 @@ pub(crate) async fn deliver(
     }
     let mut waits = Vec::new();
     while let Some(ended) = tasks.join_next().await {
-        waits.extend(ended.context("a client ended")??);
+        waits.extend(ended.context("a client task failed")??);
     }
     Ok(Load {
         elapsed: started.elapsed(),

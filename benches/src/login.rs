@@ -87,7 +87,7 @@ async fn log_in_for(
     }
     let mut waits = Vec::new();
     while let Some(ended) = tasks.join_next().await {
-        waits.extend(ended.context("a client ended")??);
+        waits.extend(ended.context("a client task failed")??);
     }
     Ok(Load {
         elapsed: started.elapsed(),

@@ -37,21 +37,21 @@ pub(crate) struct Options {
 enum CommandKind {
     /// SELECT of the larger mailbox
     Select,
-    /// FETCH FLAGS of the same
+    /// FETCH FLAGS of the larger mailbox
     Flags,
-    /// FETCH ENVELOPE of the smaller one
+    /// FETCH ENVELOPE of the smaller mailbox
     Envelope,
-    /// FETCH BODY.PEEK[] of the same
+    /// FETCH BODY.PEEK[] of the smaller mailbox
     Body,
-    /// FETCH of the header field Date of the same, as webmail sorts
+    /// FETCH of the Date header field in the smaller mailbox, as webmail does to sort
     Date,
-    /// FETCH of the header fields that a mail client lists, of the same
+    /// FETCH of the header fields for a mail client's message list, in the smaller mailbox
     Fields,
     /// SORT of the larger mailbox by date
     SortDate,
-    /// The same by subject
+    /// SORT of the larger mailbox by subject
     SortSubject,
-    /// THREAD REFERENCES of the same
+    /// THREAD REFERENCES of the larger mailbox
     Thread,
 }
 
@@ -76,7 +76,7 @@ struct MeasuredCommand {
     what: &'static str,
     command: &'static str,
     goals: [&'static str; 3],
-    /// In the smaller mailbox.
+    /// Whether the command runs on the smaller mailbox.
     in_small: bool,
     /// Whether the first execution ever is reported separately.
     has_first: bool,
@@ -317,7 +317,7 @@ async fn log_in(server: &Server, account: usize) -> anyhow::Result<Client> {
     Ok(client)
 }
 
-/// Repeats a command for the `wanted` duration, at least once.
+/// Repeats a command for `duration`, at least once.
 async fn repeat(client: &mut Client, command: &str, expected: usize, wanted: Duration) -> anyhow::Result<Load> {
     let (started, mut waits) = (Instant::now(), Vec::new());
     while waits.is_empty() || started.elapsed() < wanted {

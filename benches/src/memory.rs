@@ -31,7 +31,7 @@ pub(crate) fn of_trees(roots: &[u32]) -> anyhow::Result<Memory> {
     }
     (sum != Memory::default())
         .then_some(sum)
-        .context("no memory can be seen")
+        .context("failed to read the memory usage of any process")
 }
 
 fn parse(text: &str) -> Option<Memory> {

@@ -1,7 +1,7 @@
-//! Generates messages: a unique header, and a body from a small stock.
+//! Generates messages: a unique header, and a body from a small pregenerated pool.
 //!
 //! A body is half words and half base64 of random bytes, because real mail compresses worse than text and better than an archive.
-//! Other stocks have incompressible octets (8BITMIME, RFC 6152).
+//! With `Kind::Incompressible`, bodies consist of incompressible octets (8BITMIME, RFC 6152).
 
 use std::io::Write;
 
@@ -39,7 +39,7 @@ pub(crate) struct MessageGenerator {
     size: usize,
     kind: Kind,
     bodies: Vec<Vec<u8>>,
-    /// One for each body, or empty.
+    /// One signature for each body, or empty if the messages are unsigned.
     signatures: Vec<String>,
 }
 
@@ -77,7 +77,7 @@ impl MessageGenerator {
         self.kind == Kind::Incompressible
     }
 
-    /// Writes message `number` into `out`, which it clears. No line of it starts with a dot.
+    /// Clears `out` and writes message `number` into it. No line of the message starts with a dot.
     pub(crate) fn write(&self, number: u64, out: &mut Vec<u8>) {
         out.clear();
         let at = usize::try_from(number).unwrap_or(usize::MAX) % self.bodies.len();

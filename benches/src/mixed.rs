@@ -63,12 +63,12 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         Ok(Some(turn))
     })?;
     findings.print(&bench.servers)?;
-    println!("Middle and almost longest wait of each command, in ms.\n");
+    println!("Median and 99th percentile latency of each command, in ms.\n");
     println!("{}\n", by_kind(&bench.servers, &mut kinds));
     bench.stop()
 }
 
-/// The load of one turn.
+/// Runs the load of one turn.
 async fn mix(
     server: &Server,
     round: usize,
@@ -84,7 +84,7 @@ async fn mix(
         tasks.spawn(mixer.run(started + wanted));
     }
     while let Some(ended) = tasks.join_next().await {
-        did.merge(ended.context("a client ended")??);
+        did.merge(ended.context("a client task failed")??);
     }
     let waits: Vec<f64> = did.waits.iter().flatten().copied().collect();
     Ok(Load {

@@ -19,7 +19,7 @@ pub(crate) struct Io {
 pub(crate) fn of(pid: u32) -> anyhow::Result<Io> {
     let file = format!("/proc/{pid}/io");
     let text = fs::read_to_string(&file).with_context(|| format!("read {file}"))?;
-    parse(&text).with_context(|| format!("understand {file}"))
+    parse(&text).with_context(|| format!("parse {file}"))
 }
 
 fn parse(text: &str) -> Option<Io> {

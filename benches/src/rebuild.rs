@@ -98,7 +98,7 @@ const HEADER: [&str; 10] = [
     "goal",
 ];
 
-/// Destroys a shelf and repeats `meanwhile` until all its replicas are back. Returns the elapsed time.
+/// Destroys a shelf and calls `on_poll` repeatedly until all its replicas are back. Returns the elapsed time.
 fn rebuild(server: &mut Server, mut meanwhile: impl FnMut(&Server) -> anyhow::Result<()>) -> anyhow::Result<Duration> {
     server.destroy_shelf()?;
     eprintln!("{}: a shelf is lost", server.name);
@@ -106,7 +106,7 @@ fn rebuild(server: &mut Server, mut meanwhile: impl FnMut(&Server) -> anyhow::Re
     while !server.is_fully_replicated()? {
         ensure!(
             started.elapsed() < REBUILD_WITHIN,
-            "its groups do not get all their copies back"
+            "timed out waiting for the groups to regain all replicas"
         );
         meanwhile(server)?;
     }

@@ -74,7 +74,7 @@ impl Results {
         out.flush()
     }
 
-    /// Returns the median of `of` over a server's turns at a cell.
+    /// Returns the median of `metric` over a server's turns at a cell.
     pub(crate) fn median_of_turns(&self, cell: usize, server: usize, of: impl Fn(&Turn) -> f64) -> f64 {
         let turns = self
             .turns

@@ -6,7 +6,7 @@ use tokio::net::UdpSocket;
 
 const TTL_S: u32 = 3_600;
 
-/// Answers on `socket` for ever. `data` gets a name in lower case with its final dot.
+/// Answers queries on `socket` forever. `data` receives a name in lower case with its final dot, and returns the record.
 pub(crate) async fn serve(socket: UdpSocket, data: impl Fn(&str, RecordType) -> Option<RData>) {
     let mut query = [0; 1_500];
     while let Ok((length, from)) = socket.recv_from(&mut query).await {

@@ -40,7 +40,7 @@ struct Start {
     after: &'static str,
     selected: f64,
     delivered: f64,
-    /// CPU seconds of the node until then, and its memory.
+    /// The node's CPU seconds until the delivery. `rss` is its memory at that time.
     cpu: f64,
     rss: u64,
 }
@@ -66,7 +66,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let found = runtime.block_on(imap::count_inboxes(&server))?;
     ensure!(
         found == load.operations as u64,
-        "{} were acknowledged, and {found} are there",
+        "{} messages were acknowledged, but the inboxes hold {found}",
         load.operations
     );
     server.settle()?;
@@ -116,7 +116,7 @@ fn retry_until_success(
 ) -> anyhow::Result<()> {
     while let Err(error) = runtime.block_on(try_it()) {
         if started.elapsed() > START_WITHIN {
-            bail!(error.context("it does not serve"));
+            bail!(error.context("timed out waiting for the node to serve"));
         }
         sleep(RESTART_LOOK_EVERY);
     }

@@ -49,8 +49,8 @@ impl Senders {
         Ok(())
     }
 
-    /// Delivers small messages from a few clients to the first two nodes for [`REBUILD_LOOK_EVERY`], or until `messages_max` are
-    /// sent. Returns the latency of each message in seconds.
+    /// Delivers small messages from a few clients to the first two nodes for [`REBUILD_POLL_INTERVAL`], or until `messages_max`
+    /// are sent. Returns the latency of each message in seconds.
     pub(crate) fn send(&mut self, server: &Server, messages_max: u64) -> anyhow::Result<Vec<f64>> {
         let work = Workload {
             connections: REBUILD_CLIENTS,
@@ -71,13 +71,13 @@ impl Senders {
         let (found, acknowledged) = (self.runtime.block_on(imap::count_inboxes(server))?, self.acknowledged);
         ensure!(
             found == acknowledged,
-            "{acknowledged} were acknowledged, and {found} are there"
+            "{acknowledged} messages were acknowledged, but the inboxes hold {found}"
         );
         Ok(())
     }
 }
 
-/// Returns the 99th percentile in milliseconds. `waits` are in seconds.
+/// Returns the 99th percentile in milliseconds. `latencies` are in seconds.
 pub(crate) fn p99_ms(waits: &mut [f64]) -> f64 {
     waits.sort_by(f64::total_cmp);
     quantile(waits, 0.99) * 1e3

@@ -126,7 +126,7 @@ async fn turn(shelf: &Shelf, logs: &[Arc<Log>], writers: usize, wanted: Duration
     }
     let mut waits = Vec::new();
     while let Some(ended) = tasks.join_next().await {
-        waits.extend(ended.context("a writer ended")??);
+        waits.extend(ended.context("a writer task failed")??);
     }
     let (took, used) = (
         started.elapsed().as_secs_f64(),
@@ -158,7 +158,7 @@ async fn write(log: Arc<Log>, head: Bytes, blob: Bytes, until: Instant) -> anyho
             let mut next = log.next.lock().map_err(|_| anyhow::anyhow!("a writer panicked"))?;
             let entry = LogEntry::new(LogIndex(*next), head.clone(), Some(blob.clone()));
             *next += 1;
-            // The writer waits below, so the receiver is there.
+            // The writer awaits the receiver below, so the send cannot fail.
             let done = Box::new(move |outcome| drop(sender.send(outcome)));
             log.store.append(vec![entry], done);
         }

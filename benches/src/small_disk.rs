@@ -11,8 +11,8 @@ use nix::sys::statvfs::statvfs;
 pub(crate) struct SmallDisk(PathBuf);
 
 impl SmallDisk {
-    /// Creates a file system of `megabytes` in the file `image` and mounts it on `at`. The directory's contents are moved into
-    /// it.
+    /// Creates a file system of `megabytes` in the file `image` and mounts it on `mount_point`. The contents of that directory
+    /// are moved into the new file system.
     ///
     /// # Errors
     /// When this process is not root, or the system has no loop devices.
@@ -42,7 +42,7 @@ impl SmallDisk {
 
     /// Returns the disk usage in per cent.
     pub(crate) fn percent(&self) -> anyhow::Result<u64> {
-        let found = statvfs(&self.0).with_context(|| format!("look at {}", self.0.display()))?;
+        let found = statvfs(&self.0).with_context(|| format!("statvfs {}", self.0.display()))?;
         let used = found.blocks() - found.blocks_free();
         Ok(100 * used / (used + found.blocks_available()))
     }

@@ -222,7 +222,7 @@ impl Bench {
         Ok(bench)
     }
 
-    /// Wraps servers that are already running below `place`.
+    /// Wraps servers that are already running below `temp_dir`.
     pub(crate) fn of(servers: Vec<Server>, place: TempDir) -> anyhow::Result<Self> {
         Ok(Self {
             servers,
@@ -272,7 +272,7 @@ impl Bench {
         let (started, server_before) = (Instant::now(), server.cpu()?);
         let (own_before, machine_before) = (cpu::of_self()?, cpu::of_machine()?);
         let load = self.runtime.block_on(work(server));
-        let load = load.with_context(|| format!("give {} work", server.name))?;
+        let load = load.with_context(|| format!("run the workload on {}", server.name))?;
         let own = cpu::of_self()?.saturating_sub(own_before);
         let used = server.settle()?.saturating_sub(server_before);
         let machine = cpu::of_machine()?.saturating_sub(machine_before);
@@ -299,7 +299,7 @@ impl Bench {
     pub(crate) fn ensure_inboxes_hold(&self, acknowledged: &[usize]) -> anyhow::Result<()> {
         for (server, acknowledged) in self.servers.iter().zip(acknowledged) {
             let found = self.runtime.block_on(imap::count_inboxes(server));
-            let found = found.with_context(|| format!("count what {} has", server.name))?;
+            let found = found.with_context(|| format!("count the messages on {}", server.name))?;
             ensure!(
                 found == *acknowledged as u64,
                 "{} acknowledged {acknowledged} messages and has {found}",

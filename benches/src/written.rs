@@ -104,7 +104,7 @@ fn written(server: &Server) -> anyhow::Result<u64> {
 
 /// Octets written by all exited children of this process.
 fn written_by_exited_children() -> anyhow::Result<u64> {
-    let usage = getrusage(UsageWho::RUSAGE_CHILDREN).context("ask what ended processes have used")?;
+    let usage = getrusage(UsageWho::RUSAGE_CHILDREN).context("read the resource usage of exited child processes")?;
     let blocks = u64::try_from(usage.block_writes()).context("a number of blocks")?;
     Ok(blocks * BLOCK_BYTES)
 }
@@ -124,7 +124,7 @@ fn wait_until_quiet(server: &Server) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Background writes that do not count as activity: marks and logs.
+/// Background writes up to this size do not count as activity. They are high-water marks and logs.
 const SMALL_BYTES: u64 = 256 << 10;
 
 impl Measurement {

@@ -52,7 +52,7 @@ pub enum FaultKind {
 pub struct Report {
     /// Time from each fault until every group had accepted a message, in ascending order.
     pub waits: Vec<Duration>,
-    /// For each fault: how many groups, including the system group, had their leader at its target.
+    /// For each fault: how many groups, including the system group, had their leader on the failed shelf or node.
     pub leaders_affected: Vec<usize>,
     /// Messages accepted, counted per recipient.
     pub accepted: u64,
@@ -61,7 +61,7 @@ pub struct Report {
 }
 
 impl Report {
-    /// Returns this percentile of the waits.
+    /// Returns this percentile of the outage durations.
     #[must_use]
     pub fn percentile(&self, percent: usize) -> Duration {
         let at = (self.waits.len() * percent).div_ceil(100).max(1) - 1;
@@ -118,9 +118,9 @@ struct State {
 /// When a fault was injected.
 #[derive(Clone, Copy)]
 struct Injection {
-    /// Waits count from here.
+    /// The start of the injection. Outages are measured from this instant.
     began: Instant,
-    /// A message sent before this may have been accepted despite the fault.
+    /// The end of the injection. A message sent before this instant may have been accepted despite the fault.
     ended: Instant,
 }
 
@@ -133,7 +133,7 @@ impl State {
 
 impl Meter {
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("nobody panics with it")
+        self.state.lock().expect("the lock is not poisoned")
     }
 
     /// Injects a fault, starts timing each client's next answer, and wakes the clients that are pausing.
@@ -163,12 +163,12 @@ impl Meter {
         let (mut state, _) = self
             .changed
             .wait_timeout_while(state, PATIENCE, is_open)
-            .expect("nobody panics with it");
+            .expect("the lock is not poisoned");
         state.injection = None;
         match (&state.trouble, state.waits.iter().copied().collect::<Option<Vec<_>>>()) {
             (Some(trouble), _) => Err(trouble.clone()),
             (None, Some(waits)) => Ok(waits.into_iter().max().unwrap_or_default()),
-            (None, None) => Err("some group takes no writes in the end".to_owned()),
+            (None, None) => Err("timed out: some group still accepts no writes".to_owned()),
         }
     }
 
@@ -266,7 +266,7 @@ fn inject_and_recover(
             let deadline = Instant::now() + PATIENCE;
             while leader(cluster, Some(node)).1 < SHAPE.groups as usize / usize::from(SHAPE.nodes) {
                 if Instant::now() > deadline {
-                    return Err(format!("n{node} leads nothing in the end"));
+                    return Err(format!("n{node} did not regain its share of the leaders"));
                 }
                 thread::sleep(HEALTHY_DURATION);
             }
@@ -288,7 +288,7 @@ fn inject_and_recover(
     Ok(())
 }
 
-/// Returns the `wanted` node, or else the one that leads most groups, and the number of groups that it leads.
+/// Returns `fixed_node`, or else the node that leads most groups, together with the number of groups that this node leads.
 fn leader(cluster: &Cluster, wanted: Option<u16>) -> (u16, usize) {
     let (status, _) = cluster.status();
     let leads = |node: &u16| {
@@ -296,7 +296,7 @@ fn leader(cluster: &Cluster, wanted: Option<u16>) -> (u16, usize) {
         let groups = status["groups"].as_array().into_iter().flatten();
         groups.filter(|group| group["leader"] == name.as_str()).count()
     };
-    let node = wanted.unwrap_or_else(|| cluster.nodes().max_by_key(leads).expect("there are some"));
+    let node = wanted.unwrap_or_else(|| cluster.nodes().max_by_key(leads).expect("the cluster has nodes"));
     (node, leads(&node))
 }
 
@@ -338,7 +338,7 @@ fn check_message_counts(cluster: &Cluster, accepted: u64) -> Result<(), String> 
             found += u64::from(selected.exists);
         }
         if found != accepted {
-            return Err(format!("{accepted} messages were taken, and n{node} has {found}"));
+            return Err(format!("{accepted} messages were accepted, but n{node} has {found}"));
         }
     }
     Ok(())

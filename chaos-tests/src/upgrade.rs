@@ -1,8 +1,8 @@
 //! Tests a rolling upgrade under delivery load: from an older release to the one under test, back, and forward again. The cluster
 //! is then raised to the highest level, and the older release must refuse the data that it can no longer read.
 //!
-//! An older release is a directory with both of its programs. [`simulate_older`] simulates one with the programs under test. A
-//! release that knows no levels cannot run beside a later one, so in that case all nodes stop and start together.
+//! An older release is a directory with both of its binaries. [`simulate_older`] simulates one with the binaries under test. A
+//! release that predates levels cannot run alongside a later one, so in that case all nodes stop and start together.
 //!
 //! Must not know: the internals of a node.
 
@@ -28,11 +28,11 @@ const LAST_NODE: u16 = SHAPE.nodes;
 /// The results of an upgrade.
 #[derive(Clone, Debug)]
 pub struct Report {
-    /// The highest level that the older release knows; `None` if it predates levels.
+    /// The highest level that the older release supports; `None` if it predates levels.
     pub older_knows: Option<u64>,
     /// The level of the cluster in the end.
     pub level: u64,
-    /// The time from the first program change until the last node served.
+    /// The time from the first change of release until the last node served.
     pub elapsed: Duration,
     /// Counts of client operations and outcomes during the upgrade.
     pub counts: Counts,
@@ -48,17 +48,18 @@ impl fmt::Display for Report {
     }
 }
 
-/// Simulates an older release with the programs under test: its nodes know one level less. It lasts as long as the directory.
+/// Simulates an older release with the binaries under test: its nodes support one level less. The release exists as long as the
+/// returned directory.
 ///
 /// # Panics
-/// When there is no such level, or no file can be created beside the programs.
+/// When there is no lower level, or no file can be created next to the binaries.
 #[must_use]
 pub fn simulate_older() -> TempDir {
     let newer = process::directory();
     let dir = tempfile::Builder::new().prefix("older-").tempdir_in(&newer);
     let dir = dir.expect("a directory can be made beside the programs");
     // A demo looks for the node's program beside its own executable, after resolving symbolic links.
-    fs::hard_link(newer.join("holdfast"), dir.path().join("holdfast")).expect("it is on the same disk");
+    fs::hard_link(newer.join("holdfast"), dir.path().join("holdfast")).expect("both paths are on the same disk");
     let knows = Level::MAX_SUPPORTED.0.checked_sub(1).expect("there are two levels");
     let script = format!("#!/bin/sh\nexec \"${{0%/*}}/../holdfast-node\" --knows-level {knows} \"$@\"\n");
     // Let a shell write the script. If this process wrote it, a process that another test starts at the same moment could inherit
@@ -70,7 +71,7 @@ pub fn simulate_older() -> TempDir {
     dir
 }
 
-/// Bootstraps a cluster with the release in the directory `older`, and upgrades it to the programs under test: forward, back, and
+/// Bootstraps a cluster with the release in the directory `older`, and upgrades it to the release under test: forward, back, and
 /// forward again.
 ///
 /// # Errors
@@ -140,14 +141,14 @@ impl Upgrade<'_> {
         println!("{:3} s  {what}", self.started.elapsed().as_secs());
     }
 
-    /// Installs a release that knows levels up to `knows`, and restarts the nodes one by one. The cluster's level does not
+    /// Installs a release that supports levels up to `max_level`, and restarts the nodes one by one. The cluster's level does not
     /// change, so a rollback remains possible.
     fn rolling_restart(&mut self, release: &Programs, knows: u64) -> Result<(), Violation> {
         self.cluster.install(release);
         for node in self.cluster.nodes() {
             self.stop(node);
             self.start(node);
-            self.print_progress(&format!("n{node} runs a program that knows level {knows}"));
+            self.print_progress(&format!("n{node} runs a release that supports level {knows}"));
             self.world.verdict()?;
         }
         let status = self.cluster.wait_for_levels(knows);
@@ -164,7 +165,7 @@ impl Upgrade<'_> {
         self.cluster.start_demo();
         self.cluster.wait_until_fully_replicated();
         self.cluster.nodes().for_each(|node| self.world.mark_up(node));
-        self.print_progress("all nodes were stopped, and run the program under test");
+        self.print_progress("all nodes were stopped, and run the release under test");
         self.world.verdict()
     }
 
@@ -195,16 +196,16 @@ impl Upgrade<'_> {
         }
         let after = contents(&shelves);
         let changed = differences(&before, &after);
-        assert!(changed.is_empty(), "the older program has changed {changed:?}");
+        assert!(changed.is_empty(), "the older release has changed {changed:?}");
         self.print_progress(&format!(
-            "the older program refuses the shelves of n{node}, and has changed nothing there"
+            "the older release refuses the shelves of n{node}, and has changed nothing there"
         ));
         self.cluster.install(Programs::get());
         self.start(node);
         self.print_progress(&format!("n{node} serves again"));
     }
 
-    /// A program that knows levels must exit and name the required release.
+    /// A release that supports levels must exit and name the required release.
     fn assert_refuses_to_start(&mut self, node: u16) {
         let status = self.cluster.tool_json(&["upgrade", "status"]);
         let needed = status["program"]
@@ -213,10 +214,10 @@ impl Upgrade<'_> {
         let file = self.cluster.file();
         let said = self.cluster.run_failing_node(node, &file);
         let wanted = format!("holdfast {needed} or later");
-        assert!(said.contains(&wanted), "{wanted:?} is not said: {said}");
+        assert!(said.contains(&wanted), "{wanted:?} is missing from the output: {said}");
     }
 
-    /// A program that knows no levels keeps running beside other nodes, without its shelves.
+    /// A release that predates levels keeps running alongside other nodes, without its shelves.
     fn assert_starts_without_shelves(&mut self, node: u16) {
         self.cluster.start_node(node);
         for shelf in 1..=SHAPE.shelves {
@@ -228,13 +229,13 @@ impl Upgrade<'_> {
     }
 }
 
-/// All files below some directories, each with a hash of its bytes, and the directories there.
+/// All files below some directories, each with a hash of its bytes, and all subdirectories, with `None`.
 type Contents = BTreeMap<PathBuf, Option<u64>>;
 
 fn contents(dirs: &[PathBuf]) -> Contents {
     let (mut found, mut left) = (BTreeMap::new(), dirs.to_vec());
     while let Some(dir) = left.pop() {
-        for entry in fs::read_dir(&dir).expect("it can be listed") {
+        for entry in fs::read_dir(&dir).expect("the directory can be listed") {
             let path = entry.expect("an entry of a directory").path();
             let hash = match path.is_dir() {
                 true => {
@@ -243,7 +244,7 @@ fn contents(dirs: &[PathBuf]) -> Contents {
                 }
                 false => {
                     let mut hasher = DefaultHasher::new();
-                    hasher.write(&fs::read(&path).expect("it can be read"));
+                    hasher.write(&fs::read(&path).expect("the file can be read"));
                     Some(hasher.finish())
                 }
             };

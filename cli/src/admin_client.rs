@@ -39,7 +39,7 @@ pub enum CallError {
         is_certificate_rejected: bool,
         /// The node.
         node: String,
-        /// Host and port of its admin listener.
+        /// Host and port of the node's admin listener.
         at: String,
         /// The cause, and how to fix it.
         reason: String,
@@ -94,7 +94,7 @@ pub struct AdminClient {
     /// The cluster file, completed with the nodes of the inventory.
     config: ClusterConfig,
     inventory: Option<Inventory>,
-    /// The keys of that inventory.
+    /// The valid node keys from `inventory`.
     keys: KnownKeys,
     tls: Arc<ClientConfig>,
 }
@@ -121,8 +121,8 @@ impl AdminClient {
         })
     }
 
-    /// Merges this inventory into the client's and saves it for later commands. Returns warnings, such as differences from the
-    /// cluster file.
+    /// Merges `received` into the client's inventory, and saves the result for later commands. Returns warnings, such as
+    /// differences from the cluster file.
     pub(crate) fn merge_inventory(&mut self, received: &Inventory) -> Vec<String> {
         let known = self
             .inventory
@@ -289,7 +289,7 @@ impl AdminClient {
 /// Loads the administrator's certificate and key, and builds the TLS configuration from them.
 ///
 /// # Errors
-/// When they cannot be read, do not match, or are not an administrator's.
+/// When the files cannot be read, do not match, or do not belong to an administrator.
 pub(crate) fn credentials(config: &ClusterConfig) -> anyhow::Result<(tls::Credentials, ClientConfig)> {
     let files = config.admin_certificate();
     let credentials = tls::Credentials::load(&files, &config.admin_authority());
@@ -310,7 +310,7 @@ pub(crate) fn format_admin_address(node: &NodeConfig) -> String {
     port.map_or_else(|| node.host.clone(), |port| format!("{} port {port}", node.host))
 }
 
-/// Advice for an unreadable administrator certificate. It never suggests bootstrapping again, which would create a second
+/// Advice for an unreadable administrator certificate. The advice never suggests bootstrapping again, which would create a second
 /// cluster.
 fn certificate_advice(config: &ClusterConfig, kind: Option<io::ErrorKind>) -> String {
     let (dir, file) = (config.admin_dir.display(), config.file.display());
@@ -321,7 +321,7 @@ fn certificate_advice(config: &ClusterConfig, kind: Option<io::ErrorKind>) -> St
         ),
         Some(io::ErrorKind::PermissionDenied) => {
             format!(
-                "this needs the administrator's certificate: run it as the user that {dir} belongs to, as with sudo"
+                "this needs the administrator's certificate: run the command as the owner of {dir}, for example with sudo"
             )
         }
         _ => format!("the administrator's certificate in {dir} is needed for this"),

@@ -1,8 +1,8 @@
 //! The cluster's progress through the levels that its nodes support, and the next step. No I/O.
 //!
 //! Invariants
-//! - A node that answers is judged by its running program, any other by its last announcement.
-//! - Levels are sequential: none is allowed before every group has adopted the previous one.
+//! - A node that answers is judged by the release that it runs. Any other node is judged by its last announcement.
+//! - Levels are sequential: no level is allowed before every group has adopted the previous level.
 
 use cluster_config::admin::{NextLevelRow, NodeVersionRow, UpgradeReport};
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
@@ -17,7 +17,7 @@ pub struct LevelStatus {
     pub level: u32,
     /// The oldest release that can run in the cluster; `None` while any release can.
     pub program: Option<String>,
-    /// Every node of the cluster file, in its order, followed by those that are only in the directory.
+    /// Every node of the cluster file, in the order of the file, followed by the nodes that are only in the directory.
     pub nodes: Vec<NodeLevel>,
     /// Groups that have not adopted the level yet.
     pub groups_behind: Vec<u32>,
@@ -28,33 +28,33 @@ pub struct LevelStatus {
 /// The version and highest level of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NodeLevel {
-    /// Its name.
+    /// The name of the node.
     pub name: String,
-    /// Whether it answers.
+    /// Whether the node answers.
     pub state: NodeState,
-    /// Version of its program.
+    /// The release that the node runs.
     pub version: Option<String>,
-    /// The highest level that it supports; `None` for a release that predates levels.
+    /// The highest level that the node supports; `None` for a release that predates levels.
     pub knows: Option<u32>,
 }
 
 /// A level that the cluster may not use yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NextLevel {
-    /// Its number.
+    /// The number of the level.
     pub level: u32,
-    /// A release that supports it: the earliest one, if a node reports which that is.
+    /// A release that supports the level: the earliest such release, if a node reports it.
     pub program: Option<String>,
-    /// What it changes: the end of a sentence that begins with "it brings".
+    /// What the level changes, phrased as the end of a sentence that begins with "it brings".
     pub brings: Option<String>,
-    /// Nodes that do not support it.
+    /// The nodes that do not support the level.
     pub waits_for: Vec<String>,
 }
 
 /// The next step towards the highest level that all nodes support.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Step {
-    /// That level has been reached.
+    /// The highest level that all nodes support has been reached.
     Done,
     /// Wait until all groups have adopted the allowed level.
     Wait,
@@ -127,7 +127,7 @@ impl LevelStatus {
         )
     }
 
-    /// The next step. `is_in_order` is what `holdfast status` says of the cluster.
+    /// Returns the next step. `is_healthy` is the verdict of `holdfast status` on the cluster.
     pub(crate) fn step(&self, is_in_order: bool) -> Step {
         match &self.next {
             _ if !self.groups_behind.is_empty() => Step::Wait,
@@ -210,7 +210,7 @@ impl NodeLevel {
 }
 
 impl NextLevel {
-    /// `None` if no node supports the level.
+    /// Describes `level`. Returns `None` if no node supports the level.
     fn of(level: u32, nodes: &[NodeLevel], reported: Option<NextLevelRow>) -> Option<Self> {
         let supporting = nodes.iter().find(|node| node.supports(level))?;
         let (program, brings) = match reported.filter(|reported| reported.level == level) {
@@ -275,7 +275,7 @@ mod tests {
 
     use super::*;
 
-    /// A node as `holdfast status` shows it: up with this program, or down.
+    /// A node as `holdfast status` shows it: up with the given release, or down.
     fn node(name: &str, running: Option<(&str, u32)>) -> NodeStatus {
         NodeStatus {
             workers: Vec::new(),
@@ -323,7 +323,7 @@ mod tests {
         }
     }
 
-    /// What runs on n1, n2 and n3; a node that is down announced the old program.
+    /// The level status for the releases that run on n1, n2 and n3. A node that is down has announced the old release.
     fn status(running: [Option<(&str, u32)>; 3]) -> LevelStatus {
         let announced = running.map(|running| running.unwrap_or(OLD));
         LevelStatus::of(&cluster(running), directory(announced, &[1, 1]))
@@ -471,7 +471,7 @@ mod tests {
 
     #[test]
     fn undescribed_level_uses_the_version_of_a_supporting_node() {
-        // Only n3 supports it, and n3 is down.
+        // Only n3 supports the next level, and n3 is down.
         let mut report = directory([OLD, OLD, NEW], &[1]);
         report.next = None;
         let status = LevelStatus::of(&cluster([Some(OLD), Some(OLD), None]), report);

@@ -1,6 +1,6 @@
 //! The administration tool: cluster bootstrap, and the subcommands of `holdfast`.
 //!
-//! Must not know: RocksDB, Raft. It learns the state of a running cluster by querying its nodes.
+//! Must not know: RocksDB, Raft. The tool learns the state of a running cluster by querying the nodes.
 
 pub mod admin_client;
 pub mod bootstrap;

@@ -14,7 +14,7 @@ pub const PROGRESS_AFTER: Duration = Duration::from_secs(1);
 pub const PROGRESS_EVERY: Duration = Duration::from_millis(120);
 /// Assumed width of a terminal that does not report one.
 pub const TERMINAL_WIDTH: u16 = 80;
-/// Minimum width of the wrapped column of a table. With less, each field gets its own line.
+/// Minimum width of the wrapped column of a table. If less space remains, each field gets its own line.
 pub const TABLE_WRAPPED_MIN: u16 = 20;
 /// Default number of delivery log records to show.
 pub const TRACE_RECORDS: usize = 100;
@@ -36,7 +36,7 @@ pub const PASSWORD_BYTES_MAX: u64 = 4_096;
 pub const USAGES_PER_CALL: usize = 1_000;
 /// Default number of deleted messages to show.
 pub const DELETED_SHOWN: usize = 20;
-/// Maximum folders named in one message; the rest are only counted.
+/// Maximum folders named in one message; further folders are only counted.
 pub const FOLDERS_NAMED_MAX: usize = 5;
 
 /// Interval between polls for the progress of a restore.
@@ -50,7 +50,7 @@ pub const USAGE_CALLS_AT_ONCE: usize = 8;
 /// Groups of an archive that are listed concurrently.
 pub const ARCHIVED_GROUPS_AT_ONCE: usize = 8;
 
-/// Mail groups of a demo. They are few, because one machine hosts all replicas of all nodes.
+/// Mail groups of a demo. The number is small, because one machine hosts all replicas of all nodes.
 pub const DEMO_GROUPS: u32 = 16;
 /// Default number of accounts in a demo.
 pub const DEMO_ACCOUNTS: u32 = 20;
@@ -66,9 +66,9 @@ pub const DEMO_LOOK_EVERY: Duration = Duration::from_millis(250);
 pub const DEMO_SHOW_EVERY: Duration = Duration::from_secs(2);
 /// Timeout for the greeting of a listener.
 pub const DEMO_GREET_WITHIN: Duration = Duration::from_secs(3);
-/// Timeout for a node of a demo to stop. The node exits by itself before that.
+/// Timeout for a node of a demo to stop. The node exits by itself before this timeout.
 pub const DEMO_STOP_WITHIN: Duration = Duration::from_secs(40);
-/// Lines of a node's log that are shown when it does not start.
+/// Lines of a node's log that are shown when the node does not start.
 pub const DEMO_LOG_LINES: usize = 5;
 
 /// Accounts that are updated concurrently with a new default quota.
@@ -78,14 +78,15 @@ pub const ACCOUNTS_TOLD_AT_ONCE: usize = 16;
 pub const COMPARE_TRIES: u32 = 10;
 /// Delay between attempts to compare replicas.
 pub const COMPARE_AGAIN_AFTER: Duration = Duration::from_secs(1);
-/// Total time that a check waits for replicas that do not answer, over all groups. Their node may have just restarted.
+/// Total time that a check waits for replicas that do not answer, over all groups. The node of such a replica may have just
+/// restarted.
 pub const MISSING_AWAITED: Duration = Duration::from_secs(5);
-/// Groups that are recovered concurrently. Each uses a connection, and a node accepts 16 per client.
+/// Groups that are recovered concurrently. Each recovery uses a connection, and a node accepts 16 connections per client.
 pub const GROUPS_AT_ONCE: usize = 12;
 
 /// Maximum groups named when they have not adopted a level yet; above that, only their number is shown.
 pub const GROUPS_NAMED_MAX: usize = 10;
-/// Timeout for groups to adopt a level. Each does so automatically once it has a leader.
+/// Timeout for groups to adopt a level. Each group does so automatically once it has a leader.
 pub const TAKEN_UP_WITHIN: Duration = Duration::from_secs(600);
 /// Timeout for a node to serve again after its restart, and for the cluster to be ready for that restart.
 pub const RESTARTED_WITHIN: Duration = Duration::from_secs(600);
@@ -103,7 +104,7 @@ pub const BACKUP_ERROR_AWAITED: Duration = Duration::from_secs(30);
 /// How long `backup run` waits without progress and without an error.
 pub const BACKUP_SILENCE_AWAITED: Duration = Duration::from_secs(300);
 
-/// How long `certificate renew` waits for the CA. It polls every [`LOOK_EVERY`].
+/// How long `certificate renew` waits for the CA. The command polls every [`POLL_INTERVAL`].
 pub const RENEWAL_WITHIN: Duration = Duration::from_secs(180);
 /// Timeout for one query of `dns check`.
 pub const DNS_ANSWER_WITHIN: Duration = Duration::from_secs(4);

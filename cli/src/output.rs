@@ -22,13 +22,13 @@ pub(crate) enum Tone {
     /// Neutral.
     #[default]
     Plain,
-    /// All is well.
+    /// Healthy or successful.
     Good,
     /// Needs attention.
     Warning,
     /// Something is wrong.
     Bad,
-    /// Of less interest than the rest.
+    /// Less important than the surrounding text.
     Faint,
 }
 
@@ -46,7 +46,7 @@ impl<T: Into<String>> From<T> for Cell {
 }
 
 impl Cell {
-    /// Its text, with colors if standard output has them.
+    /// The cell's text, with colors if standard output uses colors.
     pub(crate) fn painted(&self) -> Cow<'_, str> {
         self.tone.paint(&self.text)
     }
@@ -59,7 +59,7 @@ impl Tone {
         Cell { text, tone: self }
     }
 
-    /// A text in this tone, if standard output has colors.
+    /// Returns the text in this tone's color, if standard output uses colors.
     pub(crate) fn paint(self, text: &str) -> Cow<'_, str> {
         match self.style().filter(|_| has_colors()) {
             Some(style) => format!("{style}{text}{style:#}").into(),
@@ -137,8 +137,8 @@ fn line_of(kind: Option<&str>, row: &[Cell]) -> String {
     fields.collect::<Vec<_>>().join("\t")
 }
 
-/// Formats rows as a table of at most `width` columns. If it is too wide, wraps the widest column. If too little space remains
-/// for that column, prints one line per field.
+/// Formats rows as a table of at most `width` columns. If the table is too wide, wraps the widest column. If too little space
+/// remains for that column, prints one line per field.
 #[must_use]
 pub(crate) fn table(header: &[&str], rows: &[Vec<Cell>], width: u16, colored: bool) -> String {
     let mut table = Table::new();
@@ -253,7 +253,7 @@ pub(crate) fn gap() -> io::Result<()> {
 /// # Errors
 /// When writing to standard output fails.
 pub(crate) fn json<T: Serialize + ?Sized>(value: &T) -> anyhow::Result<()> {
-    // Such characters occur only inside strings, where the escape is equivalent.
+    // The characters that need escaping occur only inside JSON strings, where the escape is equivalent.
     let text = serde_json::to_string_pretty(value)?;
     line(&escaped_by(&text, |letter| format!("\\u{:04x}", u32::from(letter))))?;
     Ok(())

@@ -1,6 +1,6 @@
 //! A progress line on standard error for operations that take longer than a second. It is cleared on completion.
 //!
-//! Invariant: nothing is written unless standard error is a terminal, so that no log and no script ever sees it.
+//! Invariant: nothing is written unless standard error is a terminal, so that no log and no script ever sees the progress line.
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
@@ -13,7 +13,7 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    /// Creates a hidden indicator. It never shows unless `is_enabled`.
+    /// Creates a hidden indicator. The indicator is never shown unless `is_enabled`.
     pub(crate) fn new(is_enabled: bool) -> Self {
         let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::hidden());
         bar.set_style(spinner());
@@ -35,7 +35,7 @@ impl Progress {
         self.bar.set_message(what.into());
     }
 
-    /// Sets the message, and shows `done` of `all` steps.
+    /// Sets the message, and shows `completed` of `total` steps.
     pub(crate) fn set_count(&self, what: &str, done: usize, all: usize) {
         if self.bar.length() != Some(all as u64) {
             self.bar.set_style(counter());

@@ -176,49 +176,49 @@ pub struct NodeReport {
     pub cluster: String,
     /// Name of the node.
     pub node: String,
-    /// Version of its program.
+    /// The release that the node runs.
     pub version: String,
-    /// Its process id.
+    /// The node's process id.
     pub pid: u32,
     /// Uptime in seconds.
     pub uptime_s: u64,
-    /// Its shelves.
+    /// The node's shelves.
     pub shelves: Vec<ShelfRow>,
-    /// The replicas that run on it.
+    /// The replicas that run on the node.
     pub replicas: Vec<ReplicaRow>,
-    /// Names of the nodes that do not respond to it.
+    /// Names of the nodes that do not respond to this node.
     pub dead_nodes: Vec<String>,
     /// The highest group number at bootstrap; absent from an older node.
     #[serde(default)]
     pub last_group: Option<u32>,
-    /// The target and the current groups, if an administrator has ever resized them.
+    /// The resize targets and the current groups, if an administrator has ever resized the groups.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seats: Option<SeatsReport>,
-    /// The problem with its clock, if any.
+    /// The problem with the node's clock, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock: Option<String>,
-    /// The problem with its key, if any.
+    /// The problem with the node's key, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
-    /// Why the node cannot save its inventory, or does not open a shelf that the inventory assigns to it.
+    /// Why the node cannot save its inventory, or does not open a shelf that the inventory assigns to the node.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inventory: Option<String>,
-    /// The highest level that its program supports; absent from a node that predates levels.
+    /// The highest level that the node's release supports; absent from a node that predates levels.
     #[serde(default)]
     pub knows: Option<u32>,
-    /// The level that the cluster may use, if the node has learned it since it started.
+    /// The level that the cluster may use, if the node has learned that level since it started.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allowed: Option<LevelRow>,
-    /// Its background workers; absent from an older node.
+    /// The node's background workers; absent from an older node.
     #[serde(default)]
     pub workers: Vec<WorkerRow>,
-    /// Groups that will needlessly have several voters on one node after all moves, each with that node.
+    /// Pairs of a group and a node, where the group will needlessly have several voters on that node after all planned moves.
     #[serde(default)]
     pub crowding: Vec<(u32, String)>,
     /// Names whose certificate orders are failing, as far as this node knows.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub certificates: Vec<CertificateRow>,
-    /// Why mail is not sent from one of its addresses, or is sent without a trustworthy signature.
+    /// Outbound problems: why mail is not sent from one of the node's addresses, or is sent without a trustworthy signature.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sending: Vec<String>,
     /// The status of the filter hosts, as seen from this node.
@@ -227,10 +227,10 @@ pub struct NodeReport {
     /// Other problems with mail screening, one sentence each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub screening: Vec<String>,
-    /// Mail held by rate limits in the groups that it leads.
+    /// Mail held by rate limits in the groups that the node leads.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub held: Vec<HeldRow>,
-    /// Undeliverable mail retained in the groups that it leads.
+    /// Undeliverable mail retained in the groups that the node leads.
     #[serde(default)]
     pub undeliverable: UndeliverableMail,
     /// Backup problems, one sentence each.
@@ -248,7 +248,7 @@ call!(GetConfig, "config", NodeSettings);
 pub struct NodeSettings {
     /// Name of the node.
     pub node: String,
-    /// Version of its program.
+    /// The release that the node runs.
     pub version: String,
     /// The cluster file as the node read it at startup, merged with the defaults.
     pub settings: Vec<Setting>,
@@ -259,15 +259,15 @@ pub struct NodeSettings {
 /// One built-in limit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LimitRow {
-    /// The component that enforces it.
+    /// The component that enforces the limit.
     pub part: String,
-    /// Its name in that component.
+    /// The limit's name in that component.
     pub name: String,
-    /// Its value.
+    /// The limit's value.
     pub value: u64,
-    /// Its unit: `bytes`, `KiB`, `ms`, `days` or `count`.
+    /// The unit of the value: `bytes`, `KiB`, `ms`, `days` or `count`.
     pub unit: String,
-    /// A description of what it limits and protects.
+    /// A description of what the limit restricts and protects.
     pub protects: String,
 }
 
@@ -293,13 +293,13 @@ call!(GetAuthority, "authority", Authority);
 pub struct Authority {
     /// Id of the cluster.
     pub cluster: String,
-    /// The key of its CA, sealed under the recovery key.
+    /// The key of the cluster's CA, sealed under the recovery key.
     pub sealed_key: String,
-    /// Its nodes.
+    /// The cluster's nodes.
     pub nodes: Vec<NodeIdRow>,
     /// The bootstrap plan, in the same form as in a node's state directory.
     pub founding_plan: String,
-    /// Its nodes and shelves now. Older nodes send none.
+    /// The cluster's current nodes and shelves. Absent from an older node.
     #[serde(default)]
     pub inventory: Option<crate::Inventory>,
 }
@@ -307,25 +307,25 @@ pub struct Authority {
 /// The name and id of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeIdRow {
-    /// Its name in the cluster file.
+    /// The node's name in the cluster file.
     pub name: String,
-    /// Its id, as in its certificate.
+    /// The node's id, as in its certificate.
     pub id: String,
 }
 
 /// One shelf of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShelfRow {
-    /// Its name on its node.
+    /// The shelf's name on its node.
     pub name: String,
-    /// Its state.
+    /// The shelf's state.
     pub state: ShelfState,
-    /// Why it is not in use, or the problem that it has while in use.
+    /// Why the shelf is not in use, or the problem that it has while in use.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// Free bytes on its file system, if known.
+    /// Free bytes on the shelf's file system, if known.
     pub free_bytes: Option<u64>,
-    /// Size of its file system in bytes, if known.
+    /// Size of the shelf's file system in bytes, if known.
     pub total_bytes: Option<u64>,
     /// Time of the last complete scrub, in milliseconds since 1970, if known.
     #[serde(default)]
@@ -336,21 +336,21 @@ pub struct ShelfRow {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ShelfState {
-    /// It is being opened for the first time since its node started.
+    /// The shelf is being opened for the first time since its node started.
     Starting,
     /// In use.
     Healthy,
-    /// In use, but leads no group because it had a problem recently.
+    /// In use, but leads no group because the shelf had a problem recently.
     Suspect,
-    /// It has stopped and is being checked.
+    /// The shelf has stopped and is being checked.
     Failed,
-    /// I/O calls to it are hanging.
+    /// I/O calls to the shelf are hanging.
     Stalled,
-    /// It is unreachable, or reads do not work properly.
+    /// The shelf is unreachable, or reads do not work properly.
     LinkDown,
-    /// It has stopped for lack of free space.
+    /// The shelf has stopped for lack of free space.
     Full,
-    /// Its data is corrupt, or it has lost acknowledged writes.
+    /// The shelf's data is corrupt, or the shelf has lost acknowledged writes.
     Damaged,
 }
 
@@ -382,7 +382,7 @@ impl ShelfState {
         }
     }
 
-    /// Whether its replicas participate in their groups.
+    /// Whether the replicas on a shelf in this state participate in their groups.
     #[must_use]
     pub fn is_in_use(self) -> bool {
         matches!(self, Self::Healthy | Self::Suspect)
@@ -392,21 +392,21 @@ impl ShelfState {
 /// One replica and its view of its group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplicaRow {
-    /// Its id.
+    /// The replica's id.
     pub replica: u64,
-    /// Its group.
+    /// The replica's group.
     pub group: u32,
-    /// Whether it is the leader.
+    /// Whether the replica is the leader.
     pub leads: bool,
-    /// Its Raft term.
+    /// The replica's Raft term.
     pub term: u64,
-    /// The last log entry that it knows to be committed.
+    /// The last log entry that the replica knows to be committed.
     pub committed_index: u64,
-    /// The last log entry that it has applied.
+    /// The last log entry that the replica has applied.
     pub applied_index: u64,
-    /// All replicas of its group.
+    /// All replicas of the group.
     pub members: Vec<MemberRow>,
-    /// Why it has stopped, if it has.
+    /// Why the replica has stopped; absent while it runs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stopped: Option<String>,
 }
@@ -416,16 +416,16 @@ pub struct ReplicaRow {
 pub struct MemberRow {
     /// The replica.
     pub replica: u64,
-    /// Name of its node.
+    /// Name of the replica's node.
     pub node: String,
-    /// Name of its shelf there.
+    /// Name of the replica's shelf on that node.
     pub shelf: String,
-    /// Whether it is a voter.
+    /// Whether the replica is a voter.
     pub votes: bool,
-    /// Whether it was a voter before the membership change in progress, if any. During a change, both the old and the new voters
-    /// decide.
+    /// Whether the replica was a voter before the membership change in progress, if any. During a change, both the old and the
+    /// new voters decide.
     pub voted: bool,
-    /// Whether the cluster has declared it permanently lost.
+    /// Whether the cluster has declared the replica permanently lost.
     #[serde(default)]
     pub given_up: bool,
 }
@@ -442,15 +442,15 @@ call!(ListAccounts, "account/list", Page<AccountRow>);
 /// One account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountRow {
-    /// Its id.
+    /// The account's id.
     pub account: u64,
-    /// The mail group that holds it.
+    /// The mail group that holds the account.
     pub group: u32,
     /// `creating`, `active` or `disabled`.
     pub state: String,
-    /// Its addresses; the first is the primary one.
+    /// The account's addresses; the first is the primary address.
     pub addresses: Vec<String>,
-    /// Its own quota in bytes, 0 for no limit; absent if the policy's default applies.
+    /// The account's own quota in bytes, 0 for no limit; absent if the policy's default applies.
     pub quota_bytes: Option<u64>,
     /// Creation time, in milliseconds since 1970.
     pub created_ms: u64,
@@ -459,11 +459,11 @@ pub struct AccountRow {
 /// Creates an account, or completes an interrupted creation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AddAccount {
-    /// Its address.
+    /// The address of the new account.
     pub address: String,
-    /// Its password.
+    /// The password of the new account.
     pub password: Password,
-    /// Its own quota in bytes, 0 for no limit; absent for the policy's default.
+    /// The account's own quota in bytes, 0 for no limit; absent for the policy's default.
     #[serde(default)]
     pub quota_bytes: Option<u64>,
 }
@@ -472,9 +472,9 @@ call!(change AddAccount, "account/add", AccountCreated);
 /// The reply to [`AddAccount`] and [`RestoreAccount`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountCreated {
-    /// Its id.
+    /// The account's id.
     pub account: u64,
-    /// The mail group that holds it.
+    /// The mail group that holds the account.
     pub group: u32,
 }
 
@@ -503,7 +503,7 @@ call!(change SetPassword, "account/password", Done);
 pub struct SetQuota {
     /// Any address of the account.
     pub address: String,
-    /// In bytes, 0 for no limit; absent for the policy's default.
+    /// The quota in bytes, 0 for no limit; absent for the policy's default.
     #[serde(default)]
     pub quota_bytes: Option<u64>,
 }
@@ -521,7 +521,7 @@ call!(ListDomains, "domain/list", Page<DomainRow>);
 /// One domain.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DomainRow {
-    /// Its name.
+    /// The domain name.
     pub domain: String,
     /// The target domain, if this is an alias.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -537,7 +537,7 @@ pub struct DomainRow {
 /// Adds a domain.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AddDomain {
-    /// Its name.
+    /// The domain name.
     pub domain: String,
     /// The target domain, to add an alias.
     #[serde(default)]
@@ -548,7 +548,7 @@ call!(change AddDomain, "domain/add", Done);
 /// Removes a domain that has no addresses, or a domain alias.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveDomain {
-    /// Its name.
+    /// The domain name.
     pub domain: String,
 }
 call!(change RemoveDomain, "domain/remove", Done);
@@ -567,7 +567,7 @@ call!(ListAliases, "alias/list", Page<AliasRow>);
 pub struct AliasRow {
     /// The alias address.
     pub address: String,
-    /// The addresses that it expands to.
+    /// The addresses that the alias expands to.
     pub targets: Vec<String>,
 }
 
@@ -581,7 +581,7 @@ pub struct AddAlias {
 }
 call!(change AddAlias, "alias/add", Done);
 
-/// Removes targets from an alias. Removes the alias itself if no target remains or none is given.
+/// Removes targets from an alias. Removes the alias itself if no target remains, or if `targets` is empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveAlias {
     /// The alias.
@@ -616,7 +616,7 @@ call!(Trace, "trace", TraceReply);
 /// The reply to [`Trace`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TraceReply {
-    /// Newest first.
+    /// The matching records, newest first.
     pub records: Vec<TraceRow>,
     /// Whether the whole log was read.
     pub is_whole: bool,
@@ -667,7 +667,7 @@ pub struct ListEvents {
 }
 call!(ListEvents, "events", Page<EventRow>);
 
-/// Lists a node's events that are not in the journal yet. The journal accepts none while the system group has no quorum.
+/// Lists a node's events that are not in the journal yet. The journal accepts no events while the system group has no quorum.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListPendingEvents {}
 call!(ListPendingEvents, "events/untold", Vec<EventRow>);
@@ -675,14 +675,14 @@ call!(ListPendingEvents, "events/untold", Vec<EventRow>);
 /// A cluster event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EventRow {
-    /// Its number in the journal; `None` while only the reporting node has it.
+    /// The event's number in the journal; `None` while only the reporting node has the event.
     #[serde(default)]
     pub number: Option<u64>,
-    /// Its time by the reporting node's clock, in milliseconds since 1970.
+    /// The event's time by the reporting node's clock, in milliseconds since 1970.
     pub time_ms: u64,
     /// The reporting node.
     pub node: String,
-    /// The kind of event, one word. `docs/admin/events.md` has a section for each.
+    /// The kind of event, one word. `docs/admin/events.md` has a section for each kind.
     pub kind: String,
     /// The type of `subject`: `node`, `shelf`, `group` or `replica`.
     pub about: String,

@@ -1,10 +1,10 @@
-//! The bootstrap plan (`founding.toml`): the layout that `init` decides once for the whole cluster. Every node reads it at its
-//! first start.
+//! The bootstrap plan (`founding.toml`): the layout that `init` decides once for the whole cluster. Every node reads the plan at
+//! its first start.
 //!
 //! Invariants
 //! - Every plan is consistent: ids are unique, each replica is on a shelf of its node, no group has two replicas on one shelf,
 //!   and group 0 exists.
-//! - The first replica of a group bootstraps it. From then on the group's own membership is authoritative, not the plan.
+//! - The first replica of a group bootstraps the group. From then on the group's own membership is authoritative, not the plan.
 //! - The file has a version. A later version is rejected, and so are unknown keys.
 
 use std::collections::BTreeSet;
@@ -38,12 +38,12 @@ pub struct BootstrapPlan {
     /// The first replica id that the system group may allocate.
     #[serde(with = "number_text::replica")]
     pub next_replica: ReplicaId,
-    /// The key of the cluster's CA, sealed under the recovery key. The system group stores it.
+    /// The key of the cluster's CA, sealed under the recovery key. The system group stores the sealed key.
     pub sealed_authority_key: String,
-    /// The initial policy. Programs before level 3 write none, and reject a plan that has one.
+    /// The initial policy. Releases before level 3 write no policy, and reject a plan that has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy: Option<PolicyPlan>,
-    /// Set if the groups begin with states from a backup. Programs before level 10 refuse such a plan.
+    /// Set if the groups begin with states from a backup. Releases before level 10 reject such a plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restored: Option<RestorePlan>,
     /// All nodes.
@@ -56,7 +56,7 @@ pub struct BootstrapPlan {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PolicyPlan {
-    /// The quota of accounts without one of their own; `None` is no limit.
+    /// The quota of accounts that have no quota of their own; `None` is no limit.
     pub default_quota_bytes: Option<u64>,
     /// An IANA name; `None` is UTC.
     pub time_zone: Option<String>,
@@ -66,12 +66,12 @@ pub struct PolicyPlan {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NodePlan {
-    /// Its id.
+    /// The node's id.
     #[serde(with = "id_text")]
     pub id: NodeId,
-    /// Its name.
+    /// The node's name.
     pub name: String,
-    /// Its shelves.
+    /// The node's shelves.
     pub shelves: Vec<ShelfPlan>,
 }
 
@@ -79,12 +79,12 @@ pub struct NodePlan {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ShelfPlan {
-    /// Its id.
+    /// The shelf's id.
     #[serde(with = "id_text")]
     pub id: ShelfId,
-    /// Its name on its node.
+    /// The shelf's name on its node.
     pub name: String,
-    /// Its failure domains.
+    /// The shelf's failure domains.
     #[serde(default, skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
 }
@@ -93,10 +93,10 @@ pub struct ShelfPlan {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct BootstrapGroup {
-    /// Its id.
+    /// The group's id.
     #[serde(with = "number_text::group")]
     pub id: GroupId,
-    /// Its replicas, at least one voter; the first bootstraps the group.
+    /// The group's replicas, with at least one voter; the first replica bootstraps the group.
     pub replicas: Vec<ReplicaPlan>,
 }
 
@@ -123,16 +123,16 @@ impl BootstrapGroup {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ReplicaPlan {
-    /// Its id.
+    /// The replica's id.
     #[serde(with = "number_text::replica")]
     pub id: ReplicaId,
-    /// The node that runs it.
+    /// The node that runs the replica.
     #[serde(with = "id_text")]
     pub node: NodeId,
-    /// The shelf that holds it.
+    /// The shelf that holds the replica.
     #[serde(with = "id_text")]
     pub shelf: ShelfId,
-    /// Whether it votes.
+    /// Whether the replica votes.
     pub role: Role,
 }
 
@@ -140,17 +140,17 @@ pub struct ReplicaPlan {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
-    /// It counts towards the quorum.
+    /// The replica counts towards the quorum.
     Voter,
-    /// It replicates the log and does not vote.
+    /// The replica replicates the log and does not vote.
     Learner,
 }
 
 /// A plan that cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PlanError {
-    /// It could not be read.
-    #[error("read founding plan {file}: {detail}")]
+    /// The file could not be read.
+    #[error("read bootstrap plan {file}: {detail}")]
     Read {
         /// The file.
         file: String,
@@ -159,14 +159,14 @@ pub enum PlanError {
         /// The kind of the OS error.
         kind: io::ErrorKind,
     },
-    /// It is not a plan.
-    #[error("the founding plan is damaged: {0}")]
+    /// The file is not a valid plan.
+    #[error("the bootstrap plan is damaged: {0}")]
     Syntax(String),
-    /// A newer program wrote it.
-    #[error("the founding plan has version {0}, this program knows {VERSION}")]
+    /// A newer release wrote the plan.
+    #[error("the bootstrap plan has version {0}, this release supports version {VERSION}")]
     Version(u32),
-    /// It is inconsistent.
-    #[error("the founding plan is not consistent: {0}")]
+    /// The plan is inconsistent.
+    #[error("the bootstrap plan is not consistent: {0}")]
     Inconsistent(String),
 }
 
@@ -215,7 +215,7 @@ impl BootstrapPlan {
     /// Reads the plan of the node whose state directory is given.
     ///
     /// # Errors
-    /// When it is missing, damaged, newer than this program, or inconsistent.
+    /// When the plan is missing, damaged, newer than this release, or inconsistent.
     pub fn load(state_dir: &Path) -> Result<Self, PlanError> {
         let file = state_dir.join(PLAN_FILE);
         let text = crate::text::read_file(&file).map_err(|error| PlanError::Read {
@@ -226,10 +226,10 @@ impl BootstrapPlan {
         Self::from_toml(&text)
     }
 
-    /// Reads a plan.
+    /// Parses a plan.
     ///
     /// # Errors
-    /// When it is damaged, newer than this program, or inconsistent.
+    /// When the plan is damaged, newer than this release, or inconsistent.
     pub fn from_toml(text: &str) -> Result<Self, PlanError> {
         let syntax = |error: toml::de::Error| PlanError::Syntax(error.to_string().trim_end().to_owned());
         // Check the version first, since a later version may have other keys.

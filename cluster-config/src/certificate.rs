@@ -1,5 +1,5 @@
-//! Checks that mail clients will accept the service certificate without a warning: it covers every name of the service, is valid
-//! now, and matches its key.
+//! Checks that mail clients will accept the service certificate without a warning: the certificate covers every name of the
+//! service, is valid now, and matches its key.
 //!
 //! Must not know: its callers. Reads only the certificate and key files.
 
@@ -20,7 +20,7 @@ pub enum CertificateError {
     /// A file cannot be read.
     #[error(transparent)]
     Read(#[from] TlsError),
-    /// It is not an X.509 certificate.
+    /// The file is not an X.509 certificate.
     #[error("{file} is not a usable certificate: {detail}")]
     Unusable {
         /// The file.
@@ -36,7 +36,7 @@ pub enum CertificateError {
         /// The certificate's file.
         chain: String,
     },
-    /// Clients that connect by this name will warn.
+    /// The certificate does not cover a name, so clients that connect by that name will warn.
     #[error("the certificate in {file} does not cover {name}")]
     NameNotCovered {
         /// The file.
@@ -44,13 +44,13 @@ pub enum CertificateError {
         /// The name.
         name: Domain,
     },
-    /// It has expired.
+    /// The certificate has expired.
     #[error("the certificate in {file} has expired")]
     Expired {
         /// The file.
         file: String,
     },
-    /// It is not valid yet.
+    /// The certificate is not valid yet.
     #[error("the certificate in {file} is not valid yet")]
     NotYetValid {
         /// The file.
@@ -66,7 +66,7 @@ impl CertificateError {
     }
 }
 
-/// Checks a certificate against the names of the service at the time `now`, and returns how long it is still valid.
+/// Checks a certificate against the names of the service at the time `now`, and returns how long the certificate remains valid.
 ///
 /// # Errors
 /// All problems found, at least one.

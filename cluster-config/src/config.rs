@@ -32,14 +32,15 @@ use crate::{text, validate};
 pub const LOCK_FILE: &str = "lock";
 /// The file in a node's state directory that holds the running node's process id.
 pub const PID_FILE: &str = "pid";
-/// A marker in a node's state directory: its shelves were created, so a missing shelf is never mistaken for a new one.
+/// A marker file in a node's state directory. It records that the node's shelves were created, so that a missing shelf is never
+/// mistaken for a new shelf.
 pub const SHELVES_CREATED_FILE: &str = "shelves-made";
 /// The content of [`SHELVES_CREATED_FILE`].
 pub const SHELVES_CREATED_NOTE: &str =
     "The shelves of this node were made. One that is missing now is lost, not new.\n";
 /// The identity file in a shelf's directory. It contains the id of the shelf's node.
 pub const SHELF_IDENTITY_FILE: &str = "holdfast-shelf";
-/// A marker in a shelf's directory that requests a new shelf to replace the lost one.
+/// A marker file in a shelf's directory that requests a new shelf to replace the lost shelf.
 pub const NEW_SHELF_FILE: &str = "holdfast-shelf.new";
 
 /// A validated cluster file.
@@ -49,7 +50,7 @@ pub struct ClusterConfig {
     pub file: PathBuf,
     /// The name of the cluster.
     pub name: Name,
-    /// The id to bootstrap with; if `None`, one is generated.
+    /// The cluster id to bootstrap with; if `None`, an id is generated.
     pub id: Option<ClusterId>,
     /// The number of mail groups at bootstrap, at least one.
     pub groups: u32,
@@ -59,11 +60,11 @@ pub struct ClusterConfig {
     pub admin_dir: PathBuf,
     /// Administrators whose certificates are no longer accepted.
     pub refused_admins: Vec<Name>,
-    /// Whether the tool and the account owners' page reject a weak password. Otherwise they warn.
+    /// Whether the tool and the account owners' page reject a weak password. If not, they only warn.
     pub refuse_weak_passwords: bool,
     /// The client-facing settings.
     pub service: ServiceConfig,
-    /// The CA from which the cluster orders its certificates, if it orders any.
+    /// The CA from which the cluster orders its certificates, if ACME is configured.
     pub acme: Option<AcmeConfig>,
     /// The issuer of bearer tokens for login, if any.
     pub oauth: Option<OauthConfig>,
@@ -73,7 +74,7 @@ pub struct ClusterConfig {
     pub inbound: Option<InboundConfig>,
     /// The configurable limits.
     pub limits: Limits,
-    /// At least one, in the order of the file.
+    /// The nodes, at least one, in the order of the file.
     pub nodes: Vec<NodeConfig>,
     /// Every value above, with its source.
     pub settings: Vec<Setting>,
@@ -82,25 +83,25 @@ pub struct ClusterConfig {
 /// The client-facing settings, the same on every node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ServiceConfig {
-    /// Names that serve every role, at least one; greetings carry the first.
+    /// Names that serve every role, at least one. Protocol greetings use the first name.
     pub names: Vec<Domain>,
-    /// Further names for each role, maybe none. None of them is in `names`.
+    /// Additional names for each role; may be empty. None of these names is in `names`.
     pub role_names: BTreeMap<MailRole, Vec<Domain>>,
-    /// The zone that the site delegates to the nodes. Without one, no node has the listener `dns`.
+    /// The zone that the site delegates to the nodes. Without a zone, no node has the listener `dns`.
     pub zone: Option<Domain>,
-    /// Addresses that are all held by one node at a time.
+    /// Floating addresses. One node at a time holds all of them.
     pub floating_addresses: Vec<IpAddr>,
-    /// The operator's own certificate and key; if `None`, those generated at bootstrap are used.
+    /// The operator's own certificate and key; if `None`, the files generated at bootstrap are used.
     pub certificate: Option<CertificateFiles>,
-    /// Whether nodes serve HTTP and HTTPS, unless their own tables say otherwise.
+    /// Whether nodes serve HTTP and HTTPS, unless a node's own table overrides this.
     pub web: bool,
-    /// The MTA-STS policy of the site's own domains, if they have one.
+    /// The MTA-STS policy of the site's own domains, if configured.
     pub mta_sts: Option<crate::mta_sts::Policy>,
     /// Clients that may send a password without TLS.
     pub plaintext_passwords_from: Networks,
     /// Clients that may speak LMTP over TCP.
     pub lmtp_from: Networks,
-    /// Load balancers in front of the nodes. Only they send a PROXY header to identify their client.
+    /// Load balancers in front of the nodes. Only these clients send a PROXY header to identify the original client.
     pub proxy_from: Networks,
     /// Relays and webmail servers, which are exempt from the per-network limits.
     pub trusted_from: Networks,
@@ -109,13 +110,13 @@ pub struct ServiceConfig {
 /// A CA that speaks ACME (RFC 8555).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AcmeConfig {
-    /// The URL of its directory.
+    /// The URL of the CA's ACME directory.
     pub directory: String,
     /// A file with the root certificates for that URL; if `None`, the system's trust store is used.
     pub root: Option<PathBuf>,
     /// The contact address to register with the CA.
     pub contact: Option<String>,
-    /// The site's account at the CA, if the CA demands one.
+    /// The site's account at the CA, if the CA requires an account binding.
     pub binding: Option<AccountBinding>,
 }
 
@@ -135,7 +136,7 @@ impl AccountBinding {
     /// When the file cannot be read, or does not contain a key.
     pub fn key(&self) -> io::Result<Vec<u8>> {
         let line = crate::text::read_password(&self.key_file)?;
-        // Some CAs provide it in standard base64.
+        // Some CAs provide the key in standard base64.
         let text = line
             .expose()
             .trim()
@@ -162,9 +163,9 @@ pub struct Limits {
     pub connections_per_client_max: u32,
     /// The sustained rate of new connections allowed per client address, per second.
     pub connections_per_client_per_second: u32,
-    /// Whether the file sets one of the two per-client limits. If so, they also count logged-in connections.
+    /// Whether the file sets one of the two per-client limits. If so, both limits also count logged-in connections.
     pub has_explicit_per_client_limit: bool,
-    /// The file system usage of a shelf, in percent, above which its groups reject writes that make them grow.
+    /// The file system usage of a shelf, in percent, above which the groups on the shelf reject writes that add data.
     pub shelf_full_percent: u32,
     /// Seconds that a shelf must stay healthy after a problem before it leads groups again.
     pub shelf_probation_s: u32,
@@ -183,17 +184,17 @@ impl Limits {
 /// One node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeConfig {
-    /// Its name.
+    /// The node's name.
     pub name: Name,
-    /// The id to bootstrap with; if `None`, one is generated.
+    /// The node id to bootstrap with; if `None`, an id is generated.
     pub id: Option<NodeId>,
-    /// Host name or address at which the other nodes and administrators reach it.
+    /// Host name or address at which the other nodes and administrators reach the node.
     pub host: String,
-    /// The addresses at which clients reach it. Empty if they are those of `host`.
+    /// The addresses at which clients reach the node. Empty if clients use the addresses of `host`.
     pub public_addresses: Vec<IpAddr>,
-    /// How it sends by MX, if it does.
+    /// The settings for sending directly to MX hosts, if the node does so.
     pub sender: Option<SenderConfig>,
-    /// The directory for its local state.
+    /// The node's state directory.
     pub state_dir: PathBuf,
     /// The Unix socket for LMTP, if configured.
     pub lmtp_socket: Option<LmtpSocket>,
@@ -201,7 +202,7 @@ pub struct NodeConfig {
     pub base_port: u16,
     /// The enabled listeners.
     pub listeners: BTreeMap<Listener, ListenerBinding>,
-    /// At least one, in the order of the file.
+    /// The node's shelves, at least one, in the order of the file.
     pub shelves: Vec<ShelfDir>,
 }
 
@@ -217,13 +218,13 @@ pub struct LmtpSocket {
 /// A shelf as configured on its node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShelfDir {
-    /// Unique within the node.
+    /// The shelf's name, unique within the node.
     pub name: Name,
-    /// Its directory.
+    /// The shelf's directory.
     pub path: PathBuf,
-    /// Its failure domains. Labels that it does not set are inherited from its node.
+    /// The shelf's failure domains. Labels that the shelf does not set are inherited from its node.
     pub labels: Labels,
-    /// Its share of the replicas, in percent of the usual one.
+    /// The shelf's share of the replicas, in percent of the default share.
     pub weight: u32,
 }
 
@@ -234,7 +235,7 @@ pub struct Peer {
     pub name: Name,
     /// Host name or address.
     pub host: String,
-    /// Its QUIC port (UDP).
+    /// The node's QUIC port (UDP).
     pub port: u16,
 }
 
@@ -296,7 +297,7 @@ impl ClusterConfig {
         }
     }
 
-    /// The origin of the service page, such as `https://mail.example.org`; `None` if no node serves it.
+    /// The origin of the service page, such as `https://mail.example.org`; `None` if no node serves the page.
     #[must_use]
     pub fn page_origin(&self) -> Option<String> {
         let at = self
@@ -324,9 +325,10 @@ impl ClusterConfig {
         self.admin_dir.join(crate::tls::AUTHORITY_FILE)
     }
 
-    /// Checks the operator's certificate for mail clients on this machine, if the cluster file names one. It must be valid for
-    /// every name of the service at the time `now`. Returns its remaining validity, or else that of a local node's certificate.
-    /// With `[acme]` no manual renewal is needed, so the files only have to be usable.
+    /// Checks the operator's certificate for mail clients on this machine, if the cluster file names one. The certificate must be
+    /// valid for every name of the service at the time `now`. Returns its remaining validity. Without an operator's certificate,
+    /// returns the remaining validity of a local node's generated certificate. With `[acme]` no manual renewal is needed, so the
+    /// files only have to be usable.
     ///
     /// # Errors
     /// All problems found with the certificate.
@@ -378,7 +380,7 @@ impl ClusterConfig {
             line: None,
             key: "acme: eab_key_file".to_owned(),
             what: error.to_string(),
-            advice: "put the HMAC key from your CA there on every node".to_owned(),
+            advice: "write the HMAC key from your CA into that file on every node".to_owned(),
         });
         let (file, problems) = (
             self.file.clone(),
@@ -406,7 +408,7 @@ fn describe_read_error(error: &io::Error) -> String {
 }
 
 impl NodeConfig {
-    /// The certificate that identifies it to other nodes.
+    /// The certificate that identifies the node to other nodes.
     #[must_use]
     pub fn node_certificate(&self) -> CertificateFiles {
         CertificateFiles::named(&self.state_dir, "node")

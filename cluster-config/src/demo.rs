@@ -12,7 +12,7 @@ use mail_model::Domain;
 use crate::limits::{DEMO_NODES_MAX, DEMO_PORT_STEP, DEMO_SHELVES_MAX, GROUPS_MAX};
 
 const ZONE: &str = "zone = \"mail.demo.test\"\n";
-/// This zone contains the DKIM records of the demo's domain.
+/// The zone line for a demo with a relay. This zone contains the DKIM records of the demo's domain.
 const ZONE_WITH_RELAY: &str = "zone = \"demo.test\" # for --relay\n";
 /// Markers around the tables of a relay.
 const RELAY_MARKERS: [&str; 2] = [

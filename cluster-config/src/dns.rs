@@ -1,6 +1,6 @@
-//! The DNS records of a cluster (DESIGN D27). The nodes serve them, and the tool prints and checks them.
+//! The DNS records of a cluster (DESIGN D27). The nodes serve the records, and the tool prints and checks them.
 //!
-//! Invariant: as long as some node offers a service, [`advertised_nodes`] returns a node for it.
+//! Invariant: as long as some node offers a service, [`advertised_nodes`] returns a node for that service.
 //!
 //! Must not know: the DNS wire format, how health is determined.
 
@@ -32,15 +32,15 @@ pub const SERVICES: [(&str, Listener, u16); 7] = [
 /// A node as clients reach it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublicNode {
-    /// Its name.
+    /// The node's name.
     pub name: String,
-    /// Empty until the node has registered them, or if it finds none.
+    /// The node's public addresses. Empty until the node has registered its addresses, or if it finds none.
     pub addresses: Vec<IpAddr>,
     /// The port of each enabled listener, keyed by the listener's standard port.
     pub ports: BTreeMap<u16, u16>,
-    /// It answers the other nodes, and has a shelf in use.
+    /// Whether the node answers the other nodes, and has a shelf in use.
     pub is_healthy: bool,
-    /// All its shelves are drained.
+    /// Whether all the node's shelves are drained.
     pub is_drained: bool,
 }
 
@@ -59,8 +59,8 @@ pub fn nodes_offering<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Ve
     nodes.iter().filter(offers).collect()
 }
 
-/// The offering nodes that clients are directed to: the healthy, undrained ones; if there are none, the healthy ones; otherwise
-/// all.
+/// The nodes with any of `listeners` that clients are directed to. These are the healthy, undrained nodes. If there are none,
+/// they are the healthy nodes. If no node is healthy, they are all nodes with such a listener.
 #[must_use]
 pub fn advertised_nodes<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
     let rank = |node: &PublicNode| (!node.is_healthy, node.is_healthy && node.is_drained);
@@ -76,7 +76,7 @@ pub fn addresses(nodes: &[&PublicNode]) -> BTreeSet<IpAddr> {
     nodes.iter().flat_map(|node| node.addresses.iter().copied()).collect()
 }
 
-/// The ports of a listener on `nodes`. They differ only between nodes that share a machine.
+/// The ports of a listener on `nodes`. The ports differ only between nodes that share a machine.
 #[must_use]
 pub fn ports(nodes: &[&PublicNode], listener: Listener) -> BTreeSet<u16> {
     nodes.iter().filter_map(|node| node.port(listener)).collect()
@@ -99,7 +99,8 @@ impl crate::ServiceConfig {
     }
 }
 
-/// The name in MX records. It resolves to all nodes, regardless of health, because a sender tries each address in turn.
+/// The host name in MX records. The name resolves to all nodes, regardless of health, because a sender tries each address in
+/// turn.
 #[must_use]
 pub fn mx_name(zone: &Domain) -> String {
     format!("mx.{zone}")
@@ -112,7 +113,7 @@ pub fn ns_name(node: &PublicNode, zone: &Domain) -> String {
 }
 
 impl ServiceConfig {
-    /// The listeners that a name serves: those of its roles, or those of all roles if it has none.
+    /// The listeners that a name serves: the listeners of the name's roles, or of all roles if the name has no role.
     #[must_use]
     pub fn listeners_of(&self, name: &Domain) -> Vec<Listener> {
         let has = |role: &MailRole| self.role_names.get(role).is_some_and(|names| names.contains(name));
@@ -121,8 +122,8 @@ impl ServiceConfig {
         Listener::ALL.into_iter().filter(is_served).collect()
     }
 
-    /// The target in the SRV record of a listener. Names inside the zone are preferred, because a name outside is an alias, which
-    /// RFC 2782 forbids as a target.
+    /// The target in the SRV record of a listener. Names inside the zone are preferred, because a name outside the zone is an
+    /// alias, which RFC 2782 forbids as a target.
     #[must_use]
     pub fn srv_target(&self, listener: Listener) -> &Domain {
         let own = MailRole::of(listener).and_then(|role| self.role_names.get(&role));

@@ -21,7 +21,7 @@ pub struct Problem {
 /// A cluster file that cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ConfigError {
-    /// It could not be read.
+    /// The file could not be read.
     #[error("read {}: {detail}", file.display())]
     Read {
         /// The file.
@@ -59,9 +59,9 @@ impl Problem {
             CertificateError::Read(_) | CertificateError::Unusable { .. } => "specify readable PEM files",
             CertificateError::KeyMismatch { .. } => "specify the key that matches the certificate",
             CertificateError::NameNotCovered { .. } => {
-                "get a certificate for all names of [service] and [mta_sts], or remove the name there"
+                "get a certificate for all names of [service] and [mta_sts], or remove the name from the cluster file"
             }
-            CertificateError::Expired { .. } => "renew it",
+            CertificateError::Expired { .. } => "renew the certificate",
             CertificateError::NotYetValid { .. } => "check the clock of this machine, or use the certificate later",
         };
         Self {

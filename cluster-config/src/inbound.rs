@@ -15,31 +15,31 @@ use crate::name::Name;
 use crate::network::Networks;
 use crate::text;
 
-/// The table `[inbound]`. Without it, only the site's and the users' allow and deny lists screen mail.
+/// The table `[inbound]`. Without this table, only the site's and the users' allow and deny lists screen mail.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InboundConfig {
-    /// The DNS resolvers: its own, else those of `[outbound]`. Empty for the system's resolvers.
+    /// The DNS resolvers of `[inbound]`, or else those of `[outbound]`. Empty for the system's resolvers.
     pub resolvers: Vec<SocketAddr>,
-    /// Relays in front of the cluster. Their address does not identify the sender.
+    /// Relays in front of the cluster. A relay's address does not identify the sender.
     pub trusted_relays: Networks,
     /// Domains whose ARC seals the site trusts.
     pub arc_forwarders: Vec<Domain>,
-    /// In the order of the file.
+    /// The DNS block lists, in the order of the file.
     pub block_lists: Vec<BlockList>,
-    /// In the order of the file.
+    /// The subscribed lists, in the order of the file.
     pub subscriptions: Vec<Subscription>,
-    /// In the order of the file.
+    /// The filters, in the order of the file.
     pub filters: Vec<FilterConfig>,
 }
 
 /// A DNS block list (RFC 5782).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BlockList {
-    /// Its name at this site. Only the name is shown, because the zone may contain an access key.
+    /// The list's name at this site. Only the name is shown, because the zone may contain an access key.
     pub name: Name,
     /// The DNS zone in which client addresses are looked up.
     pub zone: Domain,
-    /// The answers that are hits, all within 127.0.0.0/8. Every other answer is an error of the list.
+    /// The answers that count as hits, all within 127.0.0.0/8. Any other answer means that the list has an error.
     pub hits: Networks,
     /// The action on a hit.
     pub action: BlockAction,
@@ -48,11 +48,11 @@ pub struct BlockList {
 /// An allow list or deny list that a third party maintains.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Subscription {
-    /// Its name at this site.
+    /// The list's name at this site.
     pub name: Name,
-    /// The effect of its entries.
+    /// The effect of the list's entries.
     pub kind: ListKind,
-    /// Where each node gets it.
+    /// Where each node gets the list.
     pub source: ListSource,
     /// The age after which the list is stale.
     pub max_age: Duration,
@@ -63,35 +63,35 @@ pub struct Subscription {
 pub enum ListSource {
     /// From a web server.
     Url {
-        /// Begins with `https://`.
+        /// The URL, which begins with `https://`.
         url: String,
         /// A file with the root certificates for the URL. If `None`, the system's trust store is used.
         root: Option<PathBuf>,
     },
-    /// From a file on its machine.
+    /// From a file on the node's machine.
     File(PathBuf),
 }
 
 /// A spam filter or virus scanner.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FilterConfig {
-    /// Its name at this site.
+    /// The filter's name at this site.
     pub name: Name,
-    /// Which protocol it speaks.
+    /// The protocol that the filter speaks.
     pub kind: FilterKind,
-    /// Its hosts, in the order in which a node tries them. At least one.
+    /// The filter's hosts, in the order in which a node tries them. At least one.
     pub hosts: Vec<FilterHost>,
-    /// The timeout for its verdict on one message, across all hosts.
+    /// The timeout for the filter's verdict on one message, across all hosts.
     pub timeout: Duration,
     /// How a message is handled if the filter gives no verdict.
     pub when_absent: WhenAbsent,
-    /// The strongest action that its verdict may cause.
+    /// The strongest action that the filter's verdict may cause.
     pub at_most: AtMost,
     /// The spamd score at or above which a message is rejected.
     pub refuse_score: Option<u32>,
     /// Messages above this size in bytes skip the filter.
     pub message_bytes_max: u64,
-    /// The recipient domains that it applies to. Empty if it applies to all.
+    /// The recipient domains that the filter applies to. Empty if the filter applies to all domains.
     pub domains: Vec<Domain>,
     /// The hosts that are trained on the mail that users move into and out of Junk.
     pub learn_hosts: Vec<FilterHost>,
@@ -126,7 +126,7 @@ macro_rules! words {
             $($(#[$doc])* #[serde(rename = $word)] $variant,)+
         }
 
-        /// As the cluster file writes it.
+        /// Formats the value as its keyword in the cluster file.
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str(match self {
@@ -140,7 +140,7 @@ macro_rules! words {
 words! {
     /// The action on a hit in a DNS block list.
     BlockAction {
-        /// It counts as one signal among others.
+        /// The hit counts as one signal among others.
         Signal = "signal",
         /// The message goes to Junk.
         Junk = "junk",
@@ -152,9 +152,9 @@ words! {
 words! {
     /// The effect of the entries of a subscribed list.
     ListKind {
-        /// They let mail pass.
+        /// The entries let mail pass.
         Allow = "allow",
-        /// They block mail.
+        /// The entries block mail.
         Deny = "deny",
     }
 }
@@ -162,11 +162,11 @@ words! {
 words! {
     /// The protocol of a filter.
     FilterKind {
-        /// Rspamd's HTTP.
+        /// Rspamd's HTTP protocol.
         Rspamd = "rspamd",
-        /// That of `SpamAssassin`'s daemon.
+        /// The protocol of `SpamAssassin`'s daemon.
         Spamd = "spamd",
-        /// That of `ClamAV`'s daemon.
+        /// The protocol of `ClamAV`'s daemon.
         Clamd = "clamd",
     }
 }
@@ -174,7 +174,7 @@ words! {
 words! {
     /// How a message is handled if a filter gives no verdict.
     WhenAbsent {
-        /// It is delivered, and a header field says so.
+        /// The message is delivered, with a header field that reports the missing verdict.
         Deliver = "deliver",
         /// The sender gets a temporary failure.
         Defer = "defer",
@@ -184,17 +184,17 @@ words! {
 words! {
     /// The strongest action that the verdict of a filter may cause.
     AtMost {
-        /// It adds a header field.
+        /// The verdict adds a header field.
         Mark = "mark",
-        /// It sends the message to Junk.
+        /// The verdict sends the message to Junk.
         Junk = "junk",
-        /// It refuses the message.
+        /// The verdict refuses the message.
         Refuse = "refuse",
     }
 }
 
 impl InboundConfig {
-    /// Checks the files that it names. A missing list is not an error: another program may write it later.
+    /// Checks the files that `[inbound]` names. A missing list is not an error: another program may write the list later.
     pub(crate) fn file_problems(&self) -> Vec<Problem> {
         let problem = |key: String, what: String, advice: &str| Problem {
             line: None,

@@ -1,8 +1,8 @@
-//! The nodes and shelves of a cluster, as its directory last listed them. Nodes and the tool cache this in a file, because they
-//! need it before they can query the directory.
+//! The nodes and shelves of a cluster, as the cluster's directory last listed them. Nodes and the tool cache this inventory in a
+//! file, because they need it before they can query the directory.
 //!
 //! Invariants
-//! - An inventory is never replaced by an older one, and never loses a removed node or the latest key of a node.
+//! - An inventory is never replaced by an older inventory, and never loses a removed node or the latest key of a node.
 //! - There is no file while the cluster has its original nodes and shelves and no node has registered a key.
 
 mod compare;
@@ -27,11 +27,12 @@ pub struct Inventory {
     /// The cluster.
     #[serde(with = "id_text")]
     pub cluster: ClusterId,
-    /// The time (ms) when the directory was last recovered from one replica, and its change count. A greater value is newer.
+    /// The time (ms) when the directory was last recovered from one replica, and the directory's change count. A greater value is
+    /// newer.
     pub revision: (u64, u64),
     /// Whether nodes, shelves, labels and weights have never changed since bootstrap.
     pub is_as_founded: bool,
-    /// The original nodes come first.
+    /// The current nodes. The nodes from bootstrap come first.
     pub nodes: Vec<NodeEntry>,
     /// Removed nodes, whose certificates are rejected.
     pub removed: Vec<RemovedNodeEntry>,
@@ -43,14 +44,14 @@ pub struct Inventory {
 /// One node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeEntry {
-    /// The id in its certificate.
+    /// The id in the node's certificate.
     #[serde(with = "id_text")]
     pub id: NodeId,
-    /// Its name.
+    /// The node's name.
     pub name: String,
-    /// `None` while the address is only in cluster files.
+    /// The node's registered address; `None` while the address is only in cluster files.
     pub reach: Option<NodeEndpoint>,
-    /// At least one.
+    /// The node's shelves, at least one.
     pub shelves: Vec<ShelfEntry>,
 }
 
@@ -68,14 +69,14 @@ pub struct NodeEndpoint {
 /// One shelf.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShelfEntry {
-    /// The id on its disk.
+    /// The id stored on the shelf's disk.
     #[serde(with = "id_text")]
     pub id: ShelfId,
-    /// Its name on its node.
+    /// The shelf's name on its node.
     pub name: String,
     /// See [`ShelfDir::weight`].
     pub weight: u32,
-    /// Its failure domains.
+    /// The shelf's failure domains.
     #[serde(default, skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
 }
@@ -83,18 +84,18 @@ pub struct ShelfEntry {
 /// A node that was removed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemovedNodeEntry {
-    /// The id in its certificate.
+    /// The id in the node's certificate.
     #[serde(with = "id_text")]
     pub id: NodeId,
-    /// Its last name. Another node may have it now.
+    /// The node's last name. Another node may have the same name now.
     pub name: String,
-    /// It was removed by `holdfast node refuse`.
+    /// Whether the node was removed by `holdfast node refuse`.
     pub is_refused: bool,
 }
 
 /// The inventory file exists but is unusable.
 #[derive(Debug, thiserror::Error)]
-#[error("read {}: {detail}; the state directory of each node has the same file, so copy it from one", file.display())]
+#[error("read {}: {detail}; the state directory of each node has the same file, so copy it from a node", file.display())]
 pub struct InventoryError {
     file: PathBuf,
     detail: String,
@@ -129,7 +130,7 @@ impl Inventory {
     /// Reads the file in `dir`, if there is one.
     ///
     /// # Errors
-    /// When it is unreadable or damaged.
+    /// When the file is unreadable or damaged.
     pub fn load(dir: &Path) -> Result<Option<Self>, InventoryError> {
         let file = dir.join(INVENTORY_FILE);
         let read = match text::read_file(&file) {
@@ -162,7 +163,8 @@ impl Inventory {
         ))
     }
 
-    /// The newer of the two, without any node that either has removed, and with the later key of each node.
+    /// Returns the newer of the two inventories, without any node that either inventory has removed, and with the later key of
+    /// each node.
     #[must_use]
     pub fn merged(&self, received: &Self) -> Self {
         let (mut newer, older) = if received.revision >= self.revision {
@@ -210,7 +212,7 @@ impl Inventory {
         self.nodes.iter().find(|node| node.name == name)
     }
 
-    /// The node that had this name, unless another one has it now.
+    /// The removed node that had this name, unless a current node has the name now.
     #[must_use]
     pub fn removed_node(&self, name: &str) -> Option<&RemovedNodeEntry> {
         self.removed

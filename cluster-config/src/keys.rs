@@ -1,7 +1,7 @@
 //! Decides which key of a node is valid. `docs/developer/keys.md` has the rationale.
 //!
-//! A node presents its [`Lineage`], the chain of its keys: the certificate by which the CA admitted it, and one more for each
-//! renewal, signed by the previous key. The directory has one [`KeyEntry`] for each node.
+//! A node presents its [`Lineage`], the chain of its keys: the certificate by which the CA admitted the node, and one more
+//! certificate for each renewal, signed by the previous key. The directory has one [`KeyEntry`] for each node.
 //!
 //! Invariants
 //! - A lineage is accepted only if it contains the registered key, or begins with a later admission.
@@ -37,7 +37,7 @@ pub struct KeyEntry {
 }
 
 impl KeyEntry {
-    /// Of two keys of one node, the later one has the higher rank.
+    /// The sort order of a node's keys: of two keys of one node, the later key has the higher rank.
     #[must_use]
     pub fn rank(&self) -> (u64, u32) {
         (self.admission, self.renewals)
@@ -47,13 +47,13 @@ impl KeyEntry {
 /// The certificates of one node, from its current key back to its admission.
 pub struct Lineage<'a> {
     node: NodeId,
-    /// Oldest first, at least one.
+    /// The certificates, oldest first, at least one.
     certificates: Vec<X509Certificate<'a>>,
 }
 
 impl<'a> Lineage<'a> {
-    /// Reads the certificates at the head of a chain that name the same node. Verifies nothing. `None` if the first names no node,
-    /// or there are too many.
+    /// Reads the certificates at the head of a chain that name the same node. Verifies nothing. Returns `None` if the first
+    /// certificate names no node, or if there are too many certificates.
     #[must_use]
     pub fn of(chain: &'a [CertificateDer<'_>]) -> Option<Self> {
         let node = tls::peer_node(chain).ok()?;
@@ -67,15 +67,15 @@ impl<'a> Lineage<'a> {
         (lineage.renewals() <= KEY_RENEWALS_MAX).then_some(lineage)
     }
 
-    /// The serial number of the certificate that the CA issued. Older tools generated longer, random serial numbers; for those,
-    /// returns the start of validity in milliseconds since 1970.
+    /// The serial number of the certificate that the CA issued. Older tools generated longer, random serial numbers; for such
+    /// certificates, returns the start of validity in milliseconds since 1970.
     #[must_use]
     pub fn admission(&self) -> u64 {
         let serial = u64::try_from(&self.certificates[0].serial);
         serial.unwrap_or_else(|_| self.admitted_s().saturating_mul(1_000))
     }
 
-    /// When the CA's certificate became valid, in seconds since 1970.
+    /// When the certificate that the CA issued became valid, in seconds since 1970.
     pub(crate) fn admitted_s(&self) -> u64 {
         not_before_s(&self.certificates[0])
     }
@@ -103,7 +103,7 @@ impl<'a> Lineage<'a> {
         }
     }
 
-    /// Whether each key has signed the next one.
+    /// Whether each key has signed the certificate of the next key.
     #[must_use]
     pub fn has_valid_signatures(&self) -> bool {
         self.certificates.windows(2).all(|pair| {
@@ -113,7 +113,7 @@ impl<'a> Lineage<'a> {
         })
     }
 
-    /// Whether this lineage is accepted, given the node's `registered` key. TLS must verify it, too.
+    /// Whether this lineage is accepted, given the node's `registered` key. TLS must also verify the chain.
     #[must_use]
     pub fn is_accepted(&self, registered: &KeyEntry) -> bool {
         let at_renewal = self.certificates.get(registered.renewals as usize);
@@ -156,7 +156,7 @@ impl KnownKeys {
         })
     }
 
-    /// Whether the cluster has seen this admission, or a later one.
+    /// Whether the cluster has registered this lineage's admission, or a later admission.
     pub(crate) fn has_admitted(&self, lineage: &Lineage<'_>) -> bool {
         self.registered_key(lineage)
             .is_some_and(|registered| lineage.admission() <= registered.admission)

@@ -4,7 +4,7 @@ use mail_model::limits::MESSAGE_BYTES_MAX;
 
 /// Maximum size of a cluster file, certificate or list. A cluster file with hundreds of nodes is far smaller.
 pub const FILE_BYTES_MAX: u64 = 4 << 20;
-/// Maximum invalid keys of a cluster file that one run reports. Each takes one more pass over the file.
+/// Maximum number of invalid keys in a cluster file that one run reports. Each reported key takes one more pass over the file.
 pub const WRONG_KEYS_MAX: usize = 100;
 
 /// Maximum length of a node, shelf or cluster name. Names appear in table columns, file names and metric labels.
@@ -35,13 +35,14 @@ pub const DELIVERY_LOG_DAYS_DEFAULT: u32 = 30;
 /// Maximum days to retain the delivery log.
 pub const DELIVERY_LOG_DAYS_MAX: u32 = 3_650;
 
-/// Default days to retain the mail of a removed account: long enough for its owner to return from a holiday and notice.
+/// Default days to retain the mail of a removed account: long enough for the account's owner to return from a holiday and notice
+/// the removal.
 pub const REMOVED_MAIL_DAYS_DEFAULT: u32 = 30;
 /// Maximum days to retain the mail of a removed account.
 pub const REMOVED_MAIL_DAYS_MAX: u32 = 3_650;
 
-/// Default shelf usage, in percent, above which its groups reject writes that make them grow (DESIGN D12). The rest is reserved
-/// for deletion, which has to write first, and for compaction.
+/// Default shelf usage, in percent, above which the groups on the shelf reject writes that add data (DESIGN D12). The remaining
+/// space is reserved for deletion, which has to write first, and for compaction.
 pub const SHELF_FULL_PERCENT_DEFAULT: u32 = 95;
 /// Lowest allowed `shelf_full_percent`.
 pub const SHELF_FULL_PERCENT_LOW: u32 = 50;
@@ -77,11 +78,11 @@ pub const RECIPIENTS_HIGH: u32 = 1_000_000_000;
 
 /// Maximum number of block lists, of subscriptions, of filters, and of hosts of one filter.
 pub const INBOUND_TABLES_MAX: usize = 8;
-/// Default timeout for a filter's verdict, in seconds. Rspamd's own lookups time out after 8.
+/// Default timeout for a filter's verdict, in seconds. Rspamd's own lookups time out after 8 seconds.
 pub const FILTER_TIMEOUT_S_DEFAULT: u32 = 20;
 /// Maximum filter timeout. Senders wait ten minutes for the reply to a message (RFC 5321 4.5.3.2.6).
 pub const FILTER_TIMEOUT_S_MAX: u32 = 120;
-/// Default message size limit for rspamd: its own `max_message`.
+/// Default message size limit for rspamd: the default of rspamd's `max_message`.
 pub const RSPAMD_BYTES_DEFAULT: u64 = 50 << 20;
 /// Default message size limit for spamd, which is slow with large messages.
 pub const SPAMD_BYTES_DEFAULT: u64 = 2 << 20;
@@ -99,18 +100,18 @@ pub const GROUP_NAME_BYTES_MAX: usize = 255;
 
 /// Maximum number of public addresses of a node, and of floating addresses.
 pub const PUBLIC_ADDRESSES_MAX: usize = 8;
-/// Maximum length of the zone's name. The names below it have to fit, too.
+/// Maximum length of the zone's name. The names below the zone must also fit into a DNS name.
 pub const ZONE_BYTES_MAX: usize = 200;
 /// TTL of the zone's answers, in seconds.
 pub const ZONE_TTL_S: u32 = 30;
 
-/// Maximum renewals of a node's key after one admission. Each adds a certificate to every handshake, and TLS allows 64 KiB of
-/// them.
+/// Maximum renewals of a node's key after one admission. Each renewal adds a certificate to every handshake, and TLS allows 64
+/// KiB of certificates.
 pub const KEY_RENEWALS_MAX: u32 = 150;
 
 /// Maximum size of an admin API request.
 pub const CALL_BYTES_MAX: usize = 1 << 20;
-/// Maximum size of a message for `holdfast filter test`. The node holds all of it in memory.
+/// Maximum size of a message for `holdfast filter test`. The node holds the whole message in memory.
 pub const TRIED_BYTES_MAX: usize = 32 << 20;
 /// Maximum size of an admin API reply.
 pub const REPLY_BYTES_MAX: usize = 32 << 20;
@@ -149,7 +150,7 @@ pub const PASSWORD_LENGTH_MIN: usize = 8;
 pub const PASS_MINUTES_MAX: u64 = 720;
 /// Seconds by which the clock of the tool that creates a sign-in link may be ahead.
 pub const PASS_CLOCK_SLACK_S: u64 = 300;
-/// Default seconds for which senders cache our MTA-STS policy: a week.
+/// Default seconds for which senders cache the cluster's MTA-STS policy: a week.
 pub const MTA_STS_AGE_S_DEFAULT: u32 = 604_800;
 /// Maximum `max_age` of an MTA-STS policy, as set by RFC 8461.
 pub const MTA_STS_AGE_S_MAX: u32 = 31_557_600;

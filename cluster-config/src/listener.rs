@@ -51,12 +51,12 @@ pub enum Transport {
 pub struct ListenerBinding {
     /// Local addresses, at least one.
     pub bind: Vec<IpAddr>,
-    /// The port on each of them.
+    /// The port on each of these addresses.
     pub port: u16,
 }
 
 impl Listener {
-    /// All, in the order in which they are shown.
+    /// All listeners, in the order in which they are shown.
     pub const ALL: [Self; 14] = [
         Self::Smtp,
         Self::Lmtp,
@@ -74,7 +74,7 @@ impl Listener {
         Self::Metrics,
     ];
 
-    /// Its key in the cluster file.
+    /// The listener's key in the cluster file.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -95,7 +95,7 @@ impl Listener {
         }
     }
 
-    /// The port that it has on a node whose `base_port` is 0.
+    /// The listener's port on a node whose `base_port` is 0.
     #[must_use]
     pub fn standard_port(self) -> u16 {
         match self {
@@ -116,7 +116,7 @@ impl Listener {
         }
     }
 
-    /// Whether it binds a port of that transport.
+    /// Whether the listener binds a port of that transport.
     #[must_use]
     pub fn uses(self, transport: Transport) -> bool {
         match self {
@@ -126,13 +126,14 @@ impl Listener {
         }
     }
 
-    /// Whether it belongs to the HTTP server, which is off unless the cluster file asks for it.
+    /// Whether the listener belongs to the HTTP server, which is off unless the cluster file enables it.
     #[must_use]
     pub fn is_web(self) -> bool {
         matches!(self, Self::Http | Self::Https)
     }
 
-    /// Whether it binds to loopback unless its own `bind` says otherwise, because it does not authenticate clients.
+    /// Whether the listener binds to loopback by default, because it does not authenticate clients. The listener's own `bind`
+    /// overrides this.
     #[must_use]
     pub fn is_local(self) -> bool {
         matches!(self, Self::Lmtp | Self::Metrics)

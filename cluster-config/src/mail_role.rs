@@ -11,7 +11,7 @@ use crate::listener::Listener;
 /// The protocol that a name is announced for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum MailRole {
-    /// Mail comes in: from other servers (MX) and from users (submission).
+    /// Incoming mail, from other servers (MX) and from users (submission).
     Smtp,
     /// IMAP.
     Imap,
@@ -20,10 +20,10 @@ pub enum MailRole {
 }
 
 impl MailRole {
-    /// All, in the order in which they are shown.
+    /// All roles, in the order in which they are shown.
     pub const ALL: [Self; 3] = [Self::Smtp, Self::Imap, Self::Pop];
 
-    /// The key of its names in the table `[service]`.
+    /// The key of the role's names in the table `[service]`.
     #[must_use]
     pub fn key(self) -> &'static str {
         match self {
@@ -33,7 +33,7 @@ impl MailRole {
         }
     }
 
-    /// The role of a listener; `None` if mail clients and other servers do not use it.
+    /// The role of a listener; `None` if mail clients and other servers do not use the listener.
     #[must_use]
     pub fn of(listener: Listener) -> Option<Self> {
         match listener {
@@ -46,7 +46,8 @@ impl MailRole {
 }
 
 impl ServiceConfig {
-    /// Every name of the service, each once: first `names`, then those of the roles. A certificate has to cover them all.
+    /// Every name of the service, each once: first `names`, then the names of the roles. A certificate has to cover all these
+    /// names.
     #[must_use]
     pub fn all_names(&self) -> Vec<Domain> {
         let mut all = self.names.clone();
@@ -58,7 +59,7 @@ impl ServiceConfig {
         all
     }
 
-    /// The name that is announced for a role: the first of its own, else the first of `names`.
+    /// The name that is announced for a role: the first role-specific name, or else the first of `names`.
     #[must_use]
     pub fn name_for(&self, role: MailRole) -> &Domain {
         let own = self.role_names.get(&role).and_then(|names| names.first());

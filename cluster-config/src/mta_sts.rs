@@ -12,18 +12,18 @@ use crate::{MailRole, ServiceConfig, dns};
 
 /// The label of the host that serves the policy of a domain.
 pub const HOST_LABEL: &str = "mta-sts";
-/// The label of the TXT record that announces it.
+/// The label of the TXT record that announces the policy.
 pub const RECORD_LABEL: &str = "_mta-sts";
-/// The URL path of the policy on that host.
+/// The URL path of the policy on the policy host.
 pub const PATH: &str = "/.well-known/mta-sts.txt";
 
 /// What senders do when an MX host has no valid certificate, or is not in the policy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Mode {
-    /// They do not deliver there.
+    /// Senders do not deliver to that host.
     Enforce,
-    /// They deliver anyway.
+    /// Senders deliver anyway.
     Testing,
     /// The policy is withdrawn.
     None,
@@ -48,7 +48,7 @@ pub struct Policy {
     pub mode: Mode,
     /// The MX hosts that senders may use, at least one. `*.` stands for one label.
     pub mx: Vec<String>,
-    /// How long senders cache it, in seconds.
+    /// How long senders cache the policy, in seconds.
     pub max_age_s: u32,
 }
 
@@ -77,14 +77,15 @@ impl Policy {
         format!("v=STSv1; id={}", self.id())
     }
 
-    /// That record as the zone serves it, `day` days after 1970. During a rolling restart a sender can fetch the old policy under the
-    /// new id. The day in the id makes it fetch again, long before `max_age` ends.
+    /// The TXT record as the built-in DNS zone serves it, `day` days after 1970. During a rolling restart a sender can fetch the
+    /// old policy under the new id. Appending the day to the id makes the sender fetch the policy again long before `max_age`
+    /// expires.
     #[must_use]
     pub fn record_on(&self, day: u64) -> String {
         format!("{}day{day}", self.record())
     }
 
-    /// The hosts at which senders fetch it, one for each domain.
+    /// The hosts from which senders fetch the policy, one for each domain.
     pub fn hosts(&self) -> impl Iterator<Item = Domain> {
         self.domains.iter().filter_map(host_of)
     }
@@ -113,7 +114,7 @@ impl ServiceConfig {
         self.zone.as_ref().map_or_else(without_zone, dns::mx_name)
     }
 
-    /// That host, if an MTA-STS policy sends mail there. Senders then verify its certificate.
+    /// The MX host, if an MTA-STS policy allows it. Senders then verify its certificate.
     #[must_use]
     pub fn verified_mx_host(&self) -> Option<Domain> {
         let (policy, host) = (self.mta_sts.as_ref()?, self.mx_host());

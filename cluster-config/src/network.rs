@@ -53,13 +53,13 @@ impl Network {
         (0..=bits).map(move |prefix| Self::masked(address, prefix))
     }
 
-    /// Its first address, and the length of its prefix in bits.
+    /// The network's first address and its prefix length in bits.
     #[must_use]
     pub fn parts(&self) -> (IpAddr, u8) {
         (self.first, self.prefix)
     }
 
-    /// Whether `address` is in it.
+    /// Whether the network contains `address`.
     #[must_use]
     pub fn contains(&self, address: IpAddr) -> bool {
         match (self.first, address.to_canonical()) {
@@ -125,7 +125,7 @@ impl fmt::Display for Networks {
 }
 
 impl Networks {
-    /// The machine itself.
+    /// The loopback networks.
     #[must_use]
     pub fn loopback() -> Self {
         let v4 = Network {
@@ -150,20 +150,20 @@ impl Networks {
         Ok(Self(list))
     }
 
-    /// Whether `address` is in one of them.
+    /// Whether any of the networks contains `address`.
     #[must_use]
     pub fn contains(&self, address: IpAddr) -> bool {
         self.0.iter().any(|network| network.contains(address))
     }
 
-    /// All of them.
+    /// Iterates over the networks.
     pub fn iter(&self) -> impl Iterator<Item = &Network> {
         self.0.iter()
     }
 }
 
-/// Whether networks of a family with `bits` bits cover it. Networks overlap only by containing each other, so those
-/// that no other one contains are disjoint, and cover everything when their sizes add up to it.
+/// Whether the networks cover the whole address family whose addresses have `bits` bits. Two networks overlap only if one
+/// contains the other. The outermost networks are therefore disjoint, and cover the family if their sizes add up to its size.
 fn covers_all(list: &[Network], bits: u8) -> bool {
     let mut family: Vec<&Network> = list.iter().filter(|network| network.bits() == bits).collect();
     family.sort();
@@ -176,7 +176,7 @@ fn covers_all(list: &[Network], bits: u8) -> bool {
     for network in outermost {
         let size = 1_u128.checked_shl(u32::from(bits - network.prefix)).unwrap_or(0);
         sum = sum.wrapping_add(size);
-        // 2^128 wraps to 0, which is the value of `all` for IPv6. Only /0 has a size of 0.
+        // 2^128 wraps to 0, which is the value of `family_size` for IPv6. Only /0 has a size of 0.
         if sum == all {
             return true;
         }

@@ -1,4 +1,4 @@
-//! Validates new account and alias addresses: all senders must be able to write to them.
+//! Validates new account and alias addresses: every sender must be able to send mail to them.
 //!
 //! Invariant: only new addresses are checked, before a change is proposed. The directory accepts more, and may hold such
 //! addresses from earlier releases. Those can still be changed or removed.
@@ -7,7 +7,7 @@ use mail_model::{Address, is_atom_byte};
 
 use crate::text::describe_lookalike;
 
-/// An address that some or all senders cannot write to.
+/// The error for an address that some or all senders cannot send mail to.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} cannot be a new address: {cause}")]
 pub struct UnusableAddress {

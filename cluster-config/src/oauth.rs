@@ -14,13 +14,14 @@ pub struct OauthConfig {
     pub audience: String,
     /// The claim that contains the login name.
     pub account_claim: String,
-    /// Whether the claim `email` is accepted only if the token marks it as verified. `None` if unset, which means no.
+    /// Whether the claim `email` is accepted only if the token marks it as verified. `None` if unset, which is treated as
+    /// `false`.
     pub require_verified_email: Option<bool>,
     /// A scope that tokens must have.
     pub scope: Option<String>,
-    /// Where its public keys are.
+    /// The source of the issuer's public keys.
     pub keys: KeySource,
-    /// A file with the root certificates for its URLs; if `None`, the system's trust store is used.
+    /// A file with the root certificates for the issuer's URLs; if `None`, the system's trust store is used.
     pub root: Option<PathBuf>,
 }
 
@@ -52,7 +53,7 @@ impl OauthConfig {
         )
     }
 
-    /// Checks the files that it names on this machine.
+    /// Checks the local files that this table refers to.
     pub(crate) fn file_problems(&self) -> Vec<Problem> {
         let problem = |key: &str, what: String, advice: &str| Problem {
             line: None,

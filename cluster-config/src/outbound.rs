@@ -21,11 +21,11 @@ pub struct OutboundConfig {
     pub relay_from: Networks,
     /// The DNS resolvers. Empty for the system's resolvers.
     pub resolvers: Vec<SocketAddr>,
-    /// Recipients at other sites that one account, or one host of `relay_from`, may write to in an hour.
+    /// The number of external recipients that one account, or one host of `relay_from`, may send to per hour.
     pub recipients_per_hour: u32,
-    /// The same for a day.
+    /// The same limit per day.
     pub recipients_per_day: u32,
-    /// In the order of the file.
+    /// The smarthosts, in the order of the cluster file.
     pub smarthosts: Vec<Smarthost>,
     /// How mail is signed.
     pub dkim: DkimConfig,
@@ -34,7 +34,7 @@ pub struct OutboundConfig {
 /// The keys of `[outbound]` for DKIM.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DkimConfig {
-    /// The signatures of mail that leaves by MX.
+    /// The signatures of mail that is delivered directly to MX hosts.
     pub signatures: Signatures,
     /// Name servers that need not serve a key's record before the key is used for signing.
     pub skipped_name_servers: Vec<Domain>,
@@ -43,17 +43,17 @@ pub struct DkimConfig {
 /// A server that relays our outbound mail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Smarthost {
-    /// Its name or address. Its certificate has to cover this.
+    /// The smarthost's name or address, which its certificate must cover.
     pub host: Host,
     /// Its TCP port.
     pub port: u16,
     /// How the connection is encrypted.
     pub tls: SmarthostTls,
-    /// A file with the root certificates for it. If `None`, the system's trust store is used.
+    /// A file with the root certificates for the smarthost. If `None`, the system's trust store is used.
     pub root: Option<PathBuf>,
-    /// How nodes log in. Never together with [`SmarthostTls::Optional`].
+    /// How nodes log in. Never set together with [`SmarthostTls::Optional`].
     pub login: Option<SmarthostLogin>,
-    /// The domains whose mail it takes. Empty if it takes all mail that no other smarthost names.
+    /// The domains whose mail this smarthost relays. Empty if it relays all mail for domains that no other smarthost lists.
     pub domains: Vec<Domain>,
     /// The DKIM signatures of mail relayed through this smarthost.
     pub signatures: Signatures,
@@ -94,7 +94,7 @@ pub enum SmarthostSecret {
 pub struct SmarthostOauth {
     /// The token endpoint.
     pub token_url: String,
-    /// The application that the site has registered there.
+    /// The id of the application that the site has registered with the token issuer.
     pub client_id: String,
     /// The file whose first line is the secret of that application.
     pub client_secret_file: Option<PathBuf>,
@@ -185,7 +185,7 @@ impl OutboundConfig {
 }
 
 impl Smarthost {
-    /// Its name or address as the cluster file writes it, without brackets.
+    /// The smarthost's name or address as written in the cluster file, without brackets.
     #[must_use]
     pub fn name(&self) -> String {
         match &self.host {
@@ -194,7 +194,7 @@ impl Smarthost {
         }
     }
 
-    /// The file with its password, if nodes log in with one.
+    /// The password file, if nodes log in with a password.
     #[must_use]
     pub fn password_file(&self) -> Option<&PathBuf> {
         match &self.login.as_ref()?.secret {
@@ -203,7 +203,7 @@ impl Smarthost {
         }
     }
 
-    /// Where its tokens come from, if nodes log in with them.
+    /// The source of access tokens, if nodes log in with tokens.
     #[must_use]
     pub fn oauth(&self) -> Option<&SmarthostOauth> {
         match &self.login.as_ref()?.secret {
@@ -224,7 +224,7 @@ impl SmarthostTls {
     }
 }
 
-/// As the cluster file writes it.
+/// Formats the value as written in the cluster file.
 impl fmt::Display for SmarthostTls {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {

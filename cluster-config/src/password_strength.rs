@@ -4,7 +4,8 @@ use zxcvbn::{Score, zxcvbn};
 
 use crate::limits::PASSWORD_LENGTH_MIN;
 
-/// Returns why this password of `address` could be guessed within a million attempts, as the predicate of a sentence.
+/// If this password for `address` could be guessed within a million attempts, returns the reason as a phrase, such as "is common,
+/// or easy to guess".
 #[must_use]
 pub fn password_weakness(password: &str, address: &str) -> Option<String> {
     if password.chars().count() < PASSWORD_LENGTH_MIN {

@@ -105,7 +105,7 @@ fn explain_pem_error(text: &str, error: &Error) -> io::Error {
         .filter(|line| line.contains("BEGIN ") || line.contains("END "));
     if let Some(character) = marks.find_map(text::describe_lookalike) {
         return invalid(format!(
-            "a BEGIN or END line has {character}; copy the file itself again"
+            "a BEGIN or END line contains {character}; copy the original file instead of pasting its text"
         ));
     }
     invalid(match error {
@@ -114,12 +114,12 @@ fn explain_pem_error(text: &str, error: &Error) -> io::Error {
                 .lines()
                 .any(|line| line.find("-----BEGIN").is_some_and(|at| at > 0)) =>
         {
-            "there is text before -----BEGIN on its line; copy the file itself again"
+            "there is text before -----BEGIN on its line; copy the original file instead of pasting its text"
         }
         Error::NoItemsFound => other.map_or("there is none in it", |(_, what)| what),
         Error::MissingSectionEnd { .. } => {
             "no line begins with -----END; was it cut off, or has it lost its line ends?"
         }
-        _ => "its PEM text is damaged; copy the file itself again",
+        _ => "its PEM text is damaged; copy the original file instead of pasting its text",
     })
 }

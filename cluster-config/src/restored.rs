@@ -1,5 +1,5 @@
-//! Bootstrapping a cluster from a backup: the extra data in its plan, and the messages between the tool and the node's program.
-//! `docs/developer/backup.md` has the steps.
+//! Bootstrapping a cluster from a backup: the extra data in the bootstrap plan, and the messages between the tool and
+//! `holdfast-node`. `docs/developer/backup.md` describes the steps.
 
 use std::path::Path;
 
@@ -21,8 +21,8 @@ pub struct RestorePlan {
     pub former_cluster: ClusterId,
     /// When the plan was made, in milliseconds since 1970.
     pub time_ms: u64,
-    /// Directory commands, in base64, that register the keys of the nodes and seal the secret for certificates and DKIM to them.
-    /// Empty if that secret is lost.
+    /// Directory commands, in base64, that register the nodes' keys and encrypt the secret for certificates and DKIM to those
+    /// keys. Empty if that secret is lost.
     pub key_commands: Vec<String>,
     /// All groups, ascending.
     pub groups: Vec<RestoredGroup>,
@@ -35,13 +35,13 @@ pub struct RestoredGroup {
     /// The group.
     #[serde(with = "number_text::group")]
     pub id: GroupId,
-    /// Term, leader and index of its last entry.
+    /// Term, leader and index of the group's last log entry.
     pub entry: [u64; 3],
-    /// Log time after that entry, in milliseconds since 1970.
+    /// The time of the group's log after that entry, in milliseconds since 1970.
     pub time_ms: u64,
     /// An upper bound on how many numbers of each kind the former cluster can have allocated to an account since then.
     pub skipped: u32,
-    /// Whether the backup lacks entries between that state and the moment that was asked for.
+    /// Whether the backup lacks log entries between that state and the requested restore point.
     pub is_in_gap: bool,
 }
 
@@ -62,9 +62,9 @@ impl RestoredGroup {
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct BackupSource {
-    /// The location, as an administrator writes it.
+    /// The backup destination, as an administrator writes it.
     pub place: String,
-    /// The credential for the location, in base64.
+    /// The credential for the destination, in base64.
     pub credential: String,
     /// The backup key, as written in its file.
     pub key: String,
@@ -79,11 +79,11 @@ impl BackupSource {
         let file = state_dir.join(SOURCE_FILE);
         let failed = |why: &str| format!("read {}: {why}", file.display());
         let text = crate::text::read_file(&file).map_err(|error| failed(&error.to_string()))?;
-        // The whole error would quote a line with a secret.
+        // The full error would quote a line that contains a secret.
         toml::from_str(&text).map_err(|error| failed(error.message()))
     }
 
-    /// The text of that file.
+    /// The contents of [`SOURCE_FILE`].
     #[must_use]
     pub fn to_toml(&self) -> String {
         let keys = toml::to_string(self).expect("three strings are TOML");
@@ -97,11 +97,11 @@ impl BackupSource {
 pub struct SurveyRequest {
     /// The backup.
     pub source: BackupSource,
-    /// Milliseconds since 1970; `None` for the last state of each group.
+    /// The restore point in milliseconds since 1970; `None` for the last state of each group.
     pub moment_ms: Option<u64>,
     /// The key of the former CA (PKCS #8), if the recovery key is available.
     pub former_authority: Option<Vec<u8>>,
-    /// The new cluster, which receives the secret that this key decrypts.
+    /// The keys of the new cluster, which receives the secret that `former_authority` decrypts.
     pub heir: NewClusterKeys,
 }
 
@@ -121,11 +121,11 @@ pub struct NewClusterKeys {
 /// The data of one group that is missing from a backup.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct BackupLoss {
-    /// Whether the group had changes after the end of its archived log, and that end is before the wanted moment.
+    /// Whether the group had changes after the end of its archived log, and that end is before the requested restore point.
     pub ends_early: bool,
-    /// Pieces of bodies that its state refers to and that are missing or damaged in the backup.
+    /// The number of message body chunks that the group's state refers to and that are missing or damaged in the backup.
     pub missing_pieces: u64,
-    /// Whether files with bodies are missing or damaged. Otherwise the former cluster had lost those pieces itself.
+    /// Whether backup files with message bodies are missing or damaged. If not, the former cluster had already lost those chunks.
     pub has_lost_files: bool,
     /// The first unreadable messages, one sentence each.
     pub unreadable: Vec<String>,

@@ -27,10 +27,10 @@ pub enum Algorithm {
 }
 
 impl Algorithm {
-    /// In the order in which the directory has them.
+    /// All algorithms, in the order in which the directory stores them.
     pub const ALL: [Self; 2] = [Self::Rsa, Self::Ed25519];
 
-    /// Its value in the tag `k=`.
+    /// The algorithm's value in the tag `k=`.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -47,15 +47,15 @@ impl Algorithm {
     }
 }
 
-/// The DKIM signatures that mail gets, in rising order.
+/// The DKIM signatures that mail gets, ordered from fewest to most.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Signatures {
     /// Mail leaves unsigned.
     None,
-    /// One, by RSA.
+    /// One RSA signature.
     Rsa,
-    /// One by RSA, and one by ed25519.
+    /// One RSA signature and one ed25519 signature.
     #[default]
     Both,
 }
@@ -67,7 +67,7 @@ impl Signatures {
         self == Self::Both || (self, algorithm) == (Self::Rsa, Algorithm::Rsa)
     }
 
-    /// The selectors that they use.
+    /// The selectors that these signatures use.
     pub fn selectors(self) -> impl Iterator<Item = String> {
         let of_pair = move |pair| {
             let used = Algorithm::ALL
@@ -79,7 +79,7 @@ impl Signatures {
     }
 }
 
-/// As the cluster file writes it.
+/// Formats the value as written in the cluster file.
 impl fmt::Display for Signatures {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
@@ -116,8 +116,8 @@ pub fn is_dmarc(record: &str) -> bool {
     first.is_some_and(|(name, value)| name.trim().eq_ignore_ascii_case("v") && value.trim() == "DMARC1")
 }
 
-/// Whether the TXT records of a name publish the key of the record `wanted`. All must match, since a receiver may use any of
-/// them.
+/// Whether the TXT records of a name publish the same key as the record `expected`. All records must match, since a receiver may
+/// use any of them.
 #[must_use]
 pub fn has_key(found: &[String], wanted: &str) -> bool {
     let or = |record, name, default: &str| tag(record, name).unwrap_or_else(|| default.to_owned());
@@ -125,7 +125,7 @@ pub fn has_key(found: &[String], wanted: &str) -> bool {
     !found.is_empty() && found.iter().all(|record| key(record) == key(wanted))
 }
 
-/// `name` and the names above it, the longest first, without the top level.
+/// `name` and its parent domains, longest first, without the top-level domain.
 pub fn with_parents(name: &str) -> impl Iterator<Item = &str> {
     let names = std::iter::successors(Some(name), |name| Some(name.split_once('.')?.1));
     names.filter(|name| name.contains('.'))
@@ -136,9 +136,9 @@ pub fn with_parents(name: &str) -> impl Iterator<Item = &str> {
 pub struct Sender {
     /// The name of the node.
     pub node: String,
-    /// The address on its machine.
+    /// The local address on the node's machine.
     pub local: IpAddr,
-    /// The address that other sites see. Behind NAT it is the node's public one.
+    /// The address that other sites see. Behind NAT this is the node's public address.
     pub public: IpAddr,
     /// Its EHLO name.
     pub helo: Domain,
@@ -215,7 +215,7 @@ impl OutboundRoutes {
 }
 
 impl Sender {
-    /// Returns the problem, if any, given the names in the PTR records of its address.
+    /// Returns the problem, if any, given the names in the PTR records of the sender's address.
     #[must_use]
     pub fn ptr_problem(&self, names: &[String]) -> Option<String> {
         let Self { public, helo, .. } = self;
@@ -226,7 +226,7 @@ impl Sender {
         }
     }
 
-    /// Returns the problem, if any, given the addresses of its HELO name.
+    /// Returns the problem, if any, given the addresses that the sender's HELO name resolves to.
     #[must_use]
     pub fn helo_problem(&self, addresses: &[IpAddr]) -> Option<String> {
         let Self { public, helo, .. } = self;

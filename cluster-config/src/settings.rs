@@ -1,10 +1,10 @@
 //! The effective configuration: the cluster file merged with the defaults, with the source of each value. Does no I/O.
 //!
 //! Invariants
-//! - There is a setting for every key that a cluster file may have, for every node and shelf in it. The keys of `[mta_sts]`, `[oauth]`,
-//!   `[outbound]` and `[inbound]` have one only if the file has their table. Keys that release 0.11.0 lacks have one only if
-//!   they are written, so that nodes of both releases show the same settings.
-//! - Keys are written as in the errors about them (`node n1: listeners: imap: port`).
+//! - There is a setting for every key that a cluster file may have, for every node and shelf in the file. The keys of
+//!   `[mta_sts]`, `[oauth]`, `[outbound]` and `[inbound]` have a setting only if the file contains that table. Keys that release
+//!   0.11.0 lacks have a setting only if the file sets them, so that nodes of both releases show the same settings.
+//! - Keys are spelled as in error messages (`node n1: listeners: imap: port`).
 
 use std::fmt::Display;
 use std::ops::Range;
@@ -18,7 +18,7 @@ use crate::inbound::{FilterConfig, ListSource, Subscription};
 use crate::listener::Listener;
 use crate::oauth::KeySource;
 
-/// One value.
+/// One effective setting.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Setting {
     /// Its key, such as `node n1: shelf sun0: path`.
@@ -33,7 +33,7 @@ const DEFAULT: &str = "default";
 const NONE: &str = "default: none";
 const GENERATED: &str = "made by holdfast init";
 
-/// All settings of `config`, which was read from `text`, whose tables are `file`.
+/// Returns all settings of `config`. `text` is the cluster file's contents, and `file` is its parsed tables.
 pub(crate) fn settings(config: &ClusterConfig, file: &ClusterFile, text: &str) -> Vec<Setting> {
     let mut rows = Rows { text, rows: Vec::new() };
     cluster(&mut rows, config, file);
@@ -69,7 +69,7 @@ impl Rows<'_> {
     }
 }
 
-/// The line of a byte, from 1.
+/// The 1-based line number of a byte offset.
 pub(crate) fn line_of(text: &str, byte: usize) -> usize {
     1 + text.bytes().take(byte).filter(|byte| *byte == b'\n').count()
 }
@@ -244,7 +244,7 @@ fn oauth(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     rows.add("oauth: root", root, span(&given.root), "default: those of the machine");
 }
 
-/// Adds nothing without the table, so that nodes of older releases show the same settings.
+/// Adds nothing if the file has no `[outbound]` table, so that nodes of older releases show the same settings.
 fn outbound(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     let (Some(outbound), Some(given)) = (&config.outbound, &file.outbound) else {
         return;

@@ -14,31 +14,33 @@ use crate::limits::FILE_BYTES_MAX;
 /// Reads a file as [`read`] does.
 ///
 /// # Errors
-/// When it cannot be read, is too large, or is not text.
+/// When the file cannot be read, is too large, or is not text.
 pub fn read_file(file: &Path) -> io::Result<String> {
     read(File::open(file)?)
 }
 
-/// Reads a text to its end. A Markdown fence around it becomes empty lines.
+/// Reads a text to its end. Markdown code fence lines around the text are replaced by empty lines.
 ///
 /// # Errors
-/// When it cannot be read, is too large, or is not text.
+/// When the source cannot be read, is too large, or is not text.
 pub fn read(source: impl Read) -> io::Result<String> {
     Ok(strip_markdown_fence(&decode(&read_bytes(source)?)?))
 }
 
-/// Reads the first line, without its end. In UTF-8 this does not wait for more: a program may keep its pipe open.
+/// Reads the first line, without its line ending. For UTF-8 this does not wait for further input, since the writing program may
+/// keep its pipe open.
 ///
 /// # Errors
-/// When it cannot be read, or is not text.
+/// When the source cannot be read, or is not text.
 pub fn read_line(source: impl BufRead) -> io::Result<String> {
     read_first_matching_line(source, |_| true)
 }
 
-/// Reads the first line that is neither blank nor a Markdown fence, as [`read_line`] does. It is empty if there is none.
+/// Reads the first line that is neither blank nor a Markdown code fence, as [`read_line`] does. Returns an empty string if there
+/// is no such line.
 ///
 /// # Errors
-/// When it cannot be read, or is not text.
+/// When the source cannot be read, or is not text.
 pub fn read_nonblank_line(source: impl BufRead) -> io::Result<String> {
     read_first_matching_line(source, |line| !trimmed(line).is_empty() && !is_fence(line))
 }

@@ -36,8 +36,8 @@ use crate::pem;
 
 /// File name of the CA's certificate.
 pub const AUTHORITY_FILE: &str = "ca.pem";
-/// The suffix of the names of nodes and administrators. The DNS has no such domain, and no other name in a certificate may use
-/// it.
+/// The suffix of the names of nodes and administrators. No such domain exists in the DNS, and no other name in a certificate may
+/// use this suffix.
 pub const RESERVED_SUFFIX: &str = ".holdfast";
 /// The ALPN protocol (RFC 7301) between nodes over QUIC.
 pub const NODE_PROTOCOL: &[u8] = b"holdfast-node/1";
@@ -105,7 +105,7 @@ impl CertificateFiles {
         }
     }
 
-    /// Reads both.
+    /// Reads the certificate chain and the key.
     ///
     /// # Errors
     /// When a file is missing, or contains no certificate or key.
@@ -185,7 +185,7 @@ impl Credentials {
         peer_admin(&self.chain)
     }
 
-    /// The node that these are credentials of.
+    /// The node that these credentials belong to.
     ///
     /// # Errors
     /// [`TlsError::WrongRole`] when they are not a node's.

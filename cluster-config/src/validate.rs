@@ -145,7 +145,7 @@ impl<'a> Report<'a> {
         url.clone()
     }
 
-    /// A list of networks; `default` when there is none.
+    /// Validates a list of networks. Returns `default` if the list is absent.
     fn networks(&mut self, key: &str, list: Option<&Spanned<Vec<Spanned<String>>>>, default: Networks) -> Networks {
         let Some(list) = list else { return default };
         let advice = "write networks as 10.1.0.0/16 or 2001:db8::/32, or single addresses";
@@ -322,7 +322,7 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
     }
 }
 
-/// The names of one list. None may be among the `general` ones, which serve every role.
+/// Validates one list of service names. A name must not also be in `general_names`, which serve every role.
 fn service_names(report: &mut Report<'_>, key: &str, list: &[Spanned<String>], general: &[Domain]) -> Vec<Domain> {
     let mut names = Vec::new();
     for text in list {

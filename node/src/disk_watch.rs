@@ -1,4 +1,5 @@
-//! Adjusts the disk budget for unfinished messages to the free space on this node's shelves, and exports its usage as metrics.
+//! Adjusts the disk budget for unfinished messages to the free space on this node's shelves, and exports the budget usage as
+//! metrics.
 
 use std::sync::Arc;
 

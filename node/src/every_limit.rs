@@ -1,6 +1,6 @@
-//! Collects the tables of all `limits.rs`, for `holdfast config show`.
+//! Collects the tables of all `limits.rs` files, for `holdfast config show`.
 
-/// The limits of all crates of the program.
+/// Returns the limits of all crates of the node.
 #[must_use]
 pub fn every_limit() -> Vec<mail_model::Limit> {
     let tables = [

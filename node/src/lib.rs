@@ -1,6 +1,6 @@
-//! The program of a node: it builds the services, gives each its ports, and collects their status.
+//! The node process: builds the services, gives each service its ports, and collects their status.
 //!
-//! Invariant: `boot` puts all modules together, and no module names `boot`.
+//! Invariant: `boot` wires all modules together, and no other module depends on `boot`.
 //!
 //! Must not know: openraft, RocksDB, the grammar of a protocol.
 

@@ -1,18 +1,18 @@
-//! Limits of the process: its ports, its start and its shutdown.
+//! Limits of the process: its ports, its startup and its shutdown.
 
 use std::time::Duration;
 
-/// TCP keepalive idle time. Each probe wakes a phone.
+/// TCP keepalive idle time. Each probe wakes the client's device if that is a phone.
 pub const KEEPALIVE_AFTER: Duration = Duration::from_secs(120);
 /// Interval between keepalive probes.
 pub const KEEPALIVE_EVERY: Duration = Duration::from_secs(15);
-/// Unanswered probes after which the connection is dropped.
+/// The number of unanswered probes after which the connection is dropped.
 pub const KEEPALIVE_PROBES: u32 = 4;
-/// Connections for metrics at once.
+/// Maximum concurrent connections to the metrics port.
 pub const METRICS_CONNECTIONS_MAX: usize = 16;
 /// Interval at which the gauges are updated.
 pub const GAUGES_EVERY: Duration = Duration::from_secs(5);
-/// How long a start waits for shelves that are slow to open.
+/// How long startup waits for shelves that are slow to open.
 pub const SHELVES_AWAITED: Duration = Duration::from_secs(10);
 /// How long after startup a node emits no events about other nodes, which may be starting too.
 pub const EVENTS_SETTLE: Duration = Duration::from_secs(10);
@@ -20,8 +20,8 @@ pub const EVENTS_SETTLE: Duration = Duration::from_secs(10);
 pub const OTHERS_EVERY: Duration = Duration::from_secs(1);
 /// How long the first lookup of the peers' addresses may delay startup.
 pub const PEERS_WITHIN: Duration = Duration::from_secs(5);
-/// Timeout at startup for reading the shelves' levels, and again for their identities. An unsuitable shelf that times out is
-/// refused when it is opened.
+/// Timeout at startup for reading the shelves' levels, and separately for reading their identities. If an unsuitable shelf times
+/// out here, it is refused later when it is opened.
 pub const SHELVES_SAY_WITHIN: Duration = Duration::from_secs(2);
 /// Interval between attempts to bootstrap the directory.
 pub const FOUND_EVERY: Duration = Duration::from_millis(500);
@@ -35,13 +35,13 @@ pub const GROUPS_END_WITHIN: Duration = Duration::from_secs(6);
 pub const TRANSPORT_END_WITHIN: Duration = Duration::from_secs(2);
 /// How long hung calls may delay the exit after the node has stopped.
 pub const RUNTIME_END_WITHIN: Duration = Duration::from_millis(200);
-/// The process exits after this time, even if something hangs.
+/// The overall shutdown timeout. The process exits after this time, even if something hangs.
 pub const STOP_WITHIN: Duration = Duration::from_secs(25);
 
 /// File descriptors for everything except mail client connections.
 const DESCRIPTORS_BESIDE: u64 = 16_384;
 
-/// File descriptors that a node needs for this many mail client connections. Each may need two.
+/// Returns the number of file descriptors that a node needs for this many mail client connections. Each connection may need two.
 #[must_use]
 pub const fn descriptors_wanted(connections_max: u32) -> u64 {
     2 * connections_max as u64 + DESCRIPTORS_BESIDE

@@ -1,4 +1,4 @@
-//! `holdfast-node`: reads the command line, sets up tracing, and runs one node, or makes its shelves.
+//! `holdfast-node`: parses the command line, sets up tracing, and runs one node or creates its shelves.
 
 use std::env;
 use std::io::{self, Write};
@@ -67,8 +67,9 @@ struct Arguments {
     survey_backup: bool,
 }
 
-/// RocksDB also allocates through jemalloc. The GNU allocator either takes a lock per arena, which is a fifth of the cost of a
-/// delivery, or uses many arenas, between which write buffers and bodies migrate from thread to thread.
+/// The global allocator; RocksDB also allocates through jemalloc. The GNU allocator is unsuitable: it either takes a lock per
+/// arena, which makes up a fifth of the cost of a delivery, or uses many arenas, between which write buffers and bodies migrate
+/// from thread to thread.
 #[global_allocator]
 static ALLOCATOR: Jemalloc = Jemalloc;
 
@@ -103,7 +104,7 @@ fn limits() -> io::Result<Vec<u8>> {
 
 fn man() -> io::Result<Vec<u8>> {
     let mut page = Vec::new();
-    // holdfast-node(1) is the page of the command `holdfast node`.
+    // Use section 8, because holdfast-node(1) is the page of the command `holdfast node`.
     clap_mangen::Man::new(Arguments::command())
         .section("8")
         .render(&mut page)?;
@@ -135,7 +136,7 @@ fn survey_backup() -> anyhow::Result<()> {
 }
 
 fn run(arguments: &Arguments) -> anyhow::Result<ExitReason> {
-    // Sets the default crypto provider. Only a second call in the process would fail, which would be our bug.
+    // Sets the default crypto provider. Only a second call in the process would fail, which would be a bug in Holdfast.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     if arguments.check_backup {
         return check_backup().map(|()| ExitReason::Stop);
@@ -179,7 +180,7 @@ fn init_tracing(as_json: bool, for_journal: bool) {
     }
 }
 
-/// Whether standard error goes to the systemd journal. A shell started by systemd passes the variable on, but has a different
+/// Whether standard error goes to the systemd journal. A shell started by systemd inherits `JOURNAL_STREAM`, but has a different
 /// standard error.
 fn is_read_by_journal() -> bool {
     let journal = env::var("JOURNAL_STREAM").ok();
@@ -188,7 +189,7 @@ fn is_read_by_journal() -> bool {
     })
 }
 
-/// The priority prefix of a journal line (sd-daemon(3)).
+/// Returns the priority prefix of a journal line (sd-daemon(3)).
 fn priority(level: Level) -> &'static str {
     match level {
         Level::ERROR => "<3>",
@@ -201,7 +202,7 @@ fn priority(level: Level) -> &'static str {
 /// Writes to standard error with the priority prefixes of the systemd journal.
 struct Journal;
 
-/// One line of that priority.
+/// Writes one log line with the given priority prefix.
 struct JournalLine(&'static str);
 
 impl MakeWriter<'_> for Journal {

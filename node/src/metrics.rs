@@ -1,7 +1,7 @@
-//! Serves Prometheus metrics at `/metrics` and a health check at `/healthz`. It uses plain HTTP, for localhost or a trusted
-//! network.
+//! Serves Prometheus metrics at `/metrics` and a health check at `/healthz`. The server uses plain HTTP, and is meant for
+//! localhost or a trusted network.
 //!
-//! Must not know: who reads it.
+//! Must not know: who reads the metrics.
 
 use std::sync::Arc;
 use std::time::UNIX_EPOCH;
@@ -28,10 +28,10 @@ use node_base::worker::Worker;
 use crate::limits::GAUGES_EVERY;
 use crate::status::NodeStatus;
 
-/// The text format that Prometheus reads.
+/// The content type of the text format that Prometheus reads.
 const FORMAT: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-/// The recorder of this process.
+/// The metrics recorder of this process.
 pub(crate) struct Metrics {
     handle: PrometheusHandle,
 }
@@ -102,7 +102,7 @@ impl Metrics {
         );
         describe_gauge!(
             "holdfast_shelf_scrubbed_seconds",
-            "when everything on the shelf had last been read from its disk, in seconds since 1970; 0 for never"
+            "when the last complete scrub of the shelf ended, in seconds since 1970; 0 for never"
         );
         describe_counter!(
             "holdfast_rebuilt_bytes_total",
@@ -123,7 +123,7 @@ impl Metrics {
         );
         describe_gauge!(
             "holdfast_replicas_behind_entries",
-            "committed log entries that replicas here have not applied"
+            "committed log entries that replicas on this node have not applied"
         );
         describe_gauge!("holdfast_groups", "groups of the cluster, the system group included");
         describe_gauge!(
@@ -170,7 +170,7 @@ impl Metrics {
         describe_gauge!("holdfast_nodes_silent", "nodes that do not answer this one");
         describe_gauge!(
             "holdfast_clock_in_order",
-            "1 unless the clock of this node is off the other nodes' clocks or has jumped"
+            "1 unless the clock of this node differs from the other nodes' clocks or has jumped"
         );
         describe_counter!(
             "holdfast_events_total",
@@ -195,7 +195,7 @@ impl Metrics {
         Ok(Self { handle })
     }
 
-    /// The worker that keeps the gauges up to date.
+    /// Returns the worker that keeps the gauges up to date.
     pub(crate) fn gauges(&self, status: Arc<NodeStatus>) -> impl Worker + use<> {
         let handle = self.handle.clone();
         MetricsState { handle, status }
@@ -260,7 +260,7 @@ fn describe_screening() {
 fn describe_deleted() {
     describe_counter!(
         "holdfast_deleted_dropped_total",
-        "deleted messages purged by groups led here: by age, or early to free space"
+        "deleted messages purged by groups that this node leads: by age, or early to free space"
     );
     for reason in DROP_REASONS {
         counter!("holdfast_deleted_dropped_total", "reason" => reason).increment(0);
@@ -270,7 +270,7 @@ fn describe_deleted() {
 fn describe_backup() {
     describe_gauge!(
         "holdfast_backup_age_seconds",
-        "age of the oldest among the groups' latest bases"
+        "age of the oldest among the groups' latest base snapshots"
     );
     describe_gauge!(
         "holdfast_backup_every_seconds",
@@ -278,7 +278,7 @@ fn describe_backup() {
     );
     describe_gauge!(
         "holdfast_backup_log_behind_seconds",
-        "for how long changes of the replicas here have waited to be archived"
+        "how long changes of this node's replicas have waited to be archived"
     );
     describe_gauge!(
         "holdfast_backup_log_every_seconds",
@@ -290,15 +290,15 @@ fn describe_backup() {
     );
     describe_gauge!(
         "holdfast_backup_gaps_open",
-        "groups whose archived log has a gap that no base has ended yet"
+        "groups whose archived log has a gap that no base snapshot has closed yet"
     );
     describe_gauge!(
         "holdfast_backup_missing_pieces",
-        "pieces of message bodies that the latest bases lack, since no replica had them whole"
+        "pieces of message bodies that the latest base snapshots lack, since no replica had an intact copy"
     );
     describe_gauge!(
         "holdfast_backup_bases_unreadable",
-        "groups whose latest base this node fails to read back from the archive"
+        "groups whose latest base snapshot this node fails to read back from the archive"
     );
 }
 
@@ -330,7 +330,8 @@ async fn serve_metrics(State(app): State<MetricsState>) -> impl IntoResponse {
         .iter()
         .map(|shelf| shelf.name.clone())
         .collect();
-    // The recorder never drops a series, and the last values of a removed shelf would keep its alerts firing.
+    // Omit the series of removed shelves. The recorder never drops a series, and the last values of a removed shelf would keep
+    // its alerts firing.
     let is_current = |line: &&str| {
         let shelf = line
             .strip_prefix("holdfast_shelf_")
@@ -349,7 +350,7 @@ async fn health(State(app): State<MetricsState>) -> impl IntoResponse {
 }
 
 /// Sets the gauges to their current values.
-#[allow(clippy::cast_precision_loss, reason = "a level is shown, not counted with")]
+#[allow(clippy::cast_precision_loss, reason = "gauges are floats, and are only displayed")]
 fn update_gauges(status: &NodeStatus) {
     let report = status.report();
     status.backup.borrow().update_metrics(now_ms());

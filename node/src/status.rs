@@ -28,9 +28,9 @@ pub(crate) struct NodeStatus {
     pub(crate) acme: Acme,
     pub(crate) dkim: Dkim,
     pub(crate) screening: Screening,
-    /// Which addresses of this node may send by MX.
+    /// Which addresses of this node may send directly to MX hosts.
     pub(crate) fitness: Fitness,
-    /// Mail that rate limits hold.
+    /// The mail that rate limits are holding back.
     pub(crate) held: HeldMail,
     /// The undeliverable mail of the groups that this node leads.
     pub(crate) undeliverable: watch::Sender<UndeliverableMail>,
@@ -39,13 +39,13 @@ pub(crate) struct NodeStatus {
 }
 
 impl NodeStatus {
-    /// [`Self::report`] as a function, for the services.
+    /// Returns [`Self::report`] as a function, for the services.
     pub(crate) fn report_fn(self: &Arc<Self>) -> ReportFn {
         let status = self.clone();
         Arc::new(move || status.report())
     }
 
-    /// The status of the node and of all its services.
+    /// Returns the status of the node and of all its services.
     pub(crate) fn report(&self) -> NodeReport {
         let local = &self.local;
         let health = local.replicator.health();
@@ -84,7 +84,7 @@ impl NodeStatus {
         }
     }
 
-    /// The settings and limits that the node runs with.
+    /// Returns the settings and limits that the node runs with.
     pub(crate) fn settings(&self) -> NodeSettings {
         let local = &self.local;
         NodeSettings {

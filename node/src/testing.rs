@@ -1,4 +1,4 @@
-//! The mail servers of a node in memory, for tests that need all protocols.
+//! The mail servers of an in-memory node, for tests that need all protocols.
 
 use std::sync::Arc;
 

@@ -40,7 +40,7 @@ impl Changes {
         self.expunged() + self.read() + self.new_messages()
     }
 
-    /// The mailbox after all changes. The expunged messages were seen, and so is every other new one.
+    /// Returns the counts after all changes. The expunged messages were `\Seen`, and so is every second new message.
     pub(super) fn result(self) -> Counts {
         Counts {
             messages: self.messages - self.expunged() + self.new_messages(),

@@ -161,7 +161,7 @@ impl Comeback<'_> {
         })?;
         findings.add(turn, &self.bench.servers);
         let checked = program.check(&dir, self.changes);
-        checked.with_context(|| format!("come back to {}", self.bench.servers[which.server].name))?;
+        checked.with_context(|| format!("resynchronize with {}", self.bench.servers[which.server].name))?;
         fs::remove_dir_all(&dir).with_context(|| format!("remove {}", dir.display()))?;
         Ok(octets)
     }

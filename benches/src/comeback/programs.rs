@@ -90,7 +90,7 @@ async fn qresync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     let code = |name: &str| {
         let rest = selected.after(&format!("OK [{name} "));
         let value = rest.and_then(|rest| Some(rest.split_once(']')?.0));
-        value.with_context(|| format!("SELECT does not tell {name}"))
+        value.with_context(|| format!("the SELECT response has no {name}"))
     };
     let memory = [code("UIDNEXT")?, code("UIDVALIDITY")?, code("HIGHESTMODSEQ")?];
     fs::write(dir.join(STATE_FILE), memory.join(" "))?;
@@ -101,7 +101,7 @@ async fn qresync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     client.log_out().await
 }
 
-/// No two expunged messages are neighbours, so the sets have no ranges.
+/// Counts the UIDs in the VANISHED responses. No two expunged UIDs are adjacent, so the UID sets contain no ranges.
 fn vanished(answer: &Response) -> usize {
     let lines = answer.lines.iter();
     let sets = lines.filter_map(|line| line.strip_prefix("* VANISHED (EARLIER) "));

@@ -81,7 +81,7 @@ impl Client {
         how: &ConnectMode,
     ) -> anyhow::Result<Self> {
         let connected = timeout(ANSWER_WITHIN, Stream::connect(from, address, how)).await;
-        let connected = connected.with_context(|| format!("{address} takes no connection"))?;
+        let connected = connected.with_context(|| format!("timed out connecting to {address}"))?;
         let mut client = Self {
             stream: connected.with_context(|| format!("connect to {address}"))?,
             address,
@@ -130,7 +130,7 @@ impl Client {
             self.stream.write_all(octets).await?;
             self.stream.flush().await
         });
-        let sent = sent.await.with_context(|| format!("{} does not read", self.address))?;
+        let sent = sent.await.with_context(|| format!("timed out writing to {}", self.address))?;
         sent.with_context(|| format!("write to {}", self.address))
     }
 
@@ -169,7 +169,7 @@ impl Client {
             CLIENT_READ_BYTES
         });
         let read = timeout(ANSWER_WITHIN, self.stream.read_buf(&mut self.buffer)).await;
-        let read = read.with_context(|| format!("{} does not answer", self.address))?;
+        let read = read.with_context(|| format!("timed out reading from {}", self.address))?;
         let read = read.with_context(|| format!("read from {}", self.address))?;
         ensure!(read > 0, "{} ended the connection", self.address);
         Ok(())
@@ -185,7 +185,7 @@ fn take_line(line: &[u8], start: &str, answer: &mut Response) -> anyhow::Result<
         .is_some_and(|rest| rest.is_empty() || rest.starts_with(' '));
     if !text.starts_with(['*', '+']) {
         let (_, rest) = text.split_once(' ').unwrap_or_default();
-        ensure!(rest.starts_with("OK"), "it said {text:?}");
+        ensure!(rest.starts_with("OK"), "the server replied {text:?}");
     }
     if !is_last {
         answer.lines.push(text.to_owned());

@@ -56,11 +56,11 @@ impl Baseline {
     }
 
     /// # Errors
-    /// When the count of a path in `now` exceeds [`DEARER_MAX`] times its baseline.
+    /// When the count of a path in `current` exceeds [`INSTRUCTION_RATIO_MAX`] times its baseline.
     pub(super) fn ensure_no_regression(&self, now: &Self) -> anyhow::Result<()> {
         let dearer = now.iter().filter_map(|(name, count)| {
             let times = count_ratio(self.get(name)?, count)?;
-            (times > DEARER_MAX).then(|| format!("{name} takes {} times what it took", format_number(times)))
+            (times > DEARER_MAX).then(|| format!("{name} takes {} times its baseline instruction count", format_number(times)))
         });
         let dearer: Vec<String> = dearer.collect();
         ensure!(

@@ -109,7 +109,7 @@ async fn start_node(number: u8, all: Arc<OnceLock<Vec<Node>>>) -> anyhow::Result
     Ok(node)
 }
 
-/// Repeats `work` at one node of a settled cluster.
+/// Repeats `operation` at one node of a settled cluster.
 fn repeat(times: usize, work: impl AsyncFn(&Node) -> anyhow::Result<()>) -> anyhow::Result<()> {
     simulation::run(1, async {
         let all = Arc::new(OnceLock::new());
@@ -121,7 +121,7 @@ fn repeat(times: usize, work: impl AsyncFn(&Node) -> anyhow::Result<()>) -> anyh
         while let Some(group) = groups().find(|group| nodes[0].level(*group) < Level::MAX_SUPPORTED) {
             ensure!(
                 simulation::elapsed() < 10 * START_WITHIN,
-                "group {group} takes no level"
+                "group {group} does not reach the highest level"
             );
             for node in nodes {
                 // A leadership transfer may be in progress. The next iteration checks again.

@@ -74,7 +74,7 @@ fn instructions(path: &str, times: usize) -> anyhow::Result<u64> {
         output.status
     );
     parse_instruction_count(&said)
-        .with_context(|| format!("valgrind does not say how many instructions it saw:\n{said}"))
+        .with_context(|| format!("valgrind reported no instruction count:\n{said}"))
 }
 
 /// Parses a line such as `==1== I refs: 1,234`.

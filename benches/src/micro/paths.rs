@@ -223,7 +223,7 @@ fn lmtp_message(times: usize) -> anyhow::Result<()> {
         let mut machine = Server::new(config.clone(), now);
         let mut octets = 0;
         for input in [&commands[..], &message] {
-            ensure!(machine.receive(input, now) == input.len(), "the machine takes no more");
+            ensure!(machine.receive(input, now) == input.len(), "the state machine accepts no more input");
             while let Some(event) = machine.next_event() {
                 match event {
                     Event::Mail(_) | Event::Rcpt(..) | Event::DataStart => machine.accept()?,

@@ -61,7 +61,7 @@ pub(super) fn read_structures(times: usize) -> anyhow::Result<()> {
             let mut left = &uids[..];
             while !left.is_empty() {
                 let (summaries, _) = account.summaries(view.mailbox(), left, true).await?;
-                ensure!(!summaries.is_empty(), "nothing comes any more");
+                ensure!(!summaries.is_empty(), "the store returned no summaries for the remaining UIDs");
                 left = &left[black_box(summaries).len()..];
             }
         }

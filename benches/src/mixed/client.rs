@@ -53,7 +53,7 @@ enum Step {
     Noop,
 }
 
-/// Command latencies in seconds, indexed like [`KINDS`].
+/// Command latencies in seconds, indexed like [`OPERATION_NAMES`].
 #[derive(Clone, Default)]
 pub(super) struct Latencies {
     pub(super) waits: [Vec<f64>; KINDS.len()],

@@ -10,12 +10,12 @@ use tokio::net::UdpSocket;
 use super::world::{SENDER_ADDRESS, SENDER_NAME, World};
 use crate::resolver;
 
-/// A lost query would cost a server seconds.
+/// Size of the socket's receive buffer. It is large because a dropped query would delay a server by seconds.
 const QUEUE_BYTES: usize = 16 << 20;
 
 /// Starts serving on loopback port 53.
 pub(super) async fn serve(world: World) -> anyhow::Result<()> {
-    let socket = UdpSocket::bind("127.0.0.1:53").await.context("take port 53")?;
+    let socket = UdpSocket::bind("127.0.0.1:53").await.context("bind port 53")?;
     setsockopt(&socket, RcvBufForce, &QUEUE_BYTES)?;
     tokio::spawn(resolver::serve(socket, move |name, kind| data(world, name, kind)));
     Ok(())

@@ -85,7 +85,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The name server has to answer while a server starts.
+/// Starts a server on a blocking thread, because the mock name server on `runtime` has to answer during the start.
 fn start(kind: Kind, place: &Path, runtime: &Runtime) -> anyhow::Result<Server> {
     let place = place.to_owned();
     runtime.block_on(runtime.spawn_blocking(move || match kind {

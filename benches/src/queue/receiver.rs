@@ -33,7 +33,7 @@ impl Receiver {
     pub(super) async fn start() -> anyhow::Result<Self> {
         let socket = TcpSocket::new_v4()?;
         socket.set_reuseaddr(true)?;
-        socket.bind(([0; 4], 25).into()).context("take port 25")?;
+        socket.bind(([0; 4], 25).into()).context("bind port 25")?;
         let (listener, began) = (socket.listen(BACKLOG)?, Instant::now());
         let arrivals = Arc::new(Mutex::new(Arrivals {
             began,
@@ -71,7 +71,7 @@ impl Receiver {
         let _ = self.listening.await;
         let mut arrivals = lock(&self.arrivals);
         let doubles = arrivals.delays.len() - arrivals.numbers.len();
-        ensure!(doubles == 0, "{doubles} messages came twice");
+        ensure!(doubles == 0, "{doubles} messages arrived twice");
         arrivals.delays.sort_by(f64::total_cmp);
         Ok((arrivals.last, std::mem::take(&mut arrivals.delays)))
     }

@@ -2,7 +2,7 @@
 //!
 //! One node receives signed mail over SMTP in three setups: without `[inbound]`, with all built-in checks, and with an additional
 //! filter. The filter only sleeps, so the table shows the node's share of the cost. Without concurrency, the rate with the filter
-//! could not exceed one message per [`FILTER_TAKES`].
+//! could not exceed one message per [`FILTER_LATENCY`].
 
 mod world;
 

@@ -80,7 +80,7 @@ fn data(key: &str, name: &str, kind: RecordType) -> Option<RData> {
     })
 }
 
-/// Simulates a spamd that takes [`FILTER_TAKES`] for each message and uses no CPU.
+/// Simulates a spamd that takes [`FILTER_LATENCY`] for each message and uses no CPU.
 async fn filter(mut stream: BufReader<TcpStream>) -> std::io::Result<()> {
     let mut head = String::new();
     while !head.ends_with("\r\n\r\n") && stream.read_line(&mut head).await? > 0 {}

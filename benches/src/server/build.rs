@@ -21,7 +21,7 @@ pub(crate) struct Build {
 }
 
 impl Build {
-    /// The programs to measure: those in the directory `BENCH_PROGRAMS`, or else those beside this program.
+    /// Returns the build under test: the binaries in the directory `BENCH_PROGRAMS`, or else those next to this executable.
     pub(crate) fn own() -> anyhow::Result<Self> {
         let mut dir = std::env::current_exe().context("find this program")?;
         dir.pop();

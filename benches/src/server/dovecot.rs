@@ -31,7 +31,7 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
         .with_context(|| format!("make {}", dir.display()))?;
     let mail = dir.join("mail");
     fs::create_dir(&mail).with_context(|| format!("make {}", mail.display()))?;
-    chown(&mail, Some(owner.uid), Some(owner.gid)).with_context(|| format!("give away {}", mail.display()))?;
+    chown(&mail, Some(owner.uid), Some(owner.gid)).with_context(|| format!("change the owner of {}", mail.display()))?;
     let certificate = rcgen::generate_simple_self_signed(["localhost".to_owned()]).context("make a certificate")?;
     let trusted = dir.join("certificate.pem");
     let ports = Ports {
@@ -78,11 +78,11 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
 fn ensure_traversable(dir: &Path) -> anyhow::Result<()> {
     for above in dir.ancestors().skip(1) {
         let mode = fs::metadata(above)
-            .with_context(|| format!("look at {}", above.display()))?
+            .with_context(|| format!("stat {}", above.display()))?
             .mode();
         ensure!(
             mode & 0o001 != 0,
-            "Dovecot's users cannot pass {}: name a directory below others with --dir DIR",
+            "Dovecot's users cannot traverse {}: choose a directory with other parents using --dir DIR",
             above.display()
         );
     }
@@ -115,7 +115,7 @@ impl Launcher for Master {
     }
 
     fn wait_ready(&self, processes: &mut [Process]) -> anyhow::Result<()> {
-        let master = processes.first_mut().context("it was not started")?;
+        let master = processes.first_mut().context("Dovecot was not started")?;
         for address in [self.ports.lmtp, self.ports.imap, self.ports.imaps, self.ports.pop3] {
             wait_listening(master, address, &self.dir.join("log"))?;
         }
@@ -158,7 +158,7 @@ impl Owner {
         };
         let gid = if getuid().is_root() { user.gid } else { getgid() };
         let group = Group::from_gid(gid)?.context("this group has no name")?;
-        ensure!(user.uid != Uid::from_raw(0), "mail may not be root's");
+        ensure!(user.uid != Uid::from_raw(0), "root must not own the mail");
         Ok(Self {
             uid: user.uid.as_raw(),
             gid: gid.as_raw(),

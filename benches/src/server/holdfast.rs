@@ -127,7 +127,7 @@ fn wait_ready(lines: &Receiver<String>, log: &Path) -> anyhow::Result<Vec<String
             Ok(line) => seen.push(line),
             Err(_) => {
                 let log = fs::read_to_string(log).unwrap_or_default();
-                bail!("it does not get ready:\n{}\n{log}", seen.join("\n"));
+                bail!("the demo did not become ready:\n{}\n{log}", seen.join("\n"));
             }
         }
     }
@@ -156,7 +156,7 @@ impl Launcher for Nodes {
         }
         let deadline = Instant::now() + START_WITHIN;
         while !tool(&self.build, &self.dir, &["status"])?.status.success() {
-            ensure!(Instant::now() < deadline, "its groups have no leaders");
+            ensure!(Instant::now() < deadline, "timed out waiting for all groups to have leaders");
             thread::sleep(LOOK_EVERY);
         }
         Ok(())
@@ -168,7 +168,7 @@ impl Launcher for Nodes {
     }
 
     fn destroy_shelf(&self, processes: &mut [Process]) -> anyhow::Result<()> {
-        let (node, last) = (self.shape.nodes, processes.last_mut().context("it does not run")?);
+        let (node, last) = (self.shape.nodes, processes.last_mut().context("the cluster is not running")?);
         stop_all(std::slice::from_mut(last), Halt::Killed)?;
         let shelf = self.dir.join(format!("n{node}/shelf1"));
         fs::remove_dir_all(&shelf)
@@ -192,7 +192,7 @@ impl Launcher for Nodes {
         let key = self.dir.with_extension("key");
         fs::write(
             &key,
-            self.recovery_key.as_ref().context("the demo told no recovery key")?,
+            self.recovery_key.as_ref().context("the demo printed no recovery key")?,
         )?;
         let mut add = tool_command(&self.build, &self.dir, &["node", "add", &name, "--here"]);
         run_checked(add.stdin(File::open(&key)?))?;
@@ -203,12 +203,12 @@ impl Launcher for Nodes {
 
     fn run_tool(&self, arguments: &[&str]) -> anyhow::Result<Value> {
         let said = run_checked(tool_command(&self.build, &self.dir, arguments).arg("--json"))?;
-        serde_json::from_slice(&said).context("read what the tool says")
+        serde_json::from_slice(&said).context("parse the tool's output")
     }
 
     fn is_fully_replicated(&self) -> anyhow::Result<bool> {
         let told = tool(&self.build, &self.dir, &["status", "--json"])?;
-        let status: Value = serde_json::from_slice(&told.stdout).context("read what the tool says")?;
+        let status: Value = serde_json::from_slice(&told.stdout).context("parse the tool's output")?;
         let runs = |replica: &&Value| replica["state"] == "leader" || replica["state"] == "follower";
         let is_whole = |group: &Value| {
             group["replicas"]

@@ -31,7 +31,7 @@ pub(crate) struct Server {
     pub(crate) name: String,
     /// The description printed below the tables.
     pub(crate) description: String,
-    /// Whether it runs the second build. The server before it then runs this build, in the same shape.
+    /// Whether this server runs the second build. The preceding server in the list then runs this build, with the same topology.
     pub(crate) is_second: bool,
     /// LMTP addresses. Clients use them round-robin.
     pub(crate) lmtp: Vec<SocketAddr>,
@@ -57,17 +57,17 @@ trait Launcher: Send {
     /// Starts the processes whose CPU time counts.
     fn launch(&self) -> anyhow::Result<Vec<Process>>;
 
-    /// Returns once they serve.
+    /// Returns once the processes serve clients.
     fn wait_ready(&self, processes: &mut [Process]) -> anyhow::Result<()>;
 
     /// Sets the clock that the server uses from its next start on.
     fn set_clock(&mut self, _: Clock) -> anyhow::Result<()> {
-        bail!("its clock cannot be set")
+        bail!("this server's clock cannot be set")
     }
 
     /// Destroys the server's last disk and replaces it with a new one.
     fn destroy_shelf(&self, _: &mut [Process]) -> anyhow::Result<()> {
-        bail!("it has but one copy")
+        bail!("this server keeps only one copy")
     }
 
     /// Whether all data is fully replicated.
@@ -77,12 +77,12 @@ trait Launcher: Send {
 
     /// Adds a node with one shelf, and starts it. Returns once the cluster is healthy.
     fn add_node(&mut self, _: &mut Vec<Process>) -> anyhow::Result<()> {
-        bail!("it is no cluster")
+        bail!("this server is not a cluster")
     }
 
     /// See [`Server::run_tool`].
     fn run_tool(&self, _: &[&str]) -> anyhow::Result<Value> {
-        bail!("it is no cluster")
+        bail!("this server is not a cluster")
     }
 }
 
@@ -133,12 +133,12 @@ impl Server {
         &self.roots
     }
 
-    /// CPU time that it has used so far.
+    /// Returns the CPU time that the server has used so far.
     pub(crate) fn cpu(&self) -> anyhow::Result<Duration> {
         cpu::of_trees(&self.roots)
     }
 
-    /// Waits until the server's background work ends, for at most [`SETTLE_WITHIN`]. Returns its CPU time.
+    /// Waits until the server's background work ends, for at most [`SETTLE_TIMEOUT`]. Returns the server's CPU time.
     pub(crate) fn settle(&self) -> anyhow::Result<Duration> {
         let deadline = Instant::now() + SETTLE_WITHIN;
         let mut before = self.cpu()?;
@@ -208,7 +208,7 @@ impl Server {
     pub(crate) fn destroy_shelf(&mut self) -> anyhow::Result<()> {
         let lost = self.again.destroy_shelf(&mut self.processes);
         self.roots = self.processes.iter().map(|process| process.child.id()).collect();
-        lost.with_context(|| format!("lose a shelf of {}", self.name))
+        lost.with_context(|| format!("destroy a shelf of {}", self.name))
     }
 
     /// Whether all data is fully replicated.

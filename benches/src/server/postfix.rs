@@ -92,7 +92,7 @@ impl Launcher for Master {
     }
 
     fn wait_ready(&self, processes: &mut [Process]) -> anyhow::Result<()> {
-        let master = processes.first_mut().context("it does not run")?;
+        let master = processes.first_mut().context("Postfix is not running")?;
         wait_listening(master, self.address, &self.dir.join("log"))
     }
 }

@@ -27,7 +27,7 @@ impl Process {
     }
 
     pub(super) fn exit_status(&mut self) -> anyhow::Result<Option<ExitStatus>> {
-        self.child.try_wait().context("look at a process")
+        self.child.try_wait().context("poll a process")
     }
 
     fn send_signal(&mut self, signal: Signal) -> anyhow::Result<()> {
@@ -46,7 +46,7 @@ impl Process {
                     .kill()
                     .and_then(|()| self.child.wait())
                     .context("kill a process")?;
-                bail!("it had to be killed");
+                bail!("the process did not exit in time and was killed");
             }
             sleep(LOOK_EVERY);
         }
@@ -69,7 +69,7 @@ pub(super) fn stop_all(processes: &mut [Process], how: Halt) -> anyhow::Result<(
 impl Drop for Process {
     fn drop(&mut self) {
         if let Err(error) = self.send_signal(Signal::SIGTERM).and_then(|()| self.wait_for_exit()) {
-            eprintln!("bench: a server did not stop in order: {error:#}");
+            eprintln!("bench: a server did not stop cleanly: {error:#}");
         }
     }
 }

@@ -107,18 +107,18 @@ enum Command {
     Filters,
     /// Break each DNS record for sending in turn, against a receiver with the requirements of large providers
     StrictReceiver,
-    /// Upgrade a real cluster from an older release to the programs beside this one, roll back, and upgrade again, under delivery
-    /// load
+    /// Upgrade a real cluster from an older release to the binaries next to this executable, roll back, and upgrade again, under
+    /// delivery load
     #[command(after_help = "Example: chaos upgrade --older \"$(.ci/older HEAD~10)\"")]
     Upgrade {
-        /// Directory with holdfast and holdfast-node of the older release [default: the programs beside this one, acting as if
-        /// they knew one level less]
+        /// Directory with holdfast and holdfast-node of the older release [default: the binaries next to this executable, acting
+        /// as if they supported one level less]
         #[arg(long, value_name = "DIR", value_parser = release)]
         older: Option<PathBuf>,
     },
 }
 
-/// Validates that a directory has both programs of a release.
+/// Validates that a directory has both binaries of a release.
 fn release(dir: &str) -> Result<PathBuf, String> {
     let dir = PathBuf::from(dir);
     let programs = ["holdfast", "holdfast-node"].map(|name| dir.join(name));
@@ -128,10 +128,10 @@ fn release(dir: &str) -> Result<PathBuf, String> {
     }
 }
 
-/// One seed in this many also runs with only wrong clocks, with resized groups, and with machines that join and leave.
+/// One seed in this many also runs three extra scenarios: wrong clocks only, resized groups, and machines that join and leave.
 const CLOCKS_EVERY: u64 = 5;
-/// Real replication makes an IMAP model run several times as expensive. With an odd number, half of the other seeds still have
-/// faults.
+/// Real replication makes an IMAP model run several times as expensive, so only one seed in this many uses it. The number is odd,
+/// so that half of the other seeds still have faults.
 const RAFT_EVERY: u64 = 11;
 
 fn main() -> ExitCode {

@@ -70,7 +70,7 @@ type Flagged = Option<bool>;
 #[derive(Clone, Copy, Debug)]
 struct MessageState {
     form: Arrival,
-    /// The server has acknowledged it, or shown it.
+    /// The server has acknowledged the message, or has shown it to a client.
     is_certain: bool,
     /// The server has acknowledged the message as queued for delivery.
     is_queued: bool,
@@ -92,7 +92,7 @@ struct Uids {
 struct AccountLedger {
     fates: BTreeMap<u32, MessageState>,
     mailboxes: BTreeMap<Folder, Uids>,
-    /// What the first node showed at the end.
+    /// The final view of the first node that was checked. The other nodes must show the same.
     last: Option<View>,
 }
 
@@ -167,7 +167,7 @@ impl Ledger {
 
     fn change<T>(&self, account: u32, number: u32, change: impl FnOnce(&mut MessageState) -> T) -> T {
         let mut book = self.account_ledger(account);
-        change(book.fates.get_mut(&number).expect("it was sent before"))
+        change(book.fates.get_mut(&number).expect("the message was recorded as sent"))
     }
 
     /// Claims a message for an operation, excluding other clients from then on. Returns whether that succeeded. Requires the
@@ -304,7 +304,7 @@ impl Ledger {
         }
     }
 
-    /// How a message came in.
+    /// Returns how a message arrived.
     pub(super) fn form(&self, account: u32, number: u32) -> Option<Arrival> {
         self.account_ledger(account).fates.get(&number).map(|fate| fate.form)
     }
@@ -366,7 +366,7 @@ pub(super) fn is_answered(number: u32) -> bool {
     number % 2 == 1
 }
 
-/// Fails unless `view` shows the message once in one of `places`, and in no other.
+/// Fails unless `view` shows the message exactly once, in one of the `allowed` locations.
 fn expect(account: u32, number: u32, view: &View, places: &[Option<Folder>]) -> Result<(), Violation> {
     let of_place = |(place, seen): (&Folder, &Vec<SeenMessage>)| {
         let count = seen.iter().filter(|seen| seen.number == number).count();

@@ -19,7 +19,7 @@ pub(super) const UP_MS_MAX: u64 = 1_500;
 pub(super) const DOWN_MS_MAX: u64 = 1_500;
 /// Maximum duration of a disk hang. Waits for the disk time out after ten seconds.
 pub(super) const HANG_MS_MAX: u64 = 12_000;
-/// Accounts that are checked in a round.
+/// Accounts that are spot-checked in a round.
 pub(super) const LOOKS: u32 = 3;
 
 /// Sending clients for each protocol.
@@ -32,7 +32,8 @@ pub(super) const MESSAGES_OF_A_VISIT: u32 = 12;
 pub(super) const ACTS_OF_A_VISIT: u32 = 8;
 /// Pause between two messages of one client, in milliseconds.
 pub(super) const PACE_MS_MAX: u64 = 60;
-/// The same pause in the test suite, once the cluster has survived a fault. It leaves CPU time for concurrent tests.
+/// Maximum pause between two messages in the test suite, once the cluster has survived a fault. It leaves CPU time for concurrent
+/// tests.
 pub(super) const CALM_PACE_MS_MAX: u64 = 400;
 /// Maximum recipient accounts of one message.
 pub(super) const RECIPIENTS_MAX: usize = 3;
@@ -43,7 +44,7 @@ pub(super) const NEWEST: u32 = 40;
 
 /// Maximum body size of an ordinary message.
 pub(super) const BODY_BYTES_MAX: usize = 8_000;
-/// One message in so many is large: it takes several pieces of 256 KiB.
+/// One message in this many is large: it takes several pieces of 256 KiB.
 pub(super) const LARGE_EVERY: u32 = 60;
 /// Maximum body size of a large message.
 pub(super) const LARGE_BYTES_MAX: usize = 800_000;

@@ -7,7 +7,7 @@ use super::limits::{BODY_BYTES_MAX, LARGE_BYTES_MAX, LARGE_EVERY};
 
 const ID_START: &str = "Message-ID: <";
 const ID_END: &str = "@campaign.example>";
-/// A body section that has the number in it.
+/// The body section to fetch for a message's number.
 pub(super) const SECTION: &str = "BODY.PEEK[HEADER.FIELDS (MESSAGE-ID)]";
 
 /// Message `number` of a run, in lines that end with CR LF.
@@ -47,13 +47,13 @@ pub(super) fn number(header: &[u8]) -> Option<u32> {
 pub(super) fn fault(stored: &[u8], sent: &[u8], delivered_to: Option<&str>) -> Option<String> {
     let Some(prefix) = stored.strip_suffix(sent) else {
         return Some(format!(
-            "{} octets were stored as {}, and others",
+            "{} octets were sent, but {} octets with different content were stored",
             sent.len(),
             stored.len()
         ));
     };
     let Some(user) = delivered_to else {
-        return (!prefix.is_empty()).then(|| format!("{} octets stand before what was appended", prefix.len()));
+        return (!prefix.is_empty()).then(|| format!("{} unexpected octets precede the appended message", prefix.len()));
     };
     let prefix = String::from_utf8_lossy(prefix);
     let delivered_to = format!("Delivered-To: {user}");
@@ -62,7 +62,7 @@ pub(super) fn fault(stored: &[u8], sent: &[u8], delivered_to: Option<&str>) -> O
         && lines.next() == Some(delivered_to.as_str())
         && lines.next().is_some_and(|line| line.starts_with("Received: from "))
         && lines.all(|line| line.starts_with('\t'));
-    (!is_trace).then(|| format!("it stands behind {prefix:?}"))
+    (!is_trace).then(|| format!("the message has the unexpected prefix {prefix:?}"))
 }
 
 #[cfg(test)]

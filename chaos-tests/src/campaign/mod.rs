@@ -1,8 +1,9 @@
 //! Injects faults into a cluster round by round while clients deliver and change mail, then verifies every message at every node.
-//! [`work_during`] runs the same load and checks around any other operation on a cluster.
+//! [`run_with_clients`] runs the same load and checks around any other operation on a cluster.
 //!
-//! [`Harm`] lists the faults. Clients deliver over SMTP at n1 and over LMTP at n2, and append over IMAP at n3, or fail over to a
-//! node that is up. Other clients flag, move and remove messages over IMAP and POP3. [`ledger`] lists the checked properties.
+//! [`FaultKind`] lists the faults. Clients deliver over SMTP at n1 and over LMTP at n2, and append over IMAP at n3, or fail over
+//! to a node that is up. Other clients flag, move and remove messages over IMAP and POP3. [`ledger`] lists the checked
+//! properties.
 //!
 //! All randomness comes from one seed. Timing depends on the machine, so a seed reproduces a schedule but not an exact run.
 //!
@@ -72,7 +73,7 @@ impl Report {
     pub fn assert_did_work(&self, counts: &[u32]) {
         assert!(
             counts.iter().all(|count| *count > 10),
-            "next to nothing was done: {self}"
+            "the run did almost no work: {self}"
         );
     }
 }
@@ -124,13 +125,13 @@ pub fn run_in_suite(seed: u64, rounds: u32, harms: &[FaultKind]) -> Report {
     report
 }
 
-/// Runs `rounds` rounds on a cluster of its own, each with one of `harms`.
+/// Runs `rounds` rounds on a dedicated cluster, each with one of `faults`.
 ///
 /// # Errors
 /// The first violation. The cluster's directory is then preserved, and the text names it.
 ///
 /// # Panics
-/// When the cluster cannot be run at all, or there are no harms.
+/// When the cluster cannot be run at all, or `faults` is empty.
 pub fn run(seed: u64, rounds: u32, harms: &[FaultKind]) -> Result<Report, Violation> {
     run_under(Load::Always, seed, rounds, harms)
 }
@@ -163,11 +164,11 @@ fn run_here(
     Ok(report)
 }
 
-/// Runs clients on a cluster of [`SHAPE`] while `act` operates on it, then verifies every message at every node. Returns the
-/// clients' counts.
+/// Runs clients on a cluster of [`SHAPE`] while `operation` acts on the cluster, then verifies every message at every node.
+/// Returns the clients' counts.
 ///
-/// `act` must notify the world before a node goes down and when it serves again. Pass false for `may_rebuild` if `act` damages
-/// nothing: no replica may then be discarded.
+/// `operation` must notify the `World` before a node goes down and when the node serves again. Pass false for `may_rebuild` if
+/// `operation` damages nothing: no replica may then be discarded.
 ///
 /// # Errors
 /// The first violation. The cluster's directory is then preserved, and the text names it.

@@ -26,7 +26,7 @@ pub(super) fn start<'scope>(
     all
 }
 
-/// One visit to a node and an account.
+/// The work of one session at one node, on one account.
 type Work = fn(&World, NodeSession, u32, &mut Client) -> Result<(), Fault>;
 
 fn run_client_loop(world: &World, what: &str, client: &mut Client, work: Work) {

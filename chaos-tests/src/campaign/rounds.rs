@@ -63,7 +63,7 @@ impl<'r> Rounds<'r> {
         }
     }
 
-    /// Runs `rounds` rounds, each with one of `harms`. Every fault is used once before any repeats.
+    /// Runs `rounds` rounds, each with one of `faults`. Every fault is used once before any repeats.
     pub(super) fn run(mut self, rounds: u32, harms: &[FaultKind]) -> Result<(), Violation> {
         for node in self.cluster.nodes() {
             self.witnesses
@@ -78,7 +78,7 @@ impl<'r> Rounds<'r> {
             let left = harms.iter().filter(may_strike);
             let fewest = left.clone().map(times).min().unwrap_or(0);
             let next: Vec<FaultKind> = left.filter(|harm| times(harm) == fewest).copied().collect();
-            let harm = *next.choose(&mut self.rng).expect("there is one at least");
+            let harm = *next.choose(&mut self.rng).expect("at least one fault is eligible");
             let times = struck.entry(harm).or_default();
             *times += 1;
             let strikes_all = harm.all_nodes_period().is_some_and(|every| times.is_multiple_of(every));
@@ -159,7 +159,7 @@ impl<'r> Rounds<'r> {
 
     /// Partitions nodes from all others in both directions, then reconnects them.
     fn cut_off(&mut self, victims: &[u16]) -> Result<(), Violation> {
-        let network = self.network.expect("the cluster is in a network of its own");
+        let network = self.network.expect("the cluster is in a private network");
         self.mark_down(victims);
         let port = |node: u16| self.cluster.port(node, 900);
         for victim in victims {
@@ -221,7 +221,7 @@ impl<'r> Rounds<'r> {
             FileKind::Manifest,
             FileKind::Current,
         ];
-        let kind = *kinds.choose(&mut self.rng).expect("there are some");
+        let kind = *kinds.choose(&mut self.rng).expect("the list is not empty");
         let number = self.rng.random_range(1..=SHELVES);
         let is_on_its_way = self.rng.random();
         if is_on_its_way {
@@ -240,7 +240,7 @@ impl<'r> Rounds<'r> {
             shelf.heal();
         } else {
             let rotten = shelf.rot(Files::Of(kind), 1, self.rng.random());
-            rotten.map_err(|error| Violation(format!("no file can rot: {error}")))?;
+            rotten.map_err(|error| Violation(format!("failed to corrupt a file: {error}")))?;
         }
         self.check_survivors_and_restart(&[node])?;
         let started = Instant::now();
@@ -280,7 +280,7 @@ impl<'r> Rounds<'r> {
 /// Chooses the file system fault for this round.
 fn fault(harm: FaultKind, rng: &mut StdRng) -> Fault {
     let errors = [LinkError::NotConnected, LinkError::Io, LinkError::Stale];
-    let error = *errors.choose(rng).expect("there are some");
+    let error = *errors.choose(rng).expect("the list is not empty");
     let flipped = |one_in| Fault::FlippedReads {
         files: Files::All,
         one_in,
@@ -316,5 +316,5 @@ fn fault(harm: FaultKind, rng: &mut StdRng) -> Fault {
         FaultKind::NoPermission => &[Fault::ReadOnly, Fault::NoPermission],
         _ => &[Fault::LinkCut(error)],
     };
-    *kinds.choose(rng).expect("there are some")
+    *kinds.choose(rng).expect("the list is not empty")
 }

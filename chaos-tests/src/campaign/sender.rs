@@ -86,12 +86,12 @@ fn deliver(world: &World, dialect: SmtpProtocol, preferred: u16, client: &mut Cl
         }
     }
     if let Some(Outgoing { number, accounts }) = outgoing {
-        let text = format!("message {number} was not taken in the end by accounts {accounts:?}");
+        let text = format!("message {number} was never accepted for accounts {accounts:?}");
         world.record_violation(Violation(text));
     }
 }
 
-/// One visit to a node.
+/// Delivers messages in one session at one node.
 fn deliver_some(
     world: &World,
     visit: NodeSession,
@@ -163,7 +163,7 @@ fn append(world: &World, client: &mut Client) {
     }
 }
 
-/// One visit to a node and one account.
+/// Appends messages to one account in one session at one node.
 fn append_some(world: &World, visit: NodeSession, client: &mut Client) -> Result<(), Fault> {
     let account = World::any_account(&mut client.rng);
     let mut session = visit.imap(world, account)?;

@@ -10,7 +10,7 @@ use crate::process::client::{self, Fetched, Imap};
 
 /// Checks, while clients work on an account, that it has every message that was certain beforehand.
 pub(super) fn spot_check(world: &World, visit: NodeSession, account: u32) -> Result<(), Violation> {
-    retry_temporary_failures(visit, &format!("looking at {}", user(account)), || {
+    retry_temporary_failures(visit, &format!("spot-checking {}", user(account)), || {
         let before = world.ledger.known_locations(account);
         let mut session = visit.imap(world, account)?;
         let view = view(world, &mut session, account, message::SECTION, |_, _| Ok(()))?;
@@ -75,8 +75,8 @@ fn view(
     Ok(view)
 }
 
-/// Selects a mailbox, fetches a section of its messages from UID `first` on, and checks the results against the ledger. A `first`
-/// of 0 means the newest few messages.
+/// Selects a mailbox, fetches a section of its messages from UID `first_uid` on, and checks the results against the ledger. A
+/// `first_uid` of 0 means the newest few messages.
 pub(super) fn open(
     world: &World,
     session: &mut Imap,

@@ -27,12 +27,12 @@ pub(super) struct Witness {
 enum Task {
     /// Has the INBOX open.
     Selected,
-    /// In IDLE on the quiet mailbox, which had this many messages.
+    /// In IDLE on the witness mailbox, which had this many messages.
     Idles(u32),
 }
 
 impl Witness {
-    /// Opens the witnesses of one node. The one in IDLE has an account to itself.
+    /// Opens the two witness sessions of one node. The session in IDLE has an account to itself.
     pub(super) fn of_node(world: &World, node: u16, rng: &mut StdRng) -> Result<[Self; 2], Violation> {
         let visit = NodeSession::at(world, node);
         let open = |account: u32, idles: bool| {
@@ -72,7 +72,7 @@ impl Witness {
             Ok(()) => Ok(started.elapsed()),
             Err(Fault::Violation(violation)) => Err(violation),
             Err(Fault::Client(trouble)) => Err(Violation(format!(
-                "the session of {} at n{}, to which nothing was done: {trouble}",
+                "the session of {} at n{}, which had no fault injected: {trouble}",
                 user(self.account),
                 self.visit.node
             ))),
@@ -83,7 +83,7 @@ impl Witness {
         let (session, account) = (&mut self.session, self.account);
         retry_temporary_failures(
             self.visit,
-            &format!("going on with a session of {}", user(account)),
+            &format!("resuming a session of {}", user(account)),
             || {
                 session.noop()?;
                 verify::open(world, session, account, Folder::Inbox, message::SECTION, 0)?;
@@ -95,7 +95,7 @@ impl Witness {
     /// Appends a message at any node and checks that this node notifies the session in IDLE.
     fn expect_notification(&mut self, world: &World, exists: u32, rng: &mut StdRng) -> Result<(), Fault> {
         let elsewhere = world.choose(None, rng).unwrap_or(self.visit);
-        retry_temporary_failures(elsewhere, "appending what a witness waits for", || {
+        retry_temporary_failures(elsewhere, "appending the message that a witness waits for", || {
             let mut session = elsewhere.imap(world, self.account)?;
             session.append(QUIET, "", b"Subject: news\r\n\r\n", true)?;
             Ok(session.log_out()?)

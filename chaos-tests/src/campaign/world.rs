@@ -23,7 +23,7 @@ use crate::process::client::{ClientError, Imap, Pop3, Smtp, SmtpProtocol};
 /// The POP3 response code for a maildrop that another session has locked (RFC 2449).
 const MAILDROP_LOCKED: &str = "[IN-USE]";
 
-/// Why a client's visit ended early.
+/// Why a client's session ended early.
 pub(super) enum Fault {
     /// A failure that is allowed when nodes die.
     Client(ClientError),
@@ -109,7 +109,7 @@ impl fmt::Display for Counts {
         write!(
             f,
             "{} by SMTP, {} by LMTP, {} appended; {} moved, {} expunged, {} deleted by POP3, {} flags; \
-             {} unanswered, {} found there when sent again, {} put off",
+             {} unanswered, {} resent and recognized as duplicates, {} deferred",
             self.smtp,
             self.lmtp,
             self.appended,
@@ -130,7 +130,7 @@ struct Node {
     lmtp: u16,
     imap: u16,
     pop3: u16,
-    /// How often it was killed, or cut off.
+    /// How often the node was killed or partitioned.
     fault_count: AtomicU32,
     is_up: AtomicBool,
 }
@@ -283,9 +283,9 @@ impl World {
         count(&mut self.counts.lock().expect("no client panics"));
     }
 
-    /// The preferred node if it is up, else another one; `None` when none is.
+    /// Returns a session at the preferred node if that is up, else at another node. Returns `None` when all nodes are down.
     pub(super) fn choose(&self, preferred: Option<u16>, rng: &mut StdRng) -> Option<NodeSession> {
-        // Begin each visit before checking that the node is up, so that a node that fails in between counts as failed.
+        // Create each session before checking that its node is up, so that a node that fails in between counts as failed.
         let visits = (1..).zip(&self.nodes).map(|(node, _)| NodeSession::at(self, node));
         let is_up = |visit: &NodeSession| self.node(visit.node).is_up.load(Ordering::SeqCst);
         let up: Vec<NodeSession> = visits.filter(is_up).collect();
@@ -293,14 +293,14 @@ impl World {
         wanted.or_else(|| up.choose(rng)).copied()
     }
 
-    /// An account at random.
+    /// Returns a random account.
     pub(super) fn any_account(rng: &mut StdRng) -> u32 {
         rng.random_range(1..=ACCOUNTS)
     }
 
     /// Decides whether a client's failure is allowed. A session may break when a fault hits its node. Any client may get
-    /// temporary failures for a while, from a group without a quorum or a machine too busy to answer in time. `what` names the
-    /// operation in the error text.
+    /// temporary failures for a while, from a group without a quorum or a machine too busy to answer in time. `operation` names
+    /// the operation in the error text.
     pub(super) fn tolerate_failure(
         &self,
         client: &mut Client,
@@ -318,7 +318,7 @@ impl World {
         };
         if !is_excused {
             return Err(Violation(format!(
-                "{what} at n{}, to which nothing was done, nor for this client for {} s: {trouble}",
+                "{what} at n{}, which had no fault injected, with no progress for this client for {} s: {trouble}",
                 visit.node,
                 client.stalled_since.elapsed().as_secs()
             )));

@@ -12,9 +12,9 @@ use crate::mail::crlf;
 /// What happens to fetched mail on the server. In both cases fetchmail tracks messages by unique id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FetchMode {
-    /// It stays.
+    /// The mail stays on the server.
     Keeping,
-    /// It is deleted.
+    /// The mail is deleted from the server.
     Deleting,
 }
 
@@ -29,7 +29,7 @@ impl Fetchmail {
     /// Creates a setup with no fetched mail in an existing directory.
     ///
     /// # Panics
-    /// When it cannot be written to.
+    /// When the directory cannot be written to.
     #[must_use]
     pub fn new(dir: &Path, account: u32, fetching: FetchMode) -> Self {
         fs::create_dir_all(dir.join("mail")).expect("a directory can be made");
@@ -98,7 +98,7 @@ impl Fetchmail {
     /// Runs fetchmail against a node to completion.
     #[must_use]
     pub fn run(&self, at: &Endpoint) -> Output {
-        self.start(at).wait_with_output().expect("it is a child")
+        self.start(at).wait_with_output().expect("fetchmail can be waited for")
     }
 
     /// Pauses fetchmail once it has fetched `count` messages in total, until [`Self::resume`].
@@ -114,7 +114,7 @@ impl Fetchmail {
     /// # Panics
     /// When it was not paused.
     pub fn resume(&self) {
-        fs::remove_file(self.dir.join("hold")).expect("it was held");
+        fs::remove_file(self.dir.join("hold")).expect("fetchmail was paused");
     }
 
     /// How many messages were fetched.
@@ -130,7 +130,7 @@ impl Fetchmail {
     }
 
     fn paths(&self) -> Vec<PathBuf> {
-        let entries = fs::read_dir(self.dir.join("mail")).expect("it was made");
+        let entries = fs::read_dir(self.dir.join("mail")).expect("the mail directory exists");
         entries
             .map(|entry| entry.expect("an entry of a directory").path())
             .collect()

@@ -81,7 +81,7 @@ impl Mbsync {
     /// Runs mbsync against a node to completion.
     #[must_use]
     pub fn run(&self, at: &Endpoint) -> Output {
-        self.start(at).wait_with_output().expect("it is a child")
+        self.start(at).wait_with_output().expect("mbsync can be waited for")
     }
 
     /// Returns all messages in the Maildir. No run may be changing it.
@@ -92,7 +92,7 @@ impl Mbsync {
     pub fn messages(&self) -> Vec<LocalMessage> {
         let root = self.maildir();
         let message = |path: PathBuf| {
-            // Below it is the directory `cur` or `new`.
+            // The message file is in the mailbox's subdirectory `cur` or `new`.
             let mailbox = path
                 .ancestors()
                 .nth(2)
@@ -119,7 +119,7 @@ impl Mbsync {
     /// When there is no such mailbox.
     pub fn add(&self, mailbox: &str, name: &str, message: &[u8]) {
         let file = self.maildir().join(mailbox).join("new").join(name);
-        fs::write(file, lf(message)).expect("the mailbox is there");
+        fs::write(file, lf(message)).expect("the mailbox exists");
     }
 }
 
@@ -127,22 +127,22 @@ impl LocalMessage {
     /// Sets the message's flags, as a Maildir mail client does.
     ///
     /// # Panics
-    /// When it is gone.
+    /// When the message file is gone.
     pub fn flag(&self, flags: &BTreeSet<String>) {
         let name = self.path.file_name().expect("a file").to_string_lossy().into_owned();
         let base = name.split_once(":2,").map_or(name.as_str(), |(base, _)| base);
         let letters = LETTERS.iter().filter(|(_, flag)| flags.contains(*flag));
         let letters: String = letters.map(|(letter, _)| letter).collect();
         let mailbox = self.path.parent().and_then(Path::parent).expect("a mailbox");
-        fs::rename(&self.path, mailbox.join("cur").join(format!("{base}:2,{letters}"))).expect("it is there");
+        fs::rename(&self.path, mailbox.join("cur").join(format!("{base}:2,{letters}"))).expect("the message file exists");
     }
 
-    /// Removes it.
+    /// Removes the message file.
     ///
     /// # Panics
-    /// When it is gone.
+    /// When the message file is gone.
     pub fn remove(&self) {
-        fs::remove_file(&self.path).expect("it is there");
+        fs::remove_file(&self.path).expect("the message file exists");
     }
 }
 

@@ -10,13 +10,13 @@ use super::{Endpoint, PASSWORD, Submitter, address, run, text};
 pub struct Mutt(&'static str);
 
 impl Mutt {
-    /// Both of them.
+    /// Both mutt and neomutt.
     pub const ALL: [Self; 2] = [Self("mutt"), Self("neomutt")];
 
     /// The text of all messages in an account's INBOX, read at port 993, 143, 995 or 110.
     ///
     /// # Panics
-    /// When it reads nothing.
+    /// When mutt outputs no messages.
     #[must_use]
     pub fn read(self, at: &Endpoint, standard_port: u16, account: u32) -> String {
         let scheme = match standard_port {
@@ -45,7 +45,7 @@ impl Mutt {
         let output = run(script.current_dir(&at.dir).env("HOME", &at.dir).env("TERM", "vt100"));
         let file = at.dir.join("piped");
         let piped = fs::read(&file).unwrap_or_else(|_| panic!("{script:?}: {:?}", text(&output.stdout)));
-        fs::remove_file(file).expect("it is there");
+        fs::remove_file(file).expect("the output file exists");
         text(&piped)
     }
 }
@@ -63,7 +63,7 @@ impl Submitter for Mutt {
             .env("HOME", &at.dir)
             .args(["-n", "-F", "muttrc"]);
         // neomutt refuses to send an empty message.
-        mutt.stdin(fs::File::open(at.write("body", "Hello.\n")).expect("it is there"));
+        mutt.stdin(fs::File::open(at.write("body", "Hello.\n")).expect("the body file exists"));
         let output = mutt.args(["-s", subject, &address(to)]).output();
         output.unwrap_or_else(|error| panic!("{mutt:?}: {error}"))
     }

@@ -179,7 +179,7 @@ fn plan(name: &str, at: &Endpoint, steps: &[Value]) -> File {
     let path = at.dir.join(format!("{name}.plan"));
     let text: String = steps.iter().map(|step| format!("{step}\n")).collect();
     fs::write(&path, text).expect("a file can be written");
-    File::open(path).expect("it was just written")
+    File::open(path).expect("the input file was just written")
 }
 
 fn send(
@@ -202,7 +202,7 @@ fn send(
             id: line["id"]
                 .as_u64()
                 .and_then(|id| id.try_into().ok())
-                .expect("the errand's id"),
+                .expect("the message's id"),
             is_accepted,
             reply,
         }
@@ -219,7 +219,7 @@ fn fetch(name: &str, id: &str, port: u16, from: &Endpoint, accounts: &[u32]) -> 
     let message = |line: &Value| {
         let file = PathBuf::from(string(&line["file"]));
         let bytes = super::read(&file);
-        fs::remove_file(file).expect("it is there");
+        fs::remove_file(file).expect("the message file exists");
         FetchedMessage {
             user: string(&line["user"]),
             mailbox: line["mailbox"].as_str().unwrap_or_default().to_owned(),

@@ -48,7 +48,7 @@ impl Call {
         )
     }
 
-    /// Whether it changes something.
+    /// Whether the call modifies the file system.
     pub(super) fn is_mutating(self) -> bool {
         matches!(
             self,

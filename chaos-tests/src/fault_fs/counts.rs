@@ -10,7 +10,7 @@ use super::file_kind::FileKind;
 pub struct Count {
     /// Calls that were answered.
     pub calls: u64,
-    /// Those of them that failed.
+    /// The answered calls that failed.
     pub failed: u64,
     /// Bytes read or written.
     pub bytes: u64,

@@ -55,7 +55,8 @@ pub(super) struct Settings {
 }
 
 impl Disk {
-    /// Files are in `root`. `graves` is an empty directory beside it, which holds unlinked files until their removal is durable.
+    /// Files are in `root`. `unlinked_dir` is an empty directory next to `root`, which holds unlinked files until their removal
+    /// is durable.
     pub(super) fn new(root: PathBuf, graves: PathBuf) -> Self {
         Self {
             unsynced_names: UnsyncedNames::new(root.clone()),
@@ -222,7 +223,8 @@ impl Disk {
         Ok(UnlinkedFile { at, number })
     }
 
-    /// A file that still has another name, or is open, may have changes that are not durable.
+    /// Drops the unsynced changes of deleted inodes. An inode that still has another name, or is open, keeps its unsynced
+    /// changes.
     fn forget(&mut self, gone: Vec<u64>) {
         for number in gone {
             if self.names.path(number).is_none() && self.unlinked_open_file(number).is_err() {

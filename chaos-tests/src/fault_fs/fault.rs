@@ -16,7 +16,7 @@ pub enum Fault {
     Flapping {
         /// Duration of each up phase. The link starts up.
         up: Duration,
-        /// How long it is cut each time.
+        /// Duration of each down phase.
         down: Duration,
         /// The error that calls get while the link is cut.
         error: LinkError,
@@ -39,26 +39,26 @@ pub enum Fault {
     Listings(Listing),
     /// Files that exist are not found by name.
     Missing {
-        /// One name of so many is hidden, the same ones every time.
+        /// One name in this many is hidden, the same names every time.
         one_in: u32,
     },
-    /// A bit of what a read returns is wrong; the file is intact.
+    /// A read returns data with one flipped bit; the file is intact.
     FlippedReads {
         /// The affected files.
         files: Files,
-        /// In one read of so many.
+        /// One read in this many is affected.
         one_in: u32,
     },
     /// A bit of a write is flipped before it reaches the file.
     FlippedWrites {
         /// The affected files.
         files: Files,
-        /// In one write of so many.
+        /// One write in this many is affected.
         one_in: u32,
     },
     /// A read returns half of what was asked for.
     ShortReads {
-        /// One read of so many.
+        /// One read in this many is affected.
         one_in: u32,
     },
     /// No free space is left.
@@ -76,9 +76,9 @@ pub enum Fault {
 /// The kinds of links that are not supported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Links {
-    /// Symbolic ones.
+    /// Symbolic links.
     Symbolic,
-    /// Hard ones too.
+    /// Symbolic and hard links.
     Any,
 }
 
@@ -110,7 +110,7 @@ impl LinkError {
 /// Selects the calls that a fault affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Calls {
-    /// All of them.
+    /// All calls.
     All,
     /// Syncs of files and directories.
     Syncs,
@@ -128,9 +128,9 @@ impl Calls {
 /// Selects the files that a fault affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Files {
-    /// All of them.
+    /// All files.
     All,
-    /// Those of one kind.
+    /// Files of one kind.
     Of(FileKind),
 }
 
@@ -146,9 +146,9 @@ impl Files {
 /// How directory listings are wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Listing {
-    /// With nothing in them.
+    /// Listings have no entries.
     Empty,
-    /// With wrong letters in their names.
+    /// Names in listings have wrong letters.
     Garbled,
     /// One name is omitted: the one at this index in alphabetical order, modulo the number of names.
     Without(usize),

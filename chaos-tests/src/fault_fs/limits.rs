@@ -7,4 +7,4 @@ pub const BLOCK_BYTES: u64 = 4096;
 /// Longest name of a file, in bytes.
 pub const NAME_BYTES_MAX: usize = 255;
 
-const _: () = assert!(THREADS > 1, "one that syncs does not hold up the others");
+const _: () = assert!(THREADS > 1, "a thread in a sync must not block all other calls");

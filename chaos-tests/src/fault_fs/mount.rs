@@ -30,7 +30,7 @@ pub const SKIP_FUSE_ENV: &str = "HOLDFAST_WITHOUT_FUSE";
 /// Whether file systems can be mounted here. If not, and [`SKIP_FUSE_ENV`] is set, prints the reason.
 ///
 /// # Panics
-/// When they cannot, and [`SKIP_FUSE_ENV`] is not set.
+/// When mounting is not possible and [`SKIP_FUSE_ENV`] is not set.
 #[must_use]
 pub fn may_mount() -> bool {
     let try_it = || {
@@ -48,7 +48,7 @@ pub fn may_mount() -> bool {
         "no file system can be mounted with FUSE here: {reason}\nOn a machine that has no /dev/fuse or forbids mounts, set \
          {SKIP_FUSE_ENV}=1 to leave this test out."
     );
-    eprintln!("left out, as {SKIP_FUSE_ENV} says: {reason}");
+    eprintln!("skipped because {SKIP_FUSE_ENV} is set: {reason}");
     false
 }
 
@@ -64,14 +64,14 @@ pub struct Mount {
 }
 
 impl Mount {
-    /// Mounts on the existing directory `at`. Files are stored in `behind/files`, which may already exist.
+    /// Mounts on the existing directory `mount_point`. Files are stored in `storage_dir/files`, which may already exist.
     ///
     /// # Errors
     /// When directories cannot be created, or the mount is not permitted.
     pub fn new(behind: &Path, at: &Path, seed: u64) -> io::Result<Self> {
         // Other users can mount through a helper program, but could neither abort nor unmount.
         if !Uid::effective().is_root() {
-            return Err(io::Error::new(io::ErrorKind::PermissionDenied, "it takes root"));
+            return Err(io::Error::new(io::ErrorKind::PermissionDenied, "mounting requires root"));
         }
         leftovers::unmount();
         let (files, graves) = (behind.join("files"), behind.join("graves"));
@@ -89,7 +89,7 @@ impl Mount {
         Ok(mount)
     }
 
-    /// Where it is mounted.
+    /// Returns the mount point.
     #[must_use]
     pub fn at(&self) -> &Path {
         &self.at
@@ -136,8 +136,8 @@ impl Mount {
         (trace.calls, trace.has_struck)
     }
 
-    /// Drops all state about the files, so that a test can replace them in the backing directory. No process may have any of them
-    /// open.
+    /// Drops all state about the files, so that a test can replace them in the backing directory. No process may have any of the
+    /// files open.
     pub fn forget(&self) {
         self.shared.disk().forget_all();
     }

@@ -71,7 +71,7 @@ impl Names {
             .cloned()
             .collect();
         for old in below {
-            let rest = old.strip_prefix(from).expect("it is below");
+            let rest = old.strip_prefix(from).expect("the path starts with the renamed path");
             let new = if rest.as_os_str().is_empty() {
                 to.to_owned()
             } else {

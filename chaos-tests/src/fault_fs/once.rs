@@ -12,7 +12,7 @@ use super::faults::{Corruption, Decision};
 /// Identifies one call of a program, regardless of how its threads interleave.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TracedCall {
-    /// Its kind.
+    /// The kind of call.
     pub call: Call,
     /// Relative to the mount point.
     pub path: PathBuf,
@@ -25,7 +25,7 @@ pub struct TracedCall {
 /// What goes wrong with the call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CallFault {
-    /// One bit of what a read returns is inverted: this one, modulo the number of bits.
+    /// A read returns data with one flipped bit. The value is the bit's index, modulo the number of bits.
     Bit(u64),
     /// A read returns zeros.
     Zeros,
@@ -33,9 +33,9 @@ pub enum CallFault {
     End,
     /// A listing is wrong.
     Listing(Listing),
-    /// It fails with EIO.
+    /// The call fails with EIO.
     Error,
-    /// It and all later calls fail without effect, as if the power were cut.
+    /// The call and all later calls fail without effect, as if the power were cut.
     PowerCut,
 }
 

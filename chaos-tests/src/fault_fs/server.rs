@@ -41,7 +41,7 @@ pub(super) struct Gate {
     pub(super) faults: Faults,
     /// How often all waiting calls were made to fail.
     pub(super) fail_generation: u64,
-    /// Calls that wait.
+    /// The number of blocked calls.
     pub(super) waiting: usize,
 }
 
@@ -61,26 +61,26 @@ impl Shared {
     }
 
     pub(super) fn disk(&self) -> MutexGuard<'_, Disk> {
-        self.disk.lock().expect("nobody panics with it")
+        self.disk.lock().expect("the lock is not poisoned")
     }
 
     pub(super) fn counts(&self) -> MutexGuard<'_, Counts> {
-        self.counts.lock().expect("nobody panics with it")
+        self.counts.lock().expect("the lock is not poisoned")
     }
 
     /// Changes the gate and wakes the waiting calls.
     pub(super) fn update_gate<T>(&self, change: impl FnOnce(&mut Gate) -> T) -> T {
-        let changed = change(&mut self.gate.lock().expect("nobody panics with it"));
+        let changed = change(&mut self.gate.lock().expect("the lock is not poisoned"));
         self.changed.notify_all();
         changed
     }
 
     fn decide(&self, subject: &CallInfo) -> Decision {
-        let mut gate = self.gate.lock().expect("nobody panics with it");
+        let mut gate = self.gate.lock().expect("the lock is not poisoned");
         gate.faults.decide(subject, Instant::now(), &[])
     }
 
-    /// Waits until a call may be done or fails.
+    /// Waits until a call may be performed, or must fail.
     fn wait(&self, subject: &CallInfo, first: Wait) -> Result<Corruption, Errno> {
         self.update_gate(|gate| gate.waiting += 1);
         let outcome = self.wait_loop(subject, first);
@@ -89,7 +89,7 @@ impl Shared {
     }
 
     fn wait_loop(&self, subject: &CallInfo, first: Wait) -> Result<Corruption, Errno> {
-        let mut gate = self.gate.lock().expect("nobody panics with it");
+        let mut gate = self.gate.lock().expect("the lock is not poisoned");
         let let_go = gate.fail_generation;
         let (mut waited, mut wait) = (Vec::new(), first);
         loop {
@@ -100,8 +100,8 @@ impl Shared {
             }
             if !is_over {
                 gate = match left {
-                    Some(left) => self.changed.wait_timeout(gate, left).expect("nobody panics with it").0,
-                    None => self.changed.wait(gate).expect("nobody panics with it"),
+                    Some(left) => self.changed.wait_timeout(gate, left).expect("the lock is not poisoned").0,
+                    None => self.changed.wait(gate).expect("the lock is not poisoned"),
                 };
                 continue;
             }
@@ -154,7 +154,7 @@ impl Server {
         }
     }
 
-    /// A call about a file by its number.
+    /// Describes a call on a file that is identified by its inode number.
     fn of_file(&self, call: Call, number: INodeNo) -> CallInfo {
         let path = self.0.disk().path(number.0);
         CallInfo::new(call, path.unwrap_or_default())
@@ -167,7 +167,7 @@ impl Server {
         (CallInfo::new(call, known.to_owned()), path)
     }
 
-    /// A call about a file that is open.
+    /// Describes a call on an open file.
     fn of_handle(&self, call: Call, handle: FileHandle) -> CallInfo {
         match self.0.disk().handle(handle.0) {
             Ok(Open::File { path, .. }) => CallInfo::new(call, path),
@@ -184,7 +184,7 @@ fn is_own(thread: u32) -> bool {
 fn flip(bytes: &mut [u8], which: u64) {
     if !bytes.is_empty() {
         let bit = which % (bytes.len() as u64 * 8);
-        let at = usize::try_from(bit / 8).expect("it is in there");
+        let at = usize::try_from(bit / 8).expect("the index is within the buffer");
         bytes[at] ^= 1 << (bit % 8);
     }
 }

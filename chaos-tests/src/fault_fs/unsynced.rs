@@ -21,7 +21,7 @@ use super::limits::BLOCK_BYTES;
 /// How much of the unsynced data a power cut loses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Loss {
-    /// All of it.
+    /// All unsynced data is lost.
     Everything,
     /// Random blocks and part of the tail of each file, and the newest few name changes.
     Some {

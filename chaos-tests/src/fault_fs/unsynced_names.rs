@@ -13,7 +13,7 @@ use rand::{RngExt, SeedableRng};
 
 use super::unsynced::Loss;
 
-/// A name change. Paths are relative to the mount point. A `grave` is an unlinked file that was set aside.
+/// A name change. Paths are relative to the mount point. `unlinked` is the removed or overwritten file, which was set aside.
 pub(super) enum Change {
     Created {
         path: PathBuf,
@@ -100,7 +100,7 @@ impl Change {
         let (Self::Removed { grave, .. } | Self::Renamed { grave: Some(grave), .. }) = self else {
             return None;
         };
-        // Nothing reads that directory, so a failure is harmless.
+        // Nothing reads the directory of unlinked files, so a failure is harmless.
         let _ = fs::remove_file(grave.at);
         Some(grave.number)
     }

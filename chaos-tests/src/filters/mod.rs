@@ -83,8 +83,8 @@ fn cluster(dir: &Path) -> Cluster {
             &format!("hosts = ['{}/clamd.ctl', '127.0.0.1']", dir.display()),
         ),
     ];
-    let text = fs::read_to_string(cluster.file()).expect("the demo wrote it");
-    fs::write(cluster.file(), text + &tables.concat()).expect("it can be written");
+    let text = fs::read_to_string(cluster.file()).expect("the demo wrote the cluster file");
+    fs::write(cluster.file(), text + &tables.concat()).expect("the cluster file can be written");
     cluster.start_demo();
     cluster.wait_for_status(0);
     cluster
@@ -141,7 +141,7 @@ impl Run {
              Content-Type: application/octet-stream\r\nContent-Transfer-Encoding: base64\r\n\r\nY2xhbWQtcmVmdXNl\r\n--b--\r\n",
             format!(" {}\r\n", "a".repeat(70)).repeat(45)
         );
-        let trouble = self.send_whole(&disguised).expect_err("it has a virus").to_string();
+        let trouble = self.send_whole(&disguised).expect_err("the message is rejected for its virus").to_string();
         assert!(trouble.contains("the message has a virus"), "{trouble}");
         self.ensure_no_mail_lost();
     }
@@ -151,7 +151,7 @@ impl Run {
         let (name, began) = (program.0, Instant::now());
         let hung = Some(running).filter(|_| matches!(harm, FilterFault::Hung));
         hung.iter()
-            .for_each(|running| running.signal(Signal::SIGSTOP).expect("it runs"));
+            .for_each(|running| running.signal(Signal::SIGSTOP).expect("the filter is running"));
         let impostor = matches!(harm, FilterFault::Raving).then(|| program.impostor());
         self.wait_for_page(match name {
             "clamd" => "Mail from other sites may arrive late",
@@ -168,7 +168,7 @@ impl Run {
         let trouble = own.next_back().and_then(|row| row["trouble"].as_str());
         println!(
             "{name} {harm:?}: on the page after {shown_after:.1?}; {}",
-            trouble.expect("the status names it")
+            trouble.expect("the status describes the filter's fault")
         );
         assert!(self.get("http", 91, "metrics").contains("\nholdfast_filter_absent 1\n"));
         match name {
@@ -177,7 +177,7 @@ impl Run {
         }
         drop(impostor);
         hung.iter()
-            .for_each(|running| running.signal(Signal::SIGCONT).expect("it is there"));
+            .for_each(|running| running.signal(Signal::SIGCONT).expect("the filter process exists"));
         let running = hung.unwrap_or_else(|| program.start(dir));
         self.cluster.wait_for_status(0);
         self.wait_for_page("Everything works");
@@ -188,13 +188,13 @@ impl Run {
     /// Checks that a move into Junk trains both spam filters.
     fn check_training(&self, dir: &Path) {
         let mut imap = self.imap();
-        imap.select("INBOX").expect("it is there");
-        imap.move_to(1, "Junk").expect("moves");
+        imap.select("INBOX").expect("INBOX exists");
+        imap.move_to(1, "Junk").expect("MOVE succeeds");
         let look = || match self.get("http", 91, "metrics") {
             metrics if metrics.contains("holdfast_lessons_total{outcome=\"spam\"} 1") => Ok(()),
             _ => Err(()),
         };
-        retry_while_temporary(|()| true, look).expect("the node teaches its filters");
+        retry_while_temporary(|()| true, look).expect("the node trains its filters");
         programs::ensure_one_spam_learned(dir);
     }
 
@@ -202,7 +202,7 @@ impl Run {
         let url = format!("{scheme}://localhost:{}/{path}", self.cluster.port(1, port));
         let mut curl = Command::new("curl");
         curl.args(["-s", "--noproxy", "*", "--cacert", "admin/ca.pem", &url]);
-        let output = curl.current_dir(self.cluster.dir()).output().expect("curl is there");
+        let output = curl.current_dir(self.cluster.dir()).output().expect("curl is installed");
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
@@ -215,14 +215,14 @@ impl Run {
     }
 
     fn imap(&self) -> Imap {
-        Imap::log_in(self.cluster.port(1, 143), ACCOUNT, "demo").expect("logs in")
+        Imap::log_in(self.cluster.port(1, 143), ACCOUNT, "demo").expect("login succeeds")
     }
 
     fn ensure_no_mail_lost(&self) {
         let (mut imap, mut headers) = (self.imap(), Vec::new());
         for mailbox in ["INBOX", "Junk"] {
-            imap.select(mailbox).expect("it is there");
-            let fetched = imap.fetch("1:*", "BODY.PEEK[HEADER]").expect("fetches");
+            imap.select(mailbox).expect("the mailbox exists");
+            let fetched = imap.fetch("1:*", "BODY.PEEK[HEADER]").expect("FETCH succeeds");
             headers.extend(
                 fetched
                     .iter()

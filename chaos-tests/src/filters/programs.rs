@@ -71,10 +71,10 @@ pub(super) const FILTERS: [Program; 3] = [
 pub(super) fn set_up() -> TempDir {
     let dir = TempDir::with_prefix("holdfast-filters-").expect("a directory");
     // spamd drops root privileges.
-    fs::set_permissions(&dir, fs::Permissions::from_mode(0o755)).expect("it is ours");
-    let quickstart = blocks(include_str!("../../../docs/admin/quickstart.md")).expect("its blocks are in order");
+    fs::set_permissions(&dir, fs::Permissions::from_mode(0o755)).expect("this process owns the directory");
+    let quickstart = blocks(include_str!("../../../docs/admin/quickstart.md")).expect("the quickstart's code blocks are well-formed");
     let settings = quickstart.iter().find(|block| block.text.contains(RSPAMD_DIR));
-    let settings = settings.expect("it sets rspamd up").text.replace(RSPAMD_DIR, "rspamd");
+    let settings = settings.expect("the quickstart configures rspamd").text.replace(RSPAMD_DIR, "rspamd");
     let ended = shell(dir.path(), &(settings + SET_UP))
         .status()
         .expect("there is a shell");
@@ -127,7 +127,7 @@ impl Program {
     /// Starts an impostor that returns garbage on the program's port, once the port is free.
     pub(super) fn impostor(self) -> Impostor {
         let listener =
-            retry_while_temporary(|_| true, || TcpListener::bind(("127.0.0.1", self.1))).expect("its port is free");
+            retry_while_temporary(|_| true, || TcpListener::bind(("127.0.0.1", self.1))).expect("the program's port is free");
         let serve = move || {
             // A connection without a request is the signal to stop.
             for mut stream in listener.incoming().flatten() {
@@ -150,7 +150,7 @@ impl Running {
 
 impl Drop for Running {
     fn drop(&mut self) {
-        // It may have exited already.
+        // The program may have exited already.
         let _ = self.signal(Signal::SIGKILL).and(self.0.wait());
     }
 }

@@ -14,7 +14,7 @@ pub(super) type Line = usize;
 /// The end of a command that got no answer.
 pub(super) const NEVER: Line = Line::MAX;
 
-/// From the line of a command to that of its answer.
+/// The range of transcript lines from a command to its response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Span {
     pub(super) begin: Line,
@@ -46,7 +46,7 @@ pub(super) enum Fact {
     /// One flag, and whether it is set.
     Flag(Flags, bool),
     Is(Content),
-    /// It is another message, or gone.
+    /// The UID refers to different content, or the message is gone.
     IsNot(Content),
 }
 
@@ -107,7 +107,7 @@ pub(super) enum Claim {
     Store(u32, Vec<(u32, Precondition)>, Change),
     /// A STORE that picks its messages by a condition, and whose answer never came.
     StoreSome(u32, Vec<u32>, Change),
-    /// Among these UIDs, or all.
+    /// Expunges among these UIDs, or among all messages if `None`.
     Expunge(u32, Option<Vec<u32>>),
     Create(String),
     Delete(String),
@@ -249,7 +249,7 @@ fn is_below(name: &str, parent: &str) -> bool {
     name.strip_prefix(parent).is_some_and(|rest| rest.starts_with('/'))
 }
 
-/// Returns all subsets of `all`.
+/// Returns all subsets of `items`.
 fn subsets<T: Copy>(all: &[T]) -> Vec<Vec<T>> {
     all.iter().fold(vec![Vec::new()], |without, item| {
         let with = without.iter().map(|some| [some.as_slice(), &[*item]].concat());
@@ -338,7 +338,7 @@ impl Account {
         }
     }
 
-    /// Returns the states that may follow a claim by the command at `by`. Empty if the claim is not possible now.
+    /// Returns the states that may follow a claim by the command at `command_span`. Empty if the claim is not possible now.
     pub(super) fn successors(&self, claim: &Claim, by: Span) -> Vec<Self> {
         let one = |state: Option<Self>| Vec::from_iter(state);
         match claim {
@@ -428,9 +428,9 @@ impl Account {
         Some(next)
     }
 
-    /// Removes only messages with `\Deleted`. They may stay if the command that marked them had not ended when this one began.
-    /// The messages of one such command are removed or stay together. The exception is a message that lost an earlier mark
-    /// meanwhile: it may be removed because of that mark.
+    /// Removes only messages with `\Deleted`. Such messages may stay if the command that marked them had not ended when this
+    /// EXPUNGE began. The messages that one such command marked are removed together or stay together. The exception is a message
+    /// that lost an earlier `\Deleted` mark meanwhile: the EXPUNGE may remove it because of that earlier mark.
     fn expunge(&self, validity: u32, among: Option<&[u32]>, by: Span) -> Vec<Self> {
         let Some(mailbox) = self.get(validity) else {
             return Vec::new();

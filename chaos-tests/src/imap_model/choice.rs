@@ -15,7 +15,7 @@ const NAMES: [&str; 4] = ["m1", "m2", "m1/x", "m2/x"];
 /// From this message count on, a client moves messages instead of copying them.
 const MOVE_THRESHOLD: u32 = 10;
 
-/// The kind of command that clients prefer in half of their turns. Races need many commands of one kind.
+/// The kind of command that clients prefer in half of their steps. Races need many commands of one kind.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum CommandBias {
     None,
@@ -28,9 +28,9 @@ pub(super) enum CommandBias {
 
 /// Workload settings shared by all clients of a run.
 pub(super) struct WorkloadMix {
-    /// The mailbox that they use most.
+    /// The mailbox that the clients use most.
     pub(super) favourite: &'static str,
-    /// One command in so many is CREATE, DELETE or RENAME.
+    /// One command in this many is CREATE, DELETE or RENAME.
     pub(super) names_one_in: u32,
     /// How many of [`Flags::NAMES`] the clients use.
     pub(super) flag_kinds: usize,

@@ -25,16 +25,16 @@ use super::{InjectedBug, Report, Rule, Violation};
 /// Nodes of a cluster.
 pub(super) const NODES: usize = 3;
 const CLIENTS: usize = 4;
-/// The number of commands that each client chooses. It sends additional ones to log in and to learn UIDs.
+/// The number of commands that each client chooses. A client sends additional commands to log in and to learn UIDs.
 const TURNS: usize = 16;
-/// The turns of all clients of a run.
+/// The number of commands that all clients of a run choose.
 pub(super) const TURNS_OF_RUN: usize = CLIENTS * TURNS;
 /// Longer than all server timeouts that can apply to one command.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long a client retries to log in, or to read the account at the end.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(120);
 const RETRY_DELAY: Duration = Duration::from_millis(50);
-/// A client cuts its connection during one command in so many.
+/// A client cuts its connection during one command in this many.
 const CUT_ONE_IN: u32 = 30;
 
 /// The servers of a run, and its clock.
@@ -46,7 +46,7 @@ pub(super) trait Servers {
     async fn sleep(&self, time: Duration);
     /// Returns the time since an arbitrary start.
     fn now(&self) -> Duration;
-    /// Called after each turn of a client.
+    /// Called after each command that a client has chosen.
     fn count_turn(&self) {}
 }
 
@@ -61,7 +61,7 @@ pub(super) struct Run<'a, S> {
 }
 
 impl<'a, S: Servers> Run<'a, S> {
-    /// `user` is a new account with the password `demo`. If `is_calm`, no faults are injected into the servers.
+    /// `user` is a new account with the password `demo`. If `is_fault_free`, no faults are injected into the servers.
     pub(super) fn new(servers: &'a S, seed: u64, user: String, is_calm: bool, lie: Option<InjectedBug>) -> Self {
         let mut rng = StdRng::seed_from_u64(seed);
         Self {
@@ -160,7 +160,7 @@ struct Client<'a, S: Servers> {
     choice: CommandChooser<'a>,
     node: usize,
     link: Option<Link<S::Stream>>,
-    /// By the name of the mailbox.
+    /// The QRESYNC caches, by mailbox name.
     caches: BTreeMap<String, Cache>,
 }
 
@@ -223,7 +223,7 @@ impl<S: Servers> Client<'_, S> {
         }
     }
 
-    /// Connects to another node unless it is connected. Returns `false` if the run has failed.
+    /// Connects to another node unless the client is connected. Returns `false` if the run has failed.
     async fn log_in(&mut self) -> bool {
         let run = self.run;
         let end = run.servers.now() + RETRY_TIMEOUT;
@@ -248,7 +248,7 @@ impl<S: Servers> Client<'_, S> {
         false
     }
 
-    /// `None` if a command has failed.
+    /// Lists all mailboxes and fetches all their messages. Returns `None` if a command has failed.
     async fn read_all(&mut self) -> Option<()> {
         self.execute(Command::List).await.then_some(())?;
         let names = std::mem::take(&mut self.link.as_mut()?.listed);
@@ -335,7 +335,7 @@ impl<S: Servers> Client<'_, S> {
         }
     }
 
-    /// Passes responses to the model until `is_enough` holds, the time expires, or the connection ends.
+    /// Passes responses to the model until `is_done` holds, the time expires, or the connection ends.
     async fn read_responses(&mut self, time: Duration, is_enough: fn(&Connection) -> bool) {
         let run = self.run;
         let mut over = pin!(run.servers.sleep(time));

@@ -13,7 +13,7 @@ pub(super) struct Extensions {
 }
 
 impl Extensions {
-    /// The arguments of its ENABLE.
+    /// Returns the arguments of the ENABLE command for these extensions.
     pub(super) fn names(self) -> Vec<&'static str> {
         let all = [
             (self.rev2, "IMAP4rev2"),
@@ -80,7 +80,7 @@ impl Content {
         format!("Subject: {0}\r\n\r\n{0}\r\n", self.subject())
     }
 
-    /// `None` if no client has sent such a text.
+    /// Parses a message text. Returns `None` if no client has sent such a text.
     pub(super) fn of(text: &str) -> Option<Self> {
         let (number, _) = text.strip_prefix("Subject: m")?.split_once('x')?;
         Some(Self(number.parse().ok()?)).filter(|content| content.text() == text)
@@ -123,7 +123,7 @@ pub(super) enum Items {
     Flags,
     /// Flags and the whole message.
     Peek,
-    /// The same, and it sets `\Seen`.
+    /// Flags and the whole message, and sets `\Seen`.
     Body,
     /// Flags, with CHANGEDSINCE.
     ChangedSince(u64),
@@ -188,7 +188,7 @@ pub(super) enum Command {
 }
 
 impl Command {
-    /// Its name, without UID.
+    /// Returns the command's name, without the UID prefix.
     pub(super) fn name(&self) -> &'static str {
         match self {
             Self::Login(_) => "LOGIN",
@@ -214,7 +214,7 @@ impl Command {
         }
     }
 
-    /// The messages that it works on.
+    /// Returns the messages that the command works on.
     pub(super) fn set(&self) -> Option<&Set> {
         match self {
             Self::Fetch(set, _) | Self::Store { set, .. } | Self::Copy { set, .. } => Some(set),

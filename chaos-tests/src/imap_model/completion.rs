@@ -288,7 +288,8 @@ fn mailbox(name: String, validity: u32, uid_next_max: u32) -> Claim {
     }
 }
 
-/// Without faults a session shows its own change before it answers. If the mailbox is deleted meanwhile, BYE follows the answer.
+/// Claims that a session shows its own change before the tagged response, which must hold in a run without faults. If the mailbox
+/// is deleted meanwhile, BYE follows the tagged response.
 fn shows_own_change(view: &View, pending: &Pending, step: usize, dialect: Extensions, history: &mut History) {
     if history.is_fault_free {
         let snapshot = view.snapshot(pending.command.keeps_numbers(dialect), 0);
@@ -328,7 +329,7 @@ fn list(pending: &Pending, history: &mut History) -> Result<(), Breach> {
     Ok(())
 }
 
-/// Returns the step that sets `\Seen`.
+/// Checks a completed FETCH. Returns the step that sets `\Seen`, if there is one.
 fn fetch(
     view: &View,
     pending: &Pending,
@@ -369,7 +370,7 @@ fn fetch(
     Ok(claim.map(|claim| history.claim(Rule::Change, pending.begin, None, claim)))
 }
 
-/// RFC 3501, section 6.4.6; RFC 7162, section 3.1.3.
+/// Checks a completed STORE (RFC 3501, section 6.4.6; RFC 7162, section 3.1.3).
 fn store(view: &mut View, pending: &Pending, code: &Code, history: &mut History) -> Result<Option<usize>, Breach> {
     let Command::Store {
         ref set,
@@ -432,7 +433,8 @@ fn precondition(entry: &Entry, unchanged_since: Option<u64>) -> Precondition {
     }
 }
 
-/// RFC 4315, section 3; RFC 6851. Returns the step if it has changed the selected mailbox.
+/// Checks a completed COPY or MOVE (RFC 4315, section 3; RFC 6851). Returns its step if the command has changed the selected
+/// mailbox.
 fn copy(
     view: &View,
     pending: &Pending,

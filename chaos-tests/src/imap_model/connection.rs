@@ -19,11 +19,11 @@ pub(super) struct Pending {
     pub(super) tag: String,
     pub(super) command: Command,
     pub(super) begin: Line,
-    /// The messages of its set, as they were known when it began.
+    /// The messages in the command's sequence set, as the session knew them when the command began.
     pub(super) named: Vec<Entry>,
-    /// How many messages had left the view by then.
+    /// How many messages had been removed from the view when the command began.
     pub(super) left_before: usize,
-    /// [`History::modseqs`] at that time.
+    /// [`History::modseqs`] when the command began.
     pub(super) modseqs_before: BTreeMap<u32, u64>,
     /// The view that SELECT closes.
     pub(super) closed: Option<View>,
@@ -308,7 +308,7 @@ impl Connection {
     }
 }
 
-/// `what` says what is missing.
+/// Returns `value`, or a breach of `rule` if it is `None`. `what` describes the missing value.
 pub(super) fn required<T>(value: Option<T>, rule: Rule, what: &str) -> Result<T, Breach> {
     value.ok_or_else(|| Breach {
         rule,

@@ -14,7 +14,7 @@ use super::{Breach, Report, Rule, Violation};
 /// The recorded history of a run.
 #[derive(Default)]
 pub(super) struct History {
-    /// No faults are injected into the servers. Failures and late notifications then have no excuse.
+    /// No faults are injected into the servers. Failures and late notifications are then violations.
     pub(super) is_fault_free: bool,
     pub(super) report: Report,
     /// Commands that wait for their answer, IDLE not counted.
@@ -49,7 +49,7 @@ impl History {
         self.lines.len().saturating_sub(1)
     }
 
-    /// The first line that is at most `time` old.
+    /// Returns the first line that is at most `time` old.
     pub(super) fn ago(&self, time: Duration) -> Line {
         let then = self.lines[self.now()].0.saturating_sub(time);
         self.lines.partition_point(|(at, _)| *at < then)
@@ -112,7 +112,7 @@ impl History {
     }
 
     fn violation(&self, Breach { rule, what }: Breach, span: Span) -> Violation {
-        /// Answers to overlapping commands often explain the matter.
+        /// Transcript lines shown after the failure. The responses to overlapping commands often explain it.
         const LINES_AFTER: usize = 20;
         let shown = self.lines.iter().enumerate().take(span.end + LINES_AFTER);
         let lines = shown.map(|(line, (time, text))| {

@@ -23,7 +23,7 @@ use super::InjectedBug;
 use super::client::NODES;
 use crate::sim::world::lock;
 
-/// With faults, one call in so many fails.
+/// With faults, one call in this many fails.
 const FAILS_ONE_IN: u32 = 30;
 const FAULT_REASON: &str = "the simulator injects a fault";
 

@@ -8,7 +8,7 @@
 //! | `connection`, `view`, `completion` | check the responses on one connection, and derive claims about the account from them |
 //! | `account`, `order` | look for one order of all claims that fits the times at which commands began and ended |
 //! | `simulated`, `lagging`, `real` | provide the servers |
-//! | `lie` | breaks rules on purpose, to show that the model detects it |
+//! | `injected_bug` | breaks rules on purpose, to show that the model detects it |
 //!
 //! The model takes some choices from `docs/reference/rfc-index.md` where the RFCs leave them open. It also expects UIDs without gaps.
 //!

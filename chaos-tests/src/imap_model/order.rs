@@ -1,6 +1,6 @@
 //! Searches for an order of all steps in which every claim is true (linearizability).
 //!
-//! - A step comes after all steps that ended before it began, and after those that it names.
+//! - A step comes after all steps that ended before it began, and after the step in its `after` field.
 //! - A step without an end may be omitted: its command took effect completely or not at all, at any later time.
 //! - A read that is true is taken at once, since it changes nothing. The search therefore branches only at changes.
 
@@ -11,7 +11,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use super::Rule;
 use super::account::{Account, Claim, Line, NEVER, Span};
 
-/// The search gives up after so many states.
+/// The search gives up after this many states.
 const STATES_MAX: usize = 200_000;
 /// The search backtracks this many steps before it assumes that one more unanswered command took effect.
 const BACKTRACK_STEPS: usize = 60;
@@ -129,7 +129,7 @@ pub(super) fn find(steps: &[Step]) -> Result<(), Stuck> {
     let best = states
         .into_iter()
         .max_by_key(|state| (state.first_open, Reverse(state.assumed)));
-    let best = best.expect("the first state is there");
+    let best = best.expect("the initial state exists");
     Err(Stuck {
         step: best.first_open,
         account: best.account,

@@ -46,7 +46,7 @@ pub fn run(seeds: Range<u64>, mut report: impl FnMut(u64, Result<Report, Violati
     }
 }
 
-/// Each run has a seed and the number of its user.
+/// Performs `runs` concurrently. Each run is a seed and the number of its user.
 fn run_at_once(runtime: &Runtime, cluster: &mut Cluster, runs: &[(u64, u32)]) -> Vec<Result<Report, Violation>> {
     let servers = Processes {
         ports: cluster.nodes().map(|node| cluster.port(node, 143)).collect(),
@@ -102,7 +102,7 @@ impl Drop for DoneGuard<'_> {
 struct Processes {
     ports: Vec<u16>,
     started: Instant,
-    /// Total turns of all clients in all runs.
+    /// The number of chosen commands that all clients in all runs have completed.
     turns: AtomicUsize,
     is_over: AtomicBool,
 }

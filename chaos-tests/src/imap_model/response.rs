@@ -175,7 +175,7 @@ fn nonzero(word: &str) -> Option<u32> {
 
 /// The numbers of a set without `*`, in its order.
 fn numbers(set: &str) -> Option<Vec<u32>> {
-    /// No mailbox of a run gets so many messages.
+    /// No mailbox of a run gets this many messages.
     const RANGE_MAX: u32 = 10_000;
     let mut all = Vec::new();
     for range in set.split(',') {

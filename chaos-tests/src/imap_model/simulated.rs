@@ -59,7 +59,7 @@ pub enum Groups {
     Replicated,
 }
 
-/// What all runs share. No run changes it.
+/// The state that all runs share. No run changes it.
 pub struct Simulator {
     directory: Directory,
     account: NewAccount,
@@ -82,7 +82,7 @@ impl Default for Simulator {
         let activated = block_on(directory.change(ActivateAccount {
             account: account.account,
         }));
-        activated.expect("the account is there");
+        activated.expect("the account exists");
         let dir = tempfile::tempdir().expect("a directory can be made");
         Self {
             directory,
@@ -184,7 +184,7 @@ impl Cluster<'_> {
     fn client(&self, node: usize) -> Arc<dyn GroupClient> {
         match &self.below {
             Backend::Lagging(group) => group.client(node),
-            Backend::Replicated(world) => Arc::new(world.machines[node].replicator().expect("it runs").1),
+            Backend::Replicated(world) => Arc::new(world.machines[node].replicator().expect("the node is running").1),
         }
     }
 

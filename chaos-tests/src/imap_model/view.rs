@@ -22,7 +22,7 @@ pub(super) struct Entry {
     /// The last MODSEQ, and the flags that came with it.
     pub(super) version: Option<(u64, Flags)>,
     is_recent: bool,
-    /// The last step that saw its flags.
+    /// The last step that observed this message's flags.
     seen_by: Option<usize>,
 }
 
@@ -30,7 +30,7 @@ pub(super) struct Entry {
 pub(super) struct Resync {
     /// The messages that must be in the view and have not been seen there yet.
     pub(super) expected: BTreeMap<u32, Option<Flags>>,
-    /// The slots below this one were there when the mailbox was opened.
+    /// The slots below this index existed when the mailbox was opened.
     pub(super) slots_end: usize,
 }
 
@@ -40,16 +40,16 @@ pub(super) struct View {
     pub(super) name: String,
     pub(super) validity: u32,
     pub(super) is_read_only: bool,
-    /// The line of its SELECT.
+    /// The transcript line of the SELECT that opened the view.
     pub(super) opened: Line,
-    /// The beginning of the last command that had to show everything.
+    /// The first line of the last command that had to show all acknowledged changes.
     pub(super) fresh_since: Line,
     pub(super) entries: Vec<Entry>,
-    /// The last RECENT.
+    /// The count in the last RECENT response.
     pub(super) recent: u32,
     /// The UIDs that have left the view, in that order.
     pub(super) removed_uids: Vec<u32>,
-    /// The HIGHESTMODSEQ of its SELECT.
+    /// The HIGHESTMODSEQ that the SELECT reported.
     pub(super) first_modseq: u64,
     /// The client has been notified of every change up to this MODSEQ (RFC 7162, section 3.2).
     pub(super) modseq: u64,
@@ -71,7 +71,7 @@ impl View {
         self.entries.iter().position(|entry| entry.uid == Some(uid))
     }
 
-    /// The messages that a set names.
+    /// Returns the messages in a sequence set.
     pub(super) fn named(&self, set: &Set) -> Vec<Entry> {
         let number = |seq: u32, entry: &Entry| if set.by_uid { entry.uid.unwrap_or(0) } else { seq };
         let last = self.entries.last().map_or(0, |entry| number(self.len(), entry));
@@ -180,7 +180,7 @@ impl View {
         }
     }
 
-    /// Returns the slot of the message.
+    /// Processes a FETCH response. Returns the slot of the message.
     pub(super) fn fetch(&mut self, number: u32, fetched: Fetched, history: &mut History) -> Result<usize, Breach> {
         let at = self.at(number)?;
         if let Some(uid) = fetched.uid {
@@ -235,7 +235,8 @@ impl View {
         Ok(())
     }
 
-    /// RFC 7162, section 3.1. It says nothing about the MODSEQ of a message that is expunged.
+    /// Records and checks a message's MODSEQ (RFC 7162, section 3.1). The RFC says nothing about the MODSEQ of an expunged
+    /// message.
     fn note_version(&mut self, at: usize, uid: u32, (modseq, flags): (u64, Flags), history: &mut History) {
         let before = self.entries[at].version.replace((modseq, flags));
         let falls = before.is_some_and(|(before, _)| modseq < before);
@@ -292,14 +293,14 @@ impl View {
             false => (1..=self.len()).map(Some).collect(),
         };
         let are_known = numbers.contains(&None) || found.iter().all(|number| numbers.contains(&Some(*number)));
-        require!(are_known, Search, "it finds a message that the session does not have");
+        require!(are_known, Search, "SEARCH finds a message that the session does not have");
         for (at, number) in numbers.into_iter().enumerate() {
             let Some(number) = number else { continue };
             let (entry, is_found) = (self.entries[at], found.contains(&number));
             match (key, entry.flags.filter(|_| !entry.is_assumed)) {
                 (Key::Within(set), _) => {
                     let is_named = self.named(set).iter().any(|named| named.slot == entry.slot);
-                    require!(is_found == is_named, Search, "it is wrong about {number}");
+                    require!(is_found == is_named, Search, "SEARCH is wrong about message {number}");
                 }
                 (Key::Flag(flag, is_wanted), Some(told)) => {
                     let matches = told.has(*flag) == *is_wanted;

@@ -5,8 +5,8 @@
 //! systemd, `ssh` and `scp`. Names are in `/etc/hosts`, and disks are loop devices. The host's programs are available, because
 //! its file system is the lower layer.
 //!
-//! Invariant: nothing outlives the value or its process, however that ends. The first process of the PID namespace exits when its
-//! input closes. That ends all other processes, which releases the mounts, networks and disks.
+//! Invariant: nothing outlives the `World` or the test process, however that process ends. The first process of the PID namespace
+//! exits when its input closes. That ends all other processes, which releases the mounts, networks and disks.
 //!
 //! Must not know: what is run on the machines.
 
@@ -36,9 +36,9 @@ const ADMIN_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbi
 pub struct MachineSpec {
     /// The host name. The machine is reachable as `NAME.example.org`, and all machines as `mail.example.org`.
     pub name: &'static str,
-    /// Its address, in `192.0.2.0/24`.
+    /// The machine's address, in `192.0.2.0/24`.
     pub address: &'static str,
-    /// Bare disks, as `/dev/sdb` and on.
+    /// The number of bare disks. They appear as `/dev/sdb`, `/dev/sdc` and so on.
     pub disks: usize,
 }
 
@@ -65,7 +65,7 @@ pub const THREE: [MachineSpec; 3] = [
 pub struct World {
     dir: TempDir,
     first: Child,
-    /// The PID of the first process, as the host sees it.
+    /// The PID of the first process in the PID namespace, as the host sees it.
     inside: String,
     shapes: Vec<MachineSpec>,
     /// Held open, so that the disks last as long as this value.
@@ -75,18 +75,18 @@ pub struct World {
 /// The result of a command.
 #[derive(Debug)]
 pub struct CommandResult {
-    /// Whether it exited with 0.
+    /// Whether the command exited with 0.
     pub is_success: bool,
-    /// Its standard output.
+    /// The command's standard output.
     pub output: String,
-    /// Its standard error.
+    /// The command's standard error.
     pub errors: String,
 }
 
 /// Checks whether this host can run machines.
 ///
 /// # Errors
-/// The reason why it cannot.
+/// The reason why this host cannot run machines.
 pub fn check_host_support() -> Result<(), String> {
     let try_all = "mount -t tmpfs tmpfs /mnt && ip link add type veth && \
                    nft 'add table inet t; add chain inet t c { type filter hook input priority 0; }' && losetup -f";
@@ -112,9 +112,9 @@ pub fn should_skip() -> bool {
     };
     assert!(
         std::env::var_os(SKIP_ENV).is_some(),
-        "there can be no machines here, and {SKIP_ENV} is not set: {reason}"
+        "this host cannot run simulated machines, and {SKIP_ENV} is not set: {reason}"
     );
-    eprintln!("left out, as {SKIP_ENV} says: {reason}");
+    eprintln!("skipped because {SKIP_ENV} is set: {reason}");
     true
 }
 
@@ -122,7 +122,7 @@ pub fn should_skip() -> bool {
 /// Returns their output.
 ///
 /// # Panics
-/// When one fails.
+/// When a step fails.
 #[must_use]
 pub fn run_steps(script: &str, shapes: &[MachineSpec], steps: &str) -> String {
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
@@ -181,8 +181,8 @@ impl World {
         }
     }
 
-    /// The directory that each machine sees as `/run/machines`, as [`OUTSIDE`] sees it. `NAME.pid` there names a process of
-    /// each machine.
+    /// Returns the path, on the [`OUTSIDE`] host, of the directory that each machine sees as `/run/machines`. For each machine,
+    /// the file `NAME.pid` in that directory holds the PID of one of its processes.
     #[must_use]
     pub fn shared(&self) -> PathBuf {
         self.dir.path().join("memory/shared")
@@ -191,7 +191,7 @@ impl World {
     /// Runs commands as root on a host, with `input` typed at its terminal.
     ///
     /// # Panics
-    /// When they cannot be run at all.
+    /// When the commands cannot be run at all.
     #[must_use]
     pub fn run(&self, host: &str, commands: &str, input: &str, variables: &[(&str, &str)]) -> CommandResult {
         let OpenptyResult { master, slave } = openpty(None, None).expect("a terminal");
@@ -223,7 +223,7 @@ impl World {
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());
         let mut typing = File::from(master);
-        typing.write_all(input.as_bytes()).expect("it waits there");
+        typing.write_all(input.as_bytes()).expect("the terminal buffers the input");
         let output = enter.output().expect("timeout and nsenter run");
         // Dropping this hangs up the terminal, so do it only after the commands have ended.
         drop(typing);
@@ -266,15 +266,16 @@ impl Drop for World {
     fn drop(&mut self) {
         // Closing its input ends the first process and all its descendants.
         drop(self.first.stdin.take());
-        // Otherwise its supervising command ends it.
+        // If closing the input does not end the first process, its supervising command does.
         let _ = self.first.wait();
     }
 }
 
-/// Attaches a new disk, and returns it with its major and minor number. It lasts while the file is open or the disk is mounted.
+/// Attaches a new disk, and returns it with its major and minor number. The disk lasts while the file is open or the disk is
+/// mounted.
 fn attach(backing: &PathBuf) -> (File, String) {
     let file = File::create(backing).expect("a file");
-    file.set_len(DISK_BYTES).expect("room for holes");
+    file.set_len(DISK_BYTES).expect("a sparse file can be created");
     let losetup = |arguments: &[&str]| {
         let output = Command::new("losetup")
             .args(arguments)
@@ -294,7 +295,7 @@ fn attach(backing: &PathBuf) -> (File, String) {
 
 /// Waits until the machines are ready.
 fn await_ready(first: &mut Child) {
-    let output = first.stdout.take().expect("it was asked for");
+    let output = first.stdout.take().expect("stdout is piped");
     let (ready_tx, told) = mpsc::channel();
     thread::spawn(move || {
         let mut line = String::new();
@@ -307,16 +308,16 @@ fn await_ready(first: &mut Child) {
     if !is_ready {
         drop(first.stdin.take());
         let _ = first.kill();
-        panic!("the machines were not there in {} s: {line:?}", WORLD_WITHIN.as_secs());
+        panic!("the machines were not ready within {} s: {line:?}", WORLD_WITHIN.as_secs());
     }
 }
 
 /// The one child of a process.
 fn child_of(pid: u32) -> String {
     let list =
-        std::fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")).expect("the kernel tells of children");
+        std::fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")).expect("the kernel lists child processes");
     let mut children = list.split_whitespace();
-    let child = children.next().expect("it has one");
-    assert_eq!(children.next(), None, "it has one");
+    let child = children.next().expect("the process has a child");
+    assert_eq!(children.next(), None, "the process has only one child");
     child.to_owned()
 }

@@ -11,9 +11,9 @@ const LINE_BYTES_MAX: usize = 998;
 /// Why SMTP rejects a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// A NUL.
+    /// The message contains a NUL byte.
     Nul,
-    /// It has passed too many servers.
+    /// The message has passed through too many servers.
     Loop,
 }
 

@@ -43,8 +43,8 @@ impl Ledger {
         entries.filter(|entry| entry.user == user).count()
     }
 
-    /// Compares `found`, all messages of one user, with the expected ones. `form` is the protocol's transformation of outgoing
-    /// bytes. Returns one sentence for each difference.
+    /// Compares `stored`, all messages of one user, with the expected messages. `transform` is the protocol's transformation of
+    /// outgoing bytes. Returns one sentence for each difference.
     #[must_use]
     pub fn faults(&self, user: &str, found: &[Vec<u8>], form: fn(&[u8]) -> Vec<u8>) -> Vec<String> {
         let mut faults = Vec::new();

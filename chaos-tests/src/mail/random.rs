@@ -10,7 +10,7 @@ const DEPTH_MAX: usize = 4;
 /// Largest body of one part, most being far smaller.
 const BODY_BYTES_MAX: usize = 200_000;
 
-/// `count` messages.
+/// Generates `count` random messages.
 pub(super) fn messages(seed: u64, count: usize) -> Vec<Message> {
     let mut maker = Generator {
         rng: StdRng::seed_from_u64(seed),
@@ -76,7 +76,7 @@ impl Generator {
         }
     }
 
-    /// Octets of one kind, without line end.
+    /// Appends `length` random octets of one randomly chosen class, without a line ending.
     fn line(&mut self, length: usize, out: &mut Vec<u8>) {
         let kind = self.below(12);
         for _ in 0..length {

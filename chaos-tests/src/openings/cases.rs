@@ -11,7 +11,7 @@ const BLOCK: usize = 32 << 10;
 const HEADER: usize = 7;
 
 pub(super) struct Case {
-    /// Its row in the report.
+    /// The case's row in the report.
     pub(super) kind: &'static str,
     pub(super) fault: Fault,
 }
@@ -79,7 +79,7 @@ fn faulty_calls(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
     }
 }
 
-/// Flips each bit of each record header, once on disk and once in the last read of it.
+/// Flips each bit of each record header, once on disk and once in the last read of that header.
 fn flipped_headers(rig: &Rig, path: &Path, bytes: &[u8], add: &mut impl FnMut(&'static str, Fault)) {
     let headers = headers(path, bytes);
     for at in headers.iter().flat_map(|start| *start..start + HEADER) {

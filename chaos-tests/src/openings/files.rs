@@ -11,14 +11,14 @@ pub(super) type Files = BTreeMap<PathBuf, Vec<u8>>;
 pub(super) fn read(root: &Path) -> Files {
     let (mut files, mut left) = (Files::new(), vec![root.to_owned()]);
     while let Some(dir) = left.pop() {
-        for entry in fs::read_dir(dir).expect("it can be listed") {
-            let entry = entry.expect("it can be listed");
-            let (path, kind) = (entry.path(), entry.file_type().expect("it has a type"));
+        for entry in fs::read_dir(dir).expect("the directory can be listed") {
+            let entry = entry.expect("the directory can be listed");
+            let (path, kind) = (entry.path(), entry.file_type().expect("the entry has a file type"));
             if kind.is_dir() {
                 left.push(path);
             } else if kind.is_file() && !entry.file_name().to_string_lossy().starts_with("LO") {
-                let bytes = fs::read(&path).expect("it can be read");
-                files.insert(path.strip_prefix(root).expect("it is below").to_owned(), bytes);
+                let bytes = fs::read(&path).expect("the file can be read");
+                files.insert(path.strip_prefix(root).expect("the file is below the root").to_owned(), bytes);
             }
         }
     }
@@ -27,15 +27,15 @@ pub(super) fn read(root: &Path) -> Files {
 
 /// Replaces everything below `root`.
 pub(super) fn write(root: &Path, files: &Files) {
-    for entry in fs::read_dir(root).expect("it can be listed") {
-        fs::remove_dir_all(entry.expect("it can be listed").path()).expect("it can be removed");
+    for entry in fs::read_dir(root).expect("the root can be listed") {
+        fs::remove_dir_all(entry.expect("the root can be listed").path()).expect("the entry can be removed");
     }
     for dir in ["shelf", "state"] {
-        fs::create_dir(root.join(dir)).expect("it can be made");
+        fs::create_dir(root.join(dir)).expect("the directory can be created");
     }
     for (path, bytes) in files {
         let path = root.join(path);
-        fs::create_dir_all(path.parent().expect("it is below")).expect("it can be made");
-        fs::write(path, bytes).expect("it can be written");
+        fs::create_dir_all(path.parent().expect("the file has a parent")).expect("the directory can be created");
+        fs::write(path, bytes).expect("the file can be written");
     }
 }

@@ -48,7 +48,7 @@ pub(super) struct Rig {
     pub(super) calls_of_writer: Vec<TracedCall>,
     /// The replica contents that the shelf's writer reported.
     acknowledged: String,
-    /// All rows of its database.
+    /// All rows of the shelf's database.
     rows: Rows,
     program: PathBuf,
     pool: SharedPool,
@@ -70,13 +70,13 @@ impl Rig {
             rows: Rows::new(),
             program: program.to_owned(),
             pool: SharedPool::new(1, 8 << 20).expect("threads can be started"),
-            mount: Mount::new(&dir.path().join("behind"), &at, 0).expect("it can be mounted"),
+            mount: Mount::new(&dir.path().join("behind"), &at, 0).expect("the file system can be mounted"),
             _dir: dir,
         };
         rig.write_shelf(stop);
         rig.calls_of_writer = rig.trace(Task::Extend);
         rig.calls_of_reader = rig.trace(Task::Read);
-        rig.rows = rig.stored_rows().expect("it opens without a fault");
+        rig.rows = rig.stored_rows().expect("the shelf opens without a fault");
         rig
     }
 
@@ -212,9 +212,9 @@ impl Rig {
     /// Runs the task in a child process and returns its output.
     fn use_shelf(&self, task: Task, root: &Path) -> String {
         let mut command = Command::new(&self.program);
-        let task = task.to_possible_value().expect("none is hidden");
+        let task = task.to_possible_value().expect("no task is hidden from clap");
         command.args(["use-shelf", task.get_name()]).arg(root);
-        let mut child = command.stdout(Stdio::piped()).spawn().expect("it starts");
+        let mut child = command.stdout(Stdio::piped()).spawn().expect("the child process starts");
         let mut output = child.stdout.take().expect("a pipe");
         let (sender, said) = mpsc::channel();
         thread::spawn(move || {
@@ -223,8 +223,8 @@ impl Rig {
             let _ = sender.send(output.read_to_string(&mut text).map(|_| text));
         });
         let said = said.recv_timeout(PATIENCE);
-        child.kill().expect("it is ours");
-        child.wait().expect("it ends");
+        child.kill().expect("the child process can be killed");
+        child.wait().expect("the child process exits");
         said.map_or_else(|_| "it hangs".to_owned(), |text| text.expect("text").trim().to_owned())
     }
 }

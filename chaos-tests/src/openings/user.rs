@@ -21,13 +21,13 @@ use crate::process::limits::{LOOK_EVERY, PATIENCE};
 pub(super) const REFUSED: &str = "refused";
 pub(super) const DOUBTFUL: &str = "doubtful";
 
-/// Gets entries, state and votes in each opening.
+/// The replica that gets entries, state and votes in each opening.
 const WRITTEN: ReplicaId = ReplicaId(1);
-/// Gets a snapshot.
+/// The replica that gets a snapshot.
 const INSTALLED: ReplicaId = ReplicaId(2);
-/// Created by the last synced write.
+/// The replica that the last synced write creates.
 const LAST: ReplicaId = ReplicaId(3);
-/// Gets data that may be lost, and is excluded from the digest.
+/// The replica that gets data that may be lost. It is excluded from the digest.
 const EXTRA: ReplicaId = ReplicaId(4);
 const SNAPSHOT_BLOBS: u64 = 3;
 /// The number of examinations and openings within which the shelf must recover from a single bad read.
@@ -42,13 +42,13 @@ pub enum Task {
     Write,
     /// Write, install a snapshot, and write again
     Install,
-    /// The same, then exit in the middle of a write
+    /// Like `install`, then exit in the middle of a write
     InstallAndDie,
-    /// Read it, and open it again as the verdicts say
+    /// Read the shelf, and reopen it for as long as the recovery verdicts say so
     Read,
-    /// Read it if it opens at once
+    /// Read the shelf if it opens at the first attempt
     ReadOnce,
-    /// The same, then install a snapshot in another replica
+    /// Like `read-once`, then install a snapshot in another replica
     Extend,
 }
 
@@ -168,7 +168,7 @@ fn install(store: &ReplicaStore) -> Outcome<()> {
 fn blob(index: LogIndex) -> Bytes {
     let text = format!("the body of entry {index}");
     piece::encode(text.as_bytes(), piece::PiecePosition::Whole)
-        .expect("it is small")
+        .expect("the body fits in one piece")
         .record
 }
 
@@ -178,7 +178,8 @@ fn durably(begin: impl FnOnce(Completion)) -> Outcome<()> {
     Ok(receiver.recv()??)
 }
 
-/// A single node can detect a lost log tail only from the mark, which is written once a second.
+/// Waits until the high-water mark is stored. A single node can detect a lost log tail only from that mark, which is written once
+/// a second.
 fn wait_for_mark(shelf: &Shelf, config: &ShelfConfig) {
     let wanted = shelf.high_water().to_le_bytes();
     let has_it = |file: fs::DirEntry| {
@@ -198,7 +199,7 @@ fn wait_for_mark(shelf: &Shelf, config: &ShelfConfig) {
     for mark in marks() {
         fs::File::open(mark.path())
             .and_then(|file| file.sync_all())
-            .expect("it can be synced");
+            .expect("the mark file can be synced");
     }
 }
 

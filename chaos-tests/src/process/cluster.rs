@@ -69,7 +69,7 @@ impl Cluster {
     /// Bootstraps a cluster in its own directory and returns once it is ready.
     ///
     /// # Panics
-    /// When it does not become ready.
+    /// When the cluster does not become ready.
     #[must_use]
     pub fn start(shape: Shape) -> Self {
         Self::start_with(shape, Programs::get())
@@ -78,7 +78,7 @@ impl Cluster {
     /// Like [`Self::start`], with the programs of another release.
     ///
     /// # Panics
-    /// When it does not become ready.
+    /// When the cluster does not become ready.
     #[must_use]
     pub fn start_with(shape: Shape, programs: &Programs) -> Self {
         Self::start_with_spare_ports(shape, programs, 0)
@@ -87,7 +87,7 @@ impl Cluster {
     /// Like [`Self::start_with`], and reserves ports for nodes that a test adds later.
     ///
     /// # Panics
-    /// When it does not become ready.
+    /// When the cluster does not become ready.
     #[must_use]
     pub fn start_with_spare_ports(shape: Shape, programs: &Programs, spare_nodes: u16) -> Self {
         let root = tempfile::Builder::new().prefix("holdfast-").tempdir();
@@ -97,7 +97,7 @@ impl Cluster {
         cluster
     }
 
-    /// Unpacks the directory of a demo that another program ran, for [`Self::start_demo`]. Its nodes are assigned free ports.
+    /// Unpacks the directory of a demo that another release ran, for [`Self::start_demo`]. Its nodes are assigned free ports.
     ///
     /// # Panics
     /// When `archive` is not such a directory, packed by tar and zstd.
@@ -112,7 +112,7 @@ impl Cluster {
         let unpacked = tar.arg(archive).arg("--directory").arg(&dir).status();
         assert!(unpacked.is_ok_and(|status| status.success()), "{tar:?} fails");
 
-        let config = ClusterConfig::load(&dir.join(CLUSTER_FILE)).expect("it has a cluster file");
+        let config = ClusterConfig::load(&dir.join(CLUSTER_FILE)).expect("the archive has a cluster file");
         let shape = Shape {
             nodes: config.nodes.len().try_into().expect("a few nodes"),
             shelves: config.nodes[0].shelves.len().try_into().expect("a few shelves"),
@@ -147,7 +147,7 @@ impl Cluster {
     /// Replaces the ports in the cluster file with this cluster's ports.
     fn rewrite_ports(&self) {
         let file = self.file();
-        let text = fs::read_to_string(&file).expect("it was read before");
+        let text = fs::read_to_string(&file).expect("the cluster file can be read");
         let mut nodes = self.nodes();
         let line = |line: &str| match line.starts_with("base_port = ") {
             true => format!(
@@ -156,7 +156,7 @@ impl Cluster {
             ),
             false => format!("{line}\n"),
         };
-        fs::write(&file, text.lines().map(line).collect::<String>()).expect("it can be written");
+        fs::write(&file, text.lines().map(line).collect::<String>()).expect("the cluster file can be written");
     }
 
     /// Starts a cluster with every shelf on its own fault-injecting mount. The shelves are created in ordinary directories, which
@@ -176,10 +176,10 @@ impl Cluster {
                 let at = cluster.node_dir(node).join(format!("shelf{shelf}"));
                 let behind = cluster.dir.join(format!("behind-n{node}-shelf{shelf}"));
                 fs::create_dir(&behind).expect("a directory can be made");
-                fs::rename(&at, behind.join("files")).expect("it is on the same disk");
+                fs::rename(&at, behind.join("files")).expect("both paths are on the same disk");
                 fs::create_dir(&at).expect("a directory can be made");
                 let seed = seed ^ (u64::from(node) << 32) ^ (u64::from(shelf) << 48);
-                let mount = Mount::new(&behind, &at, seed).expect("it can be mounted");
+                let mount = Mount::new(&behind, &at, seed).expect("the file system can be mounted");
                 cluster.mounts.insert((node, shelf), mount);
             }
         }
@@ -193,9 +193,9 @@ impl Cluster {
     /// When the file cannot be changed.
     pub fn set_limit(&self, line: &str) {
         let file = self.file();
-        let text = fs::read_to_string(&file).expect("the demo wrote it");
+        let text = fs::read_to_string(&file).expect("the demo wrote the cluster file");
         let text = text.replace("[limits]\n", &format!("[limits]\n{line}\n"));
-        fs::write(&file, text).expect("it can be written");
+        fs::write(&file, text).expect("the cluster file can be written");
     }
 
     /// The mount that a shelf is on.
@@ -218,7 +218,7 @@ impl Cluster {
     /// is lost. Other faults on the shelves remain. Returns what was lost, once the nodes have exited.
     ///
     /// # Panics
-    /// When one of them is not running, or the shelves are not on mounts.
+    /// When one of the nodes is not running, or the shelves are not on mounts.
     pub fn cut_power(&mut self, nodes: &[u16], loss: Loss) -> LostData {
         assert!(self.mounts(nodes).next().is_some(), "there are no mounts");
         let calls = Calls::All;
@@ -229,7 +229,7 @@ impl Cluster {
         for (mount, still) in self.mounts(nodes).zip(still) {
             lost += mount
                 .lose_unsynced(loss)
-                .expect("what is behind a mount can be written");
+                .expect("the backing directory can be written");
             mount.end(still);
         }
         lost
@@ -238,7 +238,7 @@ impl Cluster {
     /// Runs the demo on the cluster's directory, after [`Self::stop`] or [`Self::unpack`], and returns its `ready` line.
     ///
     /// # Panics
-    /// When it does not become ready, or is already running.
+    /// When the demo does not become ready, or is already running.
     pub fn start_demo(&mut self) -> String {
         self.start_demo_with(&[])
     }
@@ -277,7 +277,7 @@ impl Cluster {
         self.kill_all(&Vec::from_iter(self.nodes()));
         self.stop();
         let former = self.dir.with_file_name("former");
-        fs::rename(&self.dir, &former).expect("it is on the same disk");
+        fs::rename(&self.dir, &former).expect("both paths are on the same disk");
         fs::create_dir(&self.dir).expect("a directory can be made");
         (self.shape.nodes, self.shape.shelves) = (nodes, shelves);
         let text = cluster_config::demo::cluster_file(&cluster_config::demo::DemoShape {
@@ -286,7 +286,7 @@ impl Cluster {
             groups: self.shape.groups,
             base_port: self.ports.base,
         });
-        fs::write(self.file(), text.expect("a legal shape")).expect("it can be written");
+        fs::write(self.file(), text.expect("a legal shape")).expect("the cluster file can be written");
         former
     }
 
@@ -301,7 +301,7 @@ impl Cluster {
     /// Returns the demo's output line that contains `text`, among those before the last requested line.
     ///
     /// # Panics
-    /// When there is none.
+    /// When there is no such line.
     #[must_use]
     pub fn output_line_containing(&self, text: &str) -> &str {
         let mut seen = self.demo.as_ref().expect("the demo runs").seen.iter();
@@ -312,7 +312,7 @@ impl Cluster {
     /// Returns the demo's output line that begins with `start`, among those before the last requested line.
     ///
     /// # Panics
-    /// When there is none.
+    /// When there is no such line.
     #[must_use]
     pub fn output_line_starting_with(&self, start: &str) -> &str {
         let demo = self.demo.as_ref().expect("the demo runs");
@@ -359,7 +359,7 @@ impl Cluster {
     /// Returns the PID of a running node.
     ///
     /// # Panics
-    /// When it does not run.
+    /// When the node is not running.
     #[must_use]
     pub fn pid(&self, node: u16) -> Pid {
         assert!(self.is_running(node), "n{node} does not run");
@@ -374,7 +374,7 @@ impl Cluster {
     /// Kills a node with SIGKILL and returns once it is gone.
     ///
     /// # Panics
-    /// When it does not run.
+    /// When the node is not running.
     pub fn kill(&mut self, node: u16) {
         self.kill_all(&[node]);
     }
@@ -382,11 +382,11 @@ impl Cluster {
     /// Kills several nodes at once with SIGKILL and returns once all are gone.
     ///
     /// # Panics
-    /// When one of them does not run.
+    /// When one of the nodes is not running.
     pub fn kill_all(&mut self, nodes: &[u16]) {
         let pids: Vec<Pid> = nodes.iter().map(|node| self.pid(*node)).collect();
         for pid in pids {
-            kill(pid, Signal::SIGKILL).expect("it runs");
+            kill(pid, Signal::SIGKILL).expect("the node is running");
         }
         for node in nodes {
             wait_for(&format!("n{node} is gone"), || {
@@ -401,9 +401,9 @@ impl Cluster {
     /// Stops a node cleanly, as systemd does, and returns once it has exited.
     ///
     /// # Panics
-    /// When it does not run, or does not stop.
+    /// When the node is not running, or does not stop.
     pub fn stop_node(&mut self, node: u16) {
-        kill(self.pid(node), Signal::SIGTERM).expect("it runs");
+        kill(self.pid(node), Signal::SIGTERM).expect("the node is running");
         wait_for(&format!("n{node} stops"), || (!self.is_running(node)).then_some(()));
         self.reap(&[node]);
     }
@@ -412,7 +412,7 @@ impl Cluster {
     fn reap(&mut self, nodes: &[u16]) {
         for (node, child) in &mut self.children {
             if nodes.contains(node) {
-                child.wait().expect("it has ended");
+                child.wait().expect("the node has exited");
             }
         }
         self.children.retain(|(node, _)| !nodes.contains(node));
@@ -421,7 +421,7 @@ impl Cluster {
     /// Starts a stopped node with the manual command that the demo documents. Does not wait.
     ///
     /// # Panics
-    /// When it cannot be started.
+    /// When the node cannot be started.
     pub fn start_node(&mut self, node: u16) {
         self.start_node_under(node, &[]);
     }
@@ -429,7 +429,7 @@ impl Cluster {
     /// Starts a node under another program, such as strace, which gets `wrapper` and then the node's own command line.
     ///
     /// # Panics
-    /// When it cannot be started.
+    /// When the node cannot be started.
     pub fn start_node_under(&mut self, node: u16, wrapper: &[&OsStr]) {
         assert!(!self.is_running(node), "n{node} runs already");
         self.reap(&[node]);
@@ -456,7 +456,7 @@ impl Cluster {
     /// Runs a node that is expected to fail at startup, with the given cluster file. Returns its output once it exits.
     ///
     /// # Panics
-    /// When it does not exit, or not with status 1 (failed to start).
+    /// When the node does not exit, or not with status 1 (failed to start).
     #[must_use]
     pub fn run_failing_node(&mut self, node: u16, file: &Path) -> String {
         assert!(!self.is_running(node), "n{node} runs already");
@@ -483,8 +483,8 @@ impl Cluster {
             let _ = child.wait();
             panic!("n{node} was expected to end, and runs");
         };
-        let said = said.expect("it speaks UTF-8");
-        let ended = child.wait().expect("it has ended");
+        let said = said.expect("the output is UTF-8");
+        let ended = child.wait().expect("the node has exited");
         assert_eq!(ended.code(), Some(1), "n{node} said: {said}");
         said
     }
@@ -492,13 +492,13 @@ impl Cluster {
     /// Waits until a node greets mail clients.
     ///
     /// # Panics
-    /// When it does not, or exits.
+    /// When the node sends no greeting, or exits.
     pub fn wait_until_up(&mut self, node: u16) {
         let port = self.port(node, 143);
         let children = &mut self.children;
         wait_for(&format!("n{node} greets on port {port}"), || {
             for (_, child) in children.iter_mut().filter(|(number, _)| *number == node) {
-                if let Some(status) = child.try_wait().expect("it is a child") {
+                if let Some(status) = child.try_wait().expect("the node's status can be polled") {
                     panic!("n{node} did not start: {status}");
                 }
             }
@@ -524,7 +524,7 @@ impl Cluster {
         ended.extend(
             self.children
                 .drain(..)
-                .map(|(_, mut child)| child.wait().expect("it ends")),
+                .map(|(_, mut child)| child.wait().expect("the node exits")),
         );
         ended
     }
@@ -539,7 +539,7 @@ impl Cluster {
             if let Some(pid) = pid
                 && command_line.split(|byte| *byte == 0).any(|word| word == file)
             {
-                // It may have exited already.
+                // The node may have exited already.
                 let _ = kill(Pid::from_raw(pid), Signal::SIGKILL);
             }
         }

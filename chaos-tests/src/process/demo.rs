@@ -55,16 +55,16 @@ impl Demo {
     /// Signals the demo to stop its nodes, and kills it on a timeout.
     pub(super) fn stop(mut self, signal: Signal) -> ExitStatus {
         let pid = Pid::from_raw(self.process.id().try_into().expect("a pid"));
-        // It may have exited already.
+        // The demo may have exited already.
         let _ = kill(pid, signal);
         let deadline = Instant::now() + STOP_WITHIN;
         while Instant::now() < deadline {
-            if let Some(status) = self.process.try_wait().expect("it is a child") {
+            if let Some(status) = self.process.try_wait().expect("the demo's status can be polled") {
                 return status;
             }
             thread::sleep(LOOK_EVERY);
         }
         let _ = self.process.kill();
-        self.process.wait().expect("it was killed")
+        self.process.wait().expect("the killed demo exits")
     }
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 /// Timeout for waiting for a cluster state. It allows for a machine that is busy with other tests.
 pub const PATIENCE: Duration = Duration::from_secs(120);
-/// How long mail may stay queued after its groups were unreachable. It is retried at least every five minutes.
+/// How long mail may stay queued after its groups were unreachable. Queued mail is retried at least every five minutes.
 pub const QUEUED_WITHIN: Duration = Duration::from_secs(420);
 /// Consecutive polls that must find the queue empty. The queried replica may not know of recently queued mail yet.
 pub const QUEUE_LOOKS: u32 = 20;
@@ -14,7 +14,7 @@ pub const START_WITHIN: Duration = Duration::from_secs(240);
 pub const STOP_WITHIN: Duration = Duration::from_secs(60);
 /// Poll interval while waiting for a state.
 pub const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// Timeout for a listener's greeting, after which it is tried again.
+/// Timeout for a listener's greeting, after which the connection is retried.
 pub const GREET_WITHIN: Duration = Duration::from_secs(5);
 /// Timeout for one reply: longer than any server timeout and any failover pause.
 pub const REPLY_WITHIN: Duration = Duration::from_secs(60);

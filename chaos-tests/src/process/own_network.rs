@@ -20,7 +20,7 @@ impl PrivateNetwork {
     /// When that is not permitted: it requires root.
     #[must_use]
     pub fn enter() -> Self {
-        unshare(CloneFlags::CLONE_NEWNET).expect("a network of its own takes root");
+        unshare(CloneFlags::CLONE_NEWNET).expect("a private network namespace requires root");
         run("ip", &["link", "set", "lo", "up"]);
         run(
             "nft",
@@ -36,12 +36,12 @@ impl PrivateNetwork {
     /// # Panics
     /// When that is not permitted.
     pub fn set_resolver_files(&self, hosts: &str, resolvers: &str) {
-        unshare(CloneFlags::CLONE_NEWNS).expect("mounts of its own take root");
+        unshare(CloneFlags::CLONE_NEWNS).expect("a private mount namespace requires root");
         run("mount", &["--make-rprivate", "/"]);
         for (path, text) in [("/etc/hosts", hosts), ("/etc/resolv.conf", resolvers)] {
             // The mount keeps the file alive after it is unlinked.
             let file = tempfile::NamedTempFile::new().expect("a file");
-            std::fs::write(&file, text).expect("it can be written");
+            std::fs::write(&file, text).expect("the file can be written");
             run("mount", &["--bind", &file.path().display().to_string(), path]);
         }
     }

@@ -40,7 +40,7 @@ impl Ports {
             }
             assert!(
                 Instant::now() < deadline,
-                "no thousand ports for each of {nodes} nodes are free"
+                "no free block of 1,000 ports for each of {nodes} nodes"
             );
             thread::sleep(LOOK_EVERY);
         }

@@ -1,7 +1,7 @@
-//! The programs that clusters run: `holdfast` and `holdfast-node`, in one directory. The ones under test are beside the test's
-//! own executable.
+//! The binaries that clusters run: `holdfast` and `holdfast-node`, in one directory. The binaries under test are next to the
+//! test's executable.
 //!
-//! Invariant: the programs under test are never older than their sources. A full suite run builds them first. If they are missing
+//! Invariant: the binaries under test are never older than their sources. A full suite run builds them first. If they are missing
 //! or stale because only some crates were built, this module runs cargo to build them.
 
 use std::ffi::OsString;
@@ -11,7 +11,7 @@ use std::process::Command;
 use std::sync::OnceLock;
 use std::time::SystemTime;
 
-/// Both programs of a release.
+/// Both binaries of a release.
 #[derive(Clone, Debug)]
 pub struct Programs {
     pub(super) tool: PathBuf,
@@ -19,7 +19,7 @@ pub struct Programs {
 }
 
 impl Programs {
-    /// Returns the programs of the release in `dir`.
+    /// Returns the binaries of the release in `dir`.
     #[must_use]
     pub fn of(dir: &Path) -> Self {
         Self {
@@ -28,10 +28,10 @@ impl Programs {
         }
     }
 
-    /// Returns the programs under test. Builds them first if necessary, once per process.
+    /// Returns the binaries under test. Builds them first if necessary, once per process.
     ///
     /// # Panics
-    /// When they cannot be built.
+    /// When the binaries cannot be built.
     #[must_use]
     pub fn get() -> &'static Self {
         static PROGRAMS: OnceLock<Programs> = OnceLock::new();
@@ -46,22 +46,22 @@ impl Programs {
     }
 }
 
-/// Returns the directory of the programs under test.
+/// Returns the directory of the binaries under test.
 ///
 /// # Panics
-/// When they are missing and cannot be built.
+/// When the binaries are missing and cannot be built.
 #[must_use]
 pub fn directory() -> PathBuf {
     let dir = Programs::get().tool.parent();
-    dir.expect("they are in a directory").to_owned()
+    dir.expect("the binaries are in a directory").to_owned()
 }
 
-/// Where cargo puts programs of the profile that this one was built with.
+/// Returns cargo's output directory for the profile that this executable was built with.
 fn own_dir() -> PathBuf {
     let own = std::env::current_exe().expect("this program has a path");
-    let dir = own.parent().expect("it is in a directory");
+    let dir = own.parent().expect("the executable is in a directory");
     match dir.ends_with("deps") {
-        true => dir.parent().expect("it is below the profile's").to_owned(),
+        true => dir.parent().expect("deps is below the profile's directory").to_owned(),
         false => dir.to_owned(),
     }
 }

@@ -85,7 +85,7 @@ impl Cluster {
         };
         let before = scrubbed_ms();
         wait_for(&format!("{name} is read"), || {
-            // A shelf that fails on the data that it reads starts over, so the scrub must be requested again.
+            // A shelf that fails during the scrub starts over, so the scrub must be requested again.
             let _refused_meanwhile = self.tool(&["shelf", "scrub", &name]);
             (scrubbed_ms() > before).then_some(())
         });
@@ -131,21 +131,21 @@ impl Cluster {
         });
     }
 
-    /// Waits until `holdfast upgrade status` reports that every node's program knows levels up to `knows`, and returns its
-    /// output.
+    /// Waits until `holdfast upgrade status` reports that every node's release supports levels up to `max_level`, and returns the
+    /// command's output.
     ///
     /// # Panics
     /// On a timeout.
     pub fn wait_for_levels(&self, knows: u64) -> Value {
-        wait_for(&format!("every program knows level {knows}"), || {
+        wait_for(&format!("every node supports level {knows}"), || {
             let status = self.tool_json(&["upgrade", "status"]);
             let mut nodes = status["nodes"].as_array()?.iter();
             nodes.all(|node| node["knows"] == knows).then_some(status)
         })
     }
 
-    /// Raises the cluster to the highest level that all its nodes know, as an administrator does, and returns that level. Retries
-    /// while the tool refuses because the cluster is unhealthy.
+    /// Raises the cluster to the highest level that all its nodes support, as an administrator does, and returns that level.
+    /// Retries while the tool refuses because the cluster is unhealthy.
     ///
     /// # Panics
     /// When the tool still refuses at the timeout.
@@ -175,7 +175,7 @@ impl Cluster {
         }
     }
 
-    /// Waits until no mail is queued for such recipients.
+    /// Waits until no mail is queued for recipients whose groups were unreachable.
     ///
     /// # Panics
     /// On a timeout.
@@ -185,7 +185,7 @@ impl Cluster {
         while looks < QUEUE_LOOKS {
             let waiting = self.queued();
             looks = if waiting.is_empty() { looks + 1 } else { 0 };
-            assert!(Instant::now() < deadline, "it is never delivered: {waiting:#?}");
+            assert!(Instant::now() < deadline, "queued mail was not delivered in time: {waiting:#?}");
             thread::sleep(LOOK_EVERY);
         }
     }
@@ -193,7 +193,7 @@ impl Cluster {
     /// Runs the operator's tool on this cluster.
     ///
     /// # Panics
-    /// When it cannot be started.
+    /// When the tool cannot be started.
     #[must_use]
     pub fn tool(&self, arguments: &[&str]) -> Output {
         self.tool_command().args(arguments).output().expect("the tool runs")
@@ -202,7 +202,7 @@ impl Cluster {
     /// Like [`Self::tool`], with a line on standard input.
     ///
     /// # Panics
-    /// When it cannot be run.
+    /// When the tool cannot be run.
     #[must_use]
     pub fn tool_with_stdin(&self, line: &str, arguments: &[&str]) -> Output {
         let mut command = self.tool_command();
@@ -219,10 +219,10 @@ impl Cluster {
     }
 
     /// Runs the operator's tool on a terminal until the caller ends the returned process. The terminal output is streamed to
-    /// `shown`.
+    /// `output_file`.
     ///
     /// # Panics
-    /// When it cannot be started.
+    /// When the tool cannot be started.
     #[must_use]
     pub fn tool_on_terminal(&self, arguments: &str, shown: &Path) -> Child {
         let tool = Programs::get().tool.display();
@@ -233,10 +233,10 @@ impl Cluster {
         script.spawn().expect("script runs")
     }
 
-    /// `holdfast status` and its exit code.
+    /// Returns the JSON output of `holdfast status` and its exit code.
     ///
     /// # Panics
-    /// When it is not JSON.
+    /// When the output is not JSON.
     #[must_use]
     pub fn status(&self) -> (Value, Option<i32>) {
         let output = self.tool(&["status", "--json"]);

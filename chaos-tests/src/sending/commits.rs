@@ -1,7 +1,8 @@
 //! Kills a node during each commit that one message needs: when it is queued, claimed and settled, and when its bounce is stored.
 //!
-//! The message has two recipients, and the remote server rejects one. strace kills the node when its shelf begins the first sync,
-//! for the next message at the second sync, and so on, until a message needs fewer syncs than that.
+//! The message has two recipients, and the remote server rejects one. For the first message, strace kills the node when its shelf
+//! begins the first sync. For the second message it does so at the second sync, and so on, until a message completes with fewer
+//! syncs.
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read};
@@ -26,11 +27,11 @@ struct SyncKiller {
 
 impl SyncKiller {
     fn set(node: Pid, sync: usize) -> Self {
-        let threads = fs::read_dir(format!("/proc/{node}/task")).expect("it runs");
+        let threads = fs::read_dir(format!("/proc/{node}/task")).expect("the node is running");
         let is_committer = |thread: &fs::DirEntry| {
             fs::read_to_string(thread.path().join("comm")).is_ok_and(|name| name.contains("-commi"))
         };
-        let committer = threads.flatten().find(is_committer).expect("its shelf is open");
+        let committer = threads.flatten().find(is_committer).expect("the node's shelf is open");
         let mut strace = Command::new("strace")
             .args(["-e", "trace=fdatasync", "-e"])
             .arg(format!("inject=fdatasync:signal=KILL:when={sync}"))
@@ -40,7 +41,7 @@ impl SyncKiller {
             .spawn()
             .expect("strace is installed");
         let (mut calls, mut first) = (BufReader::new(strace.stderr.take().expect("a pipe")), String::new());
-        calls.read_line(&mut first).expect("it speaks UTF-8");
+        calls.read_line(&mut first).expect("strace prints UTF-8");
         assert!(first.contains("attached"), "{first}");
         Self { strace, calls, sync }
     }
@@ -48,10 +49,10 @@ impl SyncKiller {
     /// Stops strace, and returns whether it killed the node.
     fn has_killed(mut self) -> bool {
         let pid = Pid::from_raw(self.strace.id().try_into().expect("a pid"));
-        kill(pid, Signal::SIGTERM).expect("nobody has waited for it");
+        kill(pid, Signal::SIGTERM).expect("strace has not been reaped yet");
         let mut calls = String::new();
-        self.calls.read_to_string(&mut calls).expect("it speaks UTF-8");
-        self.strace.wait().expect("it is a child");
+        self.calls.read_to_string(&mut calls).expect("strace prints UTF-8");
+        self.strace.wait().expect("strace can be waited for");
         calls.matches("fdatasync(").count() >= self.sync
     }
 }
@@ -60,9 +61,9 @@ impl Run {
     /// Kills `node` at each successive sync, with a new message each time.
     pub(super) fn kill_in_each_commit(&mut self, node: u16) -> Result<(), String> {
         let other = node % SHAPE.nodes + 1;
-        let mut inbox = Imap::log_in(self.cluster.port(other, 143), AUTHOR, "demo").expect("it logs in");
+        let mut inbox = Imap::log_in(self.cluster.port(other, 143), AUTHOR, "demo").expect("login succeeds");
         let mut notices = || inbox.select("INBOX").map(|selected| selected.exists).ok();
-        let before = notices().expect("all is well");
+        let before = notices().expect("SELECT succeeds before any fault");
         for sync in 1.. {
             let is_done = |run: &Self, notices: Option<u32>| notices >= Some(before + sync) && run.is_queue_empty();
             let trap = SyncKiller::set(self.cluster.pid(node), sync as usize);
@@ -92,7 +93,7 @@ impl Run {
         Ok(())
     }
 
-    /// Submits as a mail client does: without a `250`, it retries at another node.
+    /// Submits a message as a mail client does: without a `250`, it retries at another node.
     fn submit(&mut self, node: u16, other: u16) {
         let to = ["x@far.example".to_owned(), format!("{UNKNOWN}far.example")];
         let send = |node| {
@@ -104,7 +105,7 @@ impl Run {
             Ok::<_, ClientError>(())
         };
         let taken = send(node).or_else(|_| retry_while_temporary(|_| true, || send(other)));
-        taken.expect("it is taken");
+        taken.expect("the message is accepted");
         self.sent += 1;
     }
 
@@ -114,7 +115,7 @@ impl Run {
     }
 }
 
-/// Waits until a condition holds or the timeout expires. The checks that follow reveal which.
+/// Waits until a condition holds or the timeout expires. The caller's later checks detect a timeout.
 fn wait_until(mut holds: impl FnMut() -> bool) {
     let _ = retry_while_temporary(|()| true, || holds().then_some(()).ok_or(()));
 }

@@ -31,17 +31,17 @@ const BURST: u64 = 40;
 /// What happens to the node that sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum SenderFault {
-    /// It is killed right before the remote server's 250, and restarted.
+    /// The node is killed right before the remote server's 250, and restarted.
     KillBefore,
-    /// It is killed right after the remote server's 250, and restarted.
+    /// The node is killed right after the remote server's 250, and restarted.
     KillAfter,
-    /// It is killed, and stays down until the others have sent its mail.
+    /// The node is killed, and stays down until the other nodes have sent its mail.
     Loss,
-    /// It is frozen until the others have sent its mail, and then resumes as if it still led and held its claims.
+    /// The node is frozen until the other nodes have sent its mail, and then resumes as if it still led and held its claims.
     Freeze,
-    /// It is stopped cleanly, and stays down. Nothing may arrive twice.
+    /// The node is stopped cleanly, and stays down. Nothing may arrive twice.
     Stop,
-    /// It is killed during each commit that a message and its bounce need, and restarted. This needs strace.
+    /// The node is killed during each commit that a message and its bounce need, and restarted. This needs strace.
     EachCommit,
 }
 
@@ -54,7 +54,7 @@ pub struct Report {
     pub faults: usize,
     /// Messages that were in flight during a fault.
     pub in_flight: usize,
-    /// Those of them that arrived twice.
+    /// In-flight messages that arrived twice.
     pub duplicated: usize,
 }
 
@@ -68,7 +68,7 @@ impl fmt::Display for Report {
         } = self;
         write!(
             f,
-            "{strikes} strikes, {sent} sent, 0 lost, {doubled} doubled of {in_flight} in flight"
+            "{strikes} faults, {sent} sent, 0 lost, {doubled} duplicated of {in_flight} in flight"
         )
     }
 }
@@ -108,7 +108,7 @@ pub fn run(harms: &[SenderFault]) -> Result<Report, String> {
 /// Starts a cluster that relays outbound mail to this loopback port.
 ///
 /// # Panics
-/// When it does not start.
+/// When the cluster does not start.
 #[must_use]
 pub fn relaying_to(shape: Shape, port: u16) -> Cluster {
     let mut cluster = Cluster::start(shape);
@@ -127,14 +127,14 @@ pub fn relay_to(cluster: &Cluster, port: u16) {
         "\n[outbound]\nrelay_from = [\"127.0.0.1/32\"]\nrecipients_per_hour = 100000\nrecipients_per_day = 100000\n\
          [[outbound.smarthost]]\nhost = \"127.0.0.1\"\nport = {port}\ntls = \"optional\"\n"
     );
-    let text = fs::read_to_string(cluster.file()).expect("the demo wrote it");
-    fs::write(cluster.file(), text + &outbound).expect("it can be written");
+    let text = fs::read_to_string(cluster.file()).expect("the demo wrote the cluster file");
+    fs::write(cluster.file(), text + &outbound).expect("the cluster file can be written");
 }
 
 /// Submits the outbound message with this number to a node.
 ///
 /// # Panics
-/// When it is not accepted.
+/// When the message is not accepted.
 pub fn send(cluster: &Cluster, node: u16, number: u64) {
     let to = [format!("x@far{}.example", number % 7)];
     let send = || {
@@ -142,7 +142,7 @@ pub fn send(cluster: &Cluster, node: u16, number: u64) {
         smtp.deliver(AUTHOR, &to, message(number).as_bytes()).remove(0)?;
         smtp.quit()
     };
-    retry_while_temporary(ClientError::is_temporary, send).expect("it is taken");
+    retry_while_temporary(ClientError::is_temporary, send).expect("the message is accepted");
 }
 
 fn message(number: u64) -> String {
@@ -166,7 +166,7 @@ impl Run {
             .with(|state| (state.is_holding, state.suspect_below) = (true, u64::MAX));
         self.send_burst(node);
         if !self.receiver.wait_until(|state| state.held > 0) {
-            return Err("nothing leaves".to_owned());
+            return Err("no message reached the remote server".to_owned());
         }
         let pid = self.cluster.pid(node);
         match harm {
@@ -176,7 +176,7 @@ impl Run {
                 self.receiver.wait_until(|state| state.held == 0);
                 self.cluster.kill(node);
             }
-            SenderFault::Freeze => kill(pid, Signal::SIGSTOP).expect("it runs"),
+            SenderFault::Freeze => kill(pid, Signal::SIGSTOP).expect("the node is running"),
             SenderFault::Stop => {
                 self.receiver.with(|state| state.is_holding = false);
                 self.cluster.stop_node(node);
@@ -197,7 +197,7 @@ impl Run {
         retry_while_temporary(|_| true, poll)?;
         self.receiver.with(|state| state.suspect_below = 0);
         match harm {
-            SenderFault::Freeze => kill(pid, Signal::SIGCONT).expect("it is there"),
+            SenderFault::Freeze => kill(pid, Signal::SIGCONT).expect("the frozen node exists"),
             SenderFault::Loss | SenderFault::Stop => self.cluster.start_node(node),
             SenderFault::KillBefore | SenderFault::KillAfter | SenderFault::EachCommit => {}
         }
@@ -213,15 +213,15 @@ impl Run {
         self.sent += BURST;
     }
 
-    /// Checks all rounds so far, so that a late duplicate is caught in the next round. The last `single` messages must not arrive
-    /// twice at all.
+    /// Checks all rounds so far, so that a late duplicate is caught in the next round. The last `exactly_once` messages must not
+    /// arrive twice at all.
     fn check(&self, single: u64) -> Result<(), String> {
         self.receiver.with(|state| {
             for number in 0..self.sent {
                 let most = 1 + u32::from(state.in_flight.contains(&number) && number < self.sent - single);
                 match state.arrivals.get(&number) {
                     None => return Err(format!("message {number} is lost")),
-                    Some(count) if *count > most => return Err(format!("message {number} has come {count} times")),
+                    Some(count) if *count > most => return Err(format!("message {number} arrived {count} times")),
                     Some(_) => {}
                 }
             }

@@ -15,7 +15,7 @@ pub(super) const UNKNOWN: &str = "nobody@";
 
 /// The mock remote server. It listens until the process ends.
 pub struct Receiver {
-    /// Where it listens.
+    /// The port on which the receiver listens.
     pub port: u16,
     shared: Arc<Shared>,
 }
@@ -91,7 +91,7 @@ impl Receiver {
 
 impl Shared {
     fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("nobody panics with it")
+        self.state.lock().expect("the lock is not poisoned")
     }
 
     fn with<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
@@ -104,7 +104,7 @@ impl Shared {
         let waited = self
             .changed
             .wait_timeout_while(self.lock(), PATIENCE, |state| !holds(state));
-        !waited.expect("nobody panics with it").1.timed_out()
+        !waited.expect("the lock is not poisoned").1.timed_out()
     }
 
     fn serve(&self, mut stream: &TcpStream) -> io::Result<()> {

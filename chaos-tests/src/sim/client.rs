@@ -121,7 +121,7 @@ pub async fn append(
     propose(replicator, group, Command { blob, ..command }).await
 }
 
-/// Has a group apply a command of [`journal::append`]; returns the position of the value in its list.
+/// Proposes a command from [`journal::append`] to a group. Returns the position of the value in its list.
 ///
 /// # Errors
 /// The proposal's error.

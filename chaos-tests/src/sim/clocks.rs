@@ -13,7 +13,7 @@ use super::world::{Machine, World};
 
 /// The minimum skew.
 const SKEW_MS_MIN: i64 = 6_000;
-/// A smaller skew is followed. A larger one counts as a clock jump.
+/// A running node follows a skew below one hour. A larger skew counts as a clock jump.
 const HOUR_MS: i64 = 3_600_000;
 /// Time within which a leader with a wrong clock must hand over its group.
 const HANDOVER_TIMEOUT: Duration = Duration::from_secs(3);

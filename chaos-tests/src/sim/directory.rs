@@ -37,7 +37,7 @@ pub struct Directory {
     successions: AtomicUsize,
     /// Whether intact replicas move. They move while faults are injected, but not while the oracle inspects them.
     pub(super) moves_intact: AtomicBool,
-    /// Levels of the cluster and the groups. They go one beyond those that the product's directory knows.
+    /// Levels of the cluster and the groups. They go one level beyond the highest that the product's directory supports.
     pub levels: Levels,
 }
 
@@ -53,8 +53,8 @@ pub(super) struct Rows {
 impl Rows {
     fn read(system_group: &Arc<MemoryGroups<DirectoryMachine>>) -> Self {
         let directory = cluster_directory::Directory::new(system_group.clone());
-        let topology = expect_ready(directory.topology(Read::Fresh)).expect("it is in memory");
-        let topology = topology.expect("it is founded");
+        let topology = expect_ready(directory.topology(Read::Fresh)).expect("an in-memory read succeeds");
+        let topology = topology.expect("the cluster is bootstrapped");
         let shelves = topology.shelves.iter().filter(|info| info.id != SYSTEM_REPLICA.1.shelf);
         let spots = Vec::from_iter(shelves.map(|info| ShelfSite {
             node: info.record.node,
@@ -89,7 +89,7 @@ impl Rows {
 }
 
 fn expect_ready<T>(call: impl Future<Output = T>) -> T {
-    call.now_or_never().expect("a group in memory waits for nothing")
+    call.now_or_never().expect("an in-memory group answers immediately")
 }
 
 fn bootstrap_command(places: &[ReplicaPlace], groups: &[GroupPlan]) -> BootstrapCluster {
@@ -150,7 +150,7 @@ impl Directory {
     /// # Errors
     /// The directory's reason for rejecting it.
     pub(super) fn change(&self, command: impl Into<DirectoryCommand>) -> Result<(), Rejection> {
-        // No two entries have the same time, so there is one last loss.
+        // Give every entry a distinct time, so that exactly one loss is the latest.
         self.system_group.replica(GroupId::SYSTEM, |replica| {
             replica.now_ms = wall_ms().max(replica.now_ms + 1);
         });

@@ -1,7 +1,7 @@
 //! Disks that fail calls, misread, or are full. Restarting their node repairs them.
 //!
-//! Invariant: these faults do not change durable data. Permanent damage is left to [`super::forget`] and [`super::rules`], which
-//! ensure that a majority stays intact.
+//! Invariant: these faults do not change durable data. Permanent damage is left to [`super::lost_tail`] and [`super::rules`],
+//! which ensure that a majority stays intact.
 
 use shelf::{ErrorClass, MemFaults};
 

@@ -1,9 +1,9 @@
 //! A fault that only the other nodes can detect: a disk comes back without the tail of its synced data, and nothing on its own
 //! machine shows that (DESIGN D10).
 //!
-//! It is injected while the other nodes are up, since they remember what they saw only in memory. The scenario is arranged so
-//! that ignoring the fault would lose acknowledged data: one of the other nodes missed that data, and the one that has it may be
-//! partitioned right afterwards.
+//! The fault is injected while the other nodes are up, since they remember what they saw only in memory. The scenario is arranged
+//! so that ignoring the fault would lose acknowledged data: one of the other nodes missed that data, and the node that has the
+//! data may be partitioned right afterwards.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -7,16 +7,16 @@
 //! | `l` | the last values of all lists, as many as the level allows |
 //! | `t` | log time of the last command, 8 bytes big-endian |
 //!
-//! [`NEXT`] is a level for tests. It changes one of each of the things that a level may change:
+//! [`NEXT_LEVEL`] is a level for tests. It changes one of each of the things that a level may change:
 //!
-//! | | before | from [`NEXT`] on |
+//! | | before | from [`NEXT_LEVEL`] on |
 //! |---|---|---|
 //! | rows | an item has 16 bytes | it has 17: the first is never 0 |
 //! | replies | 8 bytes, the position of the value | and a ninth |
 //! | commands | 9 bytes, the key and the value | and a tenth, which is kept in the row |
 //! | limits | 7 values in row `l` | 5 |
 //!
-//! A program that does not know [`NEXT`] skips what it does not know, as decoders of numbered fields do.
+//! A release that does not support [`NEXT_LEVEL`] skips the bytes that it does not understand, as decoders of numbered fields do.
 
 use std::ops::ControlFlow;
 
@@ -26,14 +26,14 @@ use replication::{AppliedAt, Command, KeyRange, ShelfError, StateMachine, StateT
 /// Keys per group.
 pub const KEYS: u8 = 4;
 
-/// The level after the last one that the product knows.
+/// The level after the highest one that the product supports.
 pub const NEXT: Level = Level(Level::MAX_SUPPORTED.0 + 1);
 
-/// Bytes of an item before [`NEXT`].
+/// Bytes of an item before [`NEXT_LEVEL`].
 const ITEM_BYTES: usize = 16;
-/// The first byte of an item from [`NEXT`] on, unless its command specifies another.
+/// The first byte of an item from [`NEXT_LEVEL`] on, unless its command specifies another.
 const PLAIN: u8 = 1;
-/// The last byte of a command from [`NEXT`] on.
+/// The last byte of a command from [`NEXT_LEVEL`] on.
 const MARKED: u8 = 2;
 
 /// One appended value.
@@ -41,7 +41,7 @@ const MARKED: u8 = 2;
 pub struct Item {
     /// Unique in a run.
     pub value: u64,
-    /// The entry whose blob belongs to it; 0 without one.
+    /// The index of the entry whose blob belongs to this value; 0 if the value has no blob.
     pub blob: u64,
 }
 
@@ -72,7 +72,7 @@ fn number(bytes: &[u8]) -> u64 {
     bytes.iter().fold(0, |number, byte| number << 8 | u64::from(*byte))
 }
 
-/// Behaviour that depends on the group's level, regardless of what the program knows.
+/// Behaviour that depends on the group's level, regardless of which levels the release supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     /// The form of rows.
@@ -85,17 +85,17 @@ pub enum Part {
     Frames,
 }
 
-/// The simulator's state machine, as one program version implements it.
+/// The simulator's state machine, as one release implements it.
 #[derive(Clone, Copy, Debug)]
 pub struct Journal {
-    /// The highest level that the program knows.
+    /// The highest level that the release supports.
     pub knows: Level,
-    /// This part breaks the rule: it depends on what the program knows.
+    /// The part that breaks the rule: it depends on the level that the release supports instead of the group's level.
     pub ignores_group_level: Option<Part>,
 }
 
 impl Journal {
-    /// Whether a part uses the [`NEXT`] behaviour in a group at `level`.
+    /// Whether a part uses the [`NEXT_LEVEL`] behaviour in a group at `level`.
     fn is_next(self, part: Part, level: Level) -> bool {
         self.knows >= NEXT && (level >= NEXT || self.ignores_group_level == Some(part))
     }
@@ -107,7 +107,7 @@ impl Journal {
         ITEM_BYTES + usize::from(is_next)
     }
 
-    /// Converts a list to the format before [`NEXT`] or after it.
+    /// Converts a list to the format before [`NEXT_LEVEL`] or from that level on.
     fn rewritten(self, list: &[u8], is_next: bool) -> Vec<u8> {
         match (self.item_bytes(list) > ITEM_BYTES, is_next) {
             (false, true) => list

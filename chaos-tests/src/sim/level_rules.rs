@@ -1,5 +1,5 @@
 //! The rules of levels, each with a scenario that fails without the rule, as in [`rules`]. The scenarios use three nodes and one
-//! group. The first nodes run the newer program, and the others the older one.
+//! group. The first nodes run the newer release, and the others the older one.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -19,20 +19,20 @@ use super::{HEAL_TIMEOUT, Report, Shape, client, hang, nemesis, rules};
 /// Enough time for every shelf to finish its pending syncs.
 const SYNC_WAIT: Duration = Duration::from_millis(50);
 
-/// A rule that lets different program versions coexist safely.
+/// A rule that lets different releases coexist safely.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LevelRule {
-    /// The cluster advances to a level only when every node's program knows it.
+    /// The cluster advances to a level only when every node's release supports it.
     KnownToAll,
     /// A group adopts a level only when most of its shelves have been marked with it.
     MarkedBefore,
     /// A leader rejects a command of a level that its group has not adopted.
     NothingAboveGroup,
-    /// This part depends on the group's level, and not on what the program knows.
+    /// This part depends on the group's level, and not on the level that the release supports.
     Follows(Part),
-    /// A program accepts nothing of a level that it does not know.
+    /// A release accepts nothing of a level that it does not support.
     NothingNewer,
-    /// A shelf records the highest level that it may contain, and an older program does not start on it.
+    /// A shelf records the highest level that it may contain, and an older release does not start on that shelf.
     ShelfSaysLevel,
 }
 
@@ -50,7 +50,7 @@ impl LevelRule {
         Self::ShelfSaysLevel,
     ];
 
-    /// How many of the three machines have the newer program.
+    /// How many of the three machines have the newer release.
     fn newer_programs(self) -> usize {
         match self {
             Self::MarkedBefore | Self::ShelfSaysLevel => 3,
@@ -105,7 +105,7 @@ async fn wait_until(condition: impl Fn() -> bool) {
     }
 }
 
-/// Clients write, and after that the replicas have to have the same state.
+/// Lets clients write, and then checks that the replicas have the same state.
 async fn write_and_compare(world: &Arc<World>) -> Result<(), Violation> {
     rules::write_for_a_while(world).await;
     oracle::check_states(world, world.groups[0].group).await
@@ -121,17 +121,17 @@ async fn move_leaders_to(world: &World, leading: &[Machine]) {
     simulation::sleep(HANDOVER_TIMEOUT).await;
 }
 
-/// Tries to raise the cluster to a level that one of the programs does not know.
+/// Tries to raise the cluster to a level that one of the releases does not support.
 fn raise(world: &World, asks: bool) {
     world.keep_old_programs.store(true, Ordering::Relaxed);
     match asks {
-        // It may be refused.
+        // The directory may refuse the raise.
         true => drop(world.directory.levels.raise()),
         false => world.directory.levels.raise_unchecked(),
     }
 }
 
-/// Downgrades some machines to the older program and restarts them. `crash` determines which data survives.
+/// Downgrades some machines to the older release and restarts them. `crash` determines which data survives.
 async fn downgrade(world: &Arc<World>, machines: &[Machine], crash: Crash) -> Result<(), Violation> {
     for machine in machines {
         world.crash(machine, crash);

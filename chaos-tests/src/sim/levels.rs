@@ -1,10 +1,10 @@
-//! Simulates machines whose programs know different levels, and the cluster's upgrade from one level to the next
-//! (`docs/developer/levels.md`). The simulator holds the directory's level state. Every machine acts on it with the same
+//! Simulates machines whose releases support different levels, and the cluster's upgrade from one level to the next
+//! (`docs/developer/levels.md`). The simulator holds the directory's level state. Every machine acts on that state with the same
 //! functions as the product's nodes (`node/src/boot/levels.rs`, `node/services/membership/src/upkeep/levels.rs`).
 //!
 //! Invariants
-//! - A program that is too old for one of its disks does not start.
-//! - A program that is too old for the cluster exits when it learns that, and a newer one is installed.
+//! - A release that is too old for one of the machine's disks does not start.
+//! - A release that is too old for the cluster exits when it learns that, and a newer one is installed.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
@@ -32,13 +32,13 @@ struct Rows {
     cluster: Level,
     /// The level to which the administrator repeatedly tries to raise the cluster.
     wanted: Level,
-    /// All nodes, each with the highest level that its program has announced.
+    /// All nodes, each with the highest level that its release has announced.
     nodes: BTreeMap<NodeId, Option<Level>>,
     groups: BTreeMap<GroupId, Level>,
 }
 
 impl Levels {
-    /// Creates the state of a cluster that the older program bootstrapped.
+    /// Creates the state of a cluster that the older release bootstrapped.
     pub(super) fn of(nodes: impl Iterator<Item = NodeId>, groups: impl Iterator<Item = GroupId>) -> Self {
         Self(Mutex::new(Rows {
             cluster: Level::MAX_SUPPORTED,
@@ -63,7 +63,7 @@ impl Levels {
         self.rows().groups.get(&group).copied().unwrap_or_default()
     }
 
-    /// Whether every program has announced its level.
+    /// Whether every node has announced the level that it supports.
     pub(super) fn all_announced(&self) -> bool {
         self.rows().nodes.values().all(Option::is_some)
     }
@@ -85,7 +85,8 @@ impl Levels {
         rows.cluster = rows.cluster.next();
     }
 
-    /// Records the highest level that a program knows, and the highest that its shelves record. Returns the cluster's level.
+    /// Records the highest level that a node's release supports, and the highest that its shelves record. Returns the cluster's
+    /// level.
     fn announce(&self, node: NodeId, knows: Level, seen: Level) -> Level {
         let mut rows = self.rows();
         rows.nodes.insert(node, Some(knows));
@@ -105,7 +106,7 @@ impl Levels {
     }
 }
 
-/// Gives each machine one of the two programs, before it starts for the first time.
+/// Gives each machine one of the two releases, before the machine starts for the first time.
 pub(super) fn assign_mixed_programs(world: &World) {
     for machine in &world.machines {
         machine.install(if world.random(4) == 0 {
@@ -116,8 +117,8 @@ pub(super) fn assign_mixed_programs(world: &World) {
     }
 }
 
-/// Announces a machine's program to the directory, and the cluster's level to the program. Returns whether the program keeps
-/// running.
+/// Announces a machine's supported level to the directory, and the cluster's level to the machine. Returns whether the machine
+/// keeps running.
 pub(super) fn announce(world: &World, machine: &Machine, running: &Running) -> bool {
     let Running { replicator, shelves } = running;
     if world.network.reaches_majority(machine.id, world.members().count()) {
@@ -155,7 +156,7 @@ pub(super) async fn adopt_level(world: &World, replicator: &Replicator<SimTypes>
     }
 }
 
-/// Starts a machine with the other program, and returns the outcome.
+/// Restarts a machine with the other release, and returns the outcome.
 pub(super) async fn change_program(world: &Arc<World>, machine: &Machine) -> Result<&'static str, Violation> {
     let is_newer = machine.knows() < NEXT;
     world.crash(machine, nemesis::random_crash(world));
@@ -177,7 +178,7 @@ pub(super) fn try_to_raise(world: &World) -> &'static str {
     }
 }
 
-/// Installs the newer program on every machine and requests its level. The machines are down afterwards.
+/// Installs the newer release on every machine and requests its level. The machines are down afterwards.
 pub(super) fn upgrade(world: &World) {
     for machine in world.machines.iter().filter(|machine| machine.knows() < NEXT) {
         world.crash(machine, Crash::KeepAll);
@@ -186,12 +187,12 @@ pub(super) fn upgrade(world: &World) {
     world.directory.levels.rows().wanted = NEXT;
 }
 
-/// Restarts machines that exited because their programs were too old, and retries a pending level raise.
+/// Restarts machines that exited because their releases were too old, and retries a pending level raise.
 pub(super) async fn resume_upgrade(world: &Arc<World>) -> Result<(), Violation> {
     let levels = &world.directory.levels;
     let wanted = levels.rows().wanted;
     if levels.cluster() < wanted {
-        // Some programs may not have announced their level yet.
+        // Some nodes may not have announced their level yet.
         let _ = levels.raise();
     }
     for machine in world.machines.iter().filter(|machine| !machine.is_up()) {
@@ -200,8 +201,8 @@ pub(super) async fn resume_upgrade(world: &Arc<World>) -> Result<(), Violation> 
     Ok(())
 }
 
-/// Returns any deviation from the settled state: the cluster at the wanted level, all groups at the cluster's level, and no
-/// program too old for it.
+/// Returns any deviation from the settled state: the cluster at the target level, all groups at the cluster's level, and no
+/// release too old for that level.
 pub(super) fn unsettled(world: &World) -> Option<Violation> {
     let rows = world.directory.levels.rows();
     let cluster = rows.cluster;

@@ -2,7 +2,7 @@
 //! seed.
 //!
 //! A run has four phases: load under faults, healing, one more write to every group, and a scan of every replica. [`oracle`] has
-//! the invariants, and [`nemesis`] the faults. Programs and levels also change ([`levels`]). [`rules`] and [`level_rules`] test
+//! the invariants, and [`nemesis`] the faults. Releases and levels also change ([`levels`]). [`rules`] and [`level_rules`] test
 //! the oracle by disabling safety rules.
 
 pub mod client;
@@ -118,7 +118,7 @@ pub fn run_unfit_shelves(seed: u64, shape: Shape) -> Result<Report, Violation> {
     })
 }
 
-/// Runs one seed, with programs that know different levels. Depending on the seed, all of them are upgraded at the end.
+/// Runs one seed, with releases that support different levels. Depending on the seed, all machines are upgraded at the end.
 ///
 /// # Errors
 /// The first violation.

@@ -157,7 +157,7 @@ pub(super) fn describe_unsettled(world: &World) -> String {
 /// node.
 ///
 /// # Errors
-/// When a group does not get there in time.
+/// When a group does not reach that state in time.
 pub async fn heal(world: &Arc<World>) -> Result<(), Violation> {
     world.network.heal();
     set_on_all(world, |faults| *faults = MemFaults::default());

@@ -3,7 +3,8 @@
 //! Invariants
 //! - A restarted node receives nothing meant for its previous incarnation, and that incarnation can reach no node.
 //! - `Unreachable` is returned only for a request that was not delivered.
-//! - A request to a group that the sender knows to be at [`NEXT`] has a format that only programs which know that level can read.
+//! - A request to a group that the sender knows to be at [`NEXT_LEVEL`] has a format that only releases which support that level
+//!   can read.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -22,7 +23,7 @@ use super::journal::NEXT;
 #[derive(Clone)]
 struct ConnectedNode {
     start: u64,
-    /// The highest level that its program knows.
+    /// The highest level that the node's release supports.
     knows: Level,
     replicator: Replicator<SimTypes>,
 }
@@ -34,11 +35,11 @@ struct State {
     cut: BTreeSet<(NodeId, NodeId)>,
     lost_percent: u32,
     delay_us_max: u64,
-    /// Questions that never arrive at a node.
+    /// Safety requests that never arrive at a node.
     dropped_questions: BTreeSet<(NodeId, SafetyRequest)>,
     /// Whether the network answers yes for every shelf when asked if it admits a level, without asking the shelf.
     admits_all: bool,
-    /// Whether a frame's format depends on what the sending program knows instead of on the group's level.
+    /// Whether a frame's format depends on the level that the sender's release supports instead of on the group's level.
     frames_ignore_group_level: bool,
     /// Calls by class.
     calls: BTreeMap<Class, u64>,
@@ -77,7 +78,7 @@ impl Network {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Connects incarnation `start` of a node, with a program that knows levels up to `knows`.
+    /// Connects one incarnation of a node, with a release that supports levels up to `max_level`.
     pub fn plug_in(&self, node: NodeId, start: u64, knows: Level, replicator: Replicator<SimTypes>) {
         let port = Port {
             network: self.clone(),
@@ -111,12 +112,12 @@ impl Network {
         2 * state.up.keys().filter(|other| !is_cut(**other)).count() > nodes
     }
 
-    /// Stops delivering this question to a node, even on a healthy network.
+    /// Stops delivering this safety request to a node, even on a healthy network.
     pub fn silence(&self, node: NodeId, question: SafetyRequest) {
         self.lock().dropped_questions.insert((node, question));
     }
 
-    /// Delivers all questions again.
+    /// Delivers all safety requests again.
     pub fn clear_silences(&self) {
         self.lock().dropped_questions.clear();
     }
@@ -126,7 +127,7 @@ impl Network {
         self.lock().admits_all = true;
     }
 
-    /// From now on, a program that knows [`NEXT`] writes frames in that format, regardless of the group's level.
+    /// From now on, a release that supports [`NEXT_LEVEL`] writes frames in that format, regardless of the group's level.
     pub fn ignore_group_level_in_frames(&self) {
         self.lock().frames_ignore_group_level = true;
     }
@@ -179,7 +180,7 @@ impl Network {
         self.lock().up.get(&node).is_some_and(|up| up.start == start)
     }
 
-    /// Whether a node sends a request in the [`NEXT`] format.
+    /// Whether a node sends a request in the [`NEXT_LEVEL`] format.
     fn has_next_form(&self, from: &ConnectedNode, request: &Bytes) -> bool {
         let group = (from.knows >= NEXT).then(|| simulation::group(request)).flatten();
         group.is_some_and(|group| from.replicator.level(group) >= NEXT || self.lock().frames_ignore_group_level)

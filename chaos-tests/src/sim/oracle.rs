@@ -37,25 +37,25 @@ pub enum Violation {
     /// An acknowledged value is not at its acknowledged position.
     #[error("group {group} key {key}: acknowledged value {value} is not at position {position}")]
     Lost {
-        /// Its group.
+        /// The value's group.
         group: GroupId,
-        /// Its key.
+        /// The value's key.
         key: u8,
         /// The value.
         value: u64,
-        /// From 1, as the acknowledgement said.
+        /// The acknowledged position, counted from 1.
         position: u64,
     },
     /// A value is present that should not be, or is present twice.
     #[error("group {group} key {key}: value {value} is there {what}")]
     Extra {
-        /// Its group.
+        /// The value's group.
         group: GroupId,
-        /// Its key.
+        /// The value's key.
         key: u8,
         /// The value.
         value: u64,
-        /// In what way.
+        /// Why the value should not be present.
         what: &'static str,
     },
     /// A read did not show what it had to.
@@ -65,7 +65,7 @@ pub enum Violation {
         group: GroupId,
         /// The key.
         key: u8,
-        /// What is wrong with it.
+        /// What is wrong with the read.
         what: &'static str,
     },
     /// Two nodes hold different lists.
@@ -89,7 +89,7 @@ pub enum Violation {
     StatesDiffer {
         /// The group.
         group: GroupId,
-        /// What each of them has.
+        /// The digest of each replica.
         what: String,
     },
     /// A blob is unreadable at a node, or has the wrong bytes.
@@ -97,13 +97,13 @@ pub enum Violation {
     Blob {
         /// The blob.
         blob: BlobId,
-        /// The value that it belongs to.
+        /// The value that the blob belongs to.
         value: u64,
-        /// What is wrong with it.
+        /// What is wrong with the blob.
         what: String,
     },
     /// A damaged blob was not repaired after a good copy was fetched from another replica.
-    #[error("a damaged blob was read, fetched, and not mended")]
+    #[error("a damaged blob was read, fetched, and not repaired")]
     NotMended,
     /// A group waits for a disk that it does not need.
     #[error("group {group} is held up by one disk: {what}")]
@@ -127,12 +127,12 @@ pub enum Violation {
     /// A group has voters that it should never have, or does not get those that it should.
     #[error("seats: {0}")]
     Seats(String),
-    /// A change of nodes or shelves has left a group with less than it had.
+    /// A change of nodes or shelves has reduced a group's redundancy.
     #[error("group {group} is weakened: {what}")]
     Weakened {
         /// The group.
         group: GroupId,
-        /// In what way.
+        /// How the group was weakened.
         what: String,
     },
     /// A change of nodes or shelves does not finish.
@@ -143,9 +143,9 @@ pub enum Violation {
     NotNoticed {
         /// The replica.
         replica: ReplicaId,
-        /// The last entry that it had acknowledged.
+        /// The last entry that the replica had acknowledged.
         before: u64,
-        /// The last that it has now.
+        /// The last entry that the replica has now.
         now: u64,
     },
     /// A node whose clock is off the median leads.
@@ -157,7 +157,7 @@ pub enum Violation {
         ahead_ms: i64,
     },
     /// An unfit shelf leads although another one could.
-    #[error("group {group} is led from a shelf that had better not lead, although another could")]
+    #[error("group {group} is led from an unfit shelf, although another could")]
     UnfitLeads {
         /// The group.
         group: GroupId,
@@ -176,8 +176,8 @@ pub enum Violation {
         /// Negative when behind.
         ahead_ms: i64,
     },
-    /// The cluster cannot advance to the next level although every program knows it.
-    #[error("the cluster stays at level {0} although every program knows the next one")]
+    /// The cluster cannot advance to the next level although every release supports it.
+    #[error("the cluster stays at level {0} although every release supports the next one")]
     NotRaised(Level),
     /// A node fails to start from its disks.
     #[error("a node does not start: {0}")]
@@ -398,10 +398,10 @@ pub async fn scan(world: &Arc<World>) -> Result<Report, Violation> {
     Ok(report)
 }
 
-/// All replicas of a group have the same state at the same entry.
+/// Checks that all replicas of a group have the same state at the same entry.
 pub(super) async fn check_states(world: &World, group: GroupId) -> Result<(), Violation> {
     world.network.clear_silences();
-    // One of them may still be waiting for a snapshot.
+    // One of the replicas may still be waiting for a snapshot.
     let end = simulation::elapsed() + REPLICATION_TIMEOUT;
     let mut what = "its replicas are not compared".to_owned();
     while simulation::elapsed() < end {
@@ -463,7 +463,7 @@ async fn lists_at_all_nodes(world: &Arc<World>, group: GroupId, key: u8) -> Resu
 /// Checks that log time is close to the correct time. Every group has just written an entry.
 ///
 /// # Errors
-/// When it is not, or a group cannot be read.
+/// When log time is too far from the correct time, or a group cannot be read.
 pub async fn check_log_times(world: &Arc<World>) -> Result<(), Violation> {
     for plan in &world.groups {
         let group = plan.group;

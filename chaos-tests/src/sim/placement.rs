@@ -58,7 +58,7 @@ fn decide(directory: &Directory, (planner, seat_planner): &mut (Planner, SeatPla
         directory.must_apply(SteerRebalance { steer });
     }
     for (row, _) in decisions.abandoned {
-        // A step for seats may have dropped it.
+        // A seat step may have dropped the replica already.
         let _ = directory.give_up([row.replica]);
     }
     for Move { from, to: shelf, .. } in decisions.moves {
@@ -114,7 +114,7 @@ async fn place_on_machine(world: &Arc<World>, machine: &Machine, running: &Runni
     let (journal, takes) = (world.journal(machine), world.max_accepted_level(machine));
     let (replicator, said) = (&running.replicator, world.directory.rows());
     let (rows, groups, topology) = (&said.replicas, &said.groups, &said.topology);
-    // A program that is too old has not yet learned of levels that it does not know.
+    // A release that is too old has not yet learned of levels that it does not support.
     let level = |group| world.directory.levels.group(group).min(takes);
     let (forming, gone) = (&topology.seats.forming, &topology.gone);
     let open = groups.iter().filter(|(group, _)| !forming.contains(group));

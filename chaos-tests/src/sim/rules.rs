@@ -1,8 +1,8 @@
 //! Safety rules, each with a scenario that loses or changes data without the rule. This tests the simulator itself: with the rule
 //! all invariants hold, and without it the oracle reports a violation.
 //!
-//! The product has no switch for these rules. The simulator defeats a rule from outside: a disk lies, a question never arrives, a
-//! record is forged, or an id is reused.
+//! The product has no switch for these rules. The simulator defeats a rule from outside: a disk lies, a safety request never
+//! arrives, a record is forged, or an id is reused.
 
 use std::sync::Arc;
 use std::time::Duration;

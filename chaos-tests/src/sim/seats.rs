@@ -138,7 +138,7 @@ fn check_voters(status: &ReplicaStatus) -> Result<(), Violation> {
     }
 }
 
-/// The step at which a group is.
+/// Returns the step of a resize that a group has reached.
 fn moment(rows: &[Assignment], leader: Option<&ReplicaStatus>) -> Option<&'static str> {
     let [
         founding,

@@ -72,13 +72,13 @@ pub(super) struct Running {
 pub struct Machine {
     /// The node.
     pub id: NodeId,
-    /// Its disks. It uses those that the directory lists.
+    /// The machine's disks. The machine uses those that the directory lists.
     pub disks: Vec<(ShelfId, MemDisk)>,
     /// Disks that were destroyed and not replaced.
     destroyed: Mutex<BTreeSet<ShelfId>>,
     is_destroyed: AtomicBool,
     skew_ms: Arc<AtomicI64>,
-    /// The highest level that the installed program knows.
+    /// The highest level that the installed release supports.
     knows: Mutex<Level>,
     starts: Mutex<u64>,
     running: Mutex<Option<Running>>,
@@ -105,25 +105,26 @@ impl Machine {
         lock(&self.running).is_some()
     }
 
-    /// Whether a replica runs on it.
+    /// Whether this replica runs on the machine.
     #[must_use]
     pub fn runs(&self, replica: ReplicaId) -> bool {
         let running = self.replicator().map(|(_, replicator)| replicator.status());
         running.is_some_and(|all| all.iter().any(|status| status.replica == replica))
     }
 
-    /// The highest level that its program knows.
+    /// Returns the highest level that the installed release supports.
     #[must_use]
     pub fn knows(&self) -> Level {
         *lock(&self.knows)
     }
 
-    /// Installs a program that knows levels up to `knows`, effective from the next start. Call this only while the node is down.
+    /// Installs a release that supports levels up to `max_level`, effective from the next start. Call this only while the node is
+    /// down.
     pub fn install(&self, knows: Level) {
         *lock(&self.knows) = knows;
     }
 
-    /// Whether a disk may contain data of a level that the program does not know.
+    /// Whether a disk may contain data of a level that the release does not support.
     fn is_too_old(&self) -> bool {
         let knows = self.knows();
         self.disks.iter().any(|(_, disk)| disk.level().level > knows)
@@ -199,7 +200,7 @@ pub struct World {
     pub clients_paused: AtomicBool,
     /// Whether leaders compare their replicas every few seconds, which wakes idle groups.
     pub compares: AtomicBool,
-    /// Whether programs that are too old for the cluster keep running for now.
+    /// Whether releases that are too old for the cluster keep running for now.
     pub(super) keep_old_programs: AtomicBool,
     /// A rule that the simulator breaks from outside the product.
     disabled_rule: OnceLock<LevelRule>,
@@ -289,7 +290,7 @@ impl World {
         lock(&self.rng).random_range(0..bound)
     }
 
-    /// Picks a random element of `of`.
+    /// Picks a random element of `items`.
     pub fn pick<'t, T>(&self, of: &'t [T]) -> &'t T {
         let at = usize::try_from(self.random(of.len() as u64)).expect("fits");
         &of[at]
@@ -328,7 +329,7 @@ impl World {
         self.disabled_rule.get() == Some(&rule)
     }
 
-    /// The state machine of a machine's program.
+    /// Returns the state machine of a machine's release.
     pub(super) fn journal(&self, machine: &Machine) -> Journal {
         let wilful = match self.disabled_rule.get() {
             Some(LevelRule::Follows(part)) => Some(*part),
@@ -341,7 +342,7 @@ impl World {
         }
     }
 
-    /// Returns the highest level that a machine's program accepts: the one that it knows.
+    /// Returns the highest level that a machine's release accepts, which is normally the highest that it supports.
     pub(super) fn max_accepted_level(&self, machine: &Machine) -> Level {
         match self.is_rule_disabled(LevelRule::NothingNewer) {
             true => NEXT,
@@ -389,8 +390,8 @@ impl World {
         Ok(())
     }
 
-    /// Starts a node from its disks. If its program is too old for them, the newer one is installed first. A machine stays down
-    /// if it is destroyed, or the directory does not list it.
+    /// Starts a node from its disks. If its release is too old for them, the newer release is installed first. A machine stays
+    /// down if it is destroyed, or the directory does not list it.
     ///
     /// # Errors
     /// When the node cannot run on the disks' contents.

@@ -5,17 +5,17 @@ use std::path::Path;
 /// A completed system call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Call {
-    /// Its name.
+    /// The name of the system call.
     pub name: String,
-    /// What its descriptor refers to: a path, or `TCP:[local->remote]`.
+    /// What the call's descriptor refers to: a path, or `TCP:[local->remote]`.
     pub target: String,
-    /// Its other arguments, with strings as strace escapes them.
+    /// The other arguments, with strings as strace escapes them.
     pub arguments: String,
-    /// When it was seen to begin, in microseconds.
+    /// When strace saw the call begin, in microseconds.
     pub began_us: u64,
-    /// When it was seen to end, in microseconds.
+    /// When strace saw the call end, in microseconds.
     pub ended_us: u64,
-    /// What it returned.
+    /// The call's return value.
     pub returned: i64,
 }
 
@@ -45,32 +45,32 @@ impl Call {
         })
     }
 
-    /// Whether it wrote to a file or a connection.
+    /// Whether the call wrote to a file or a connection.
     #[must_use]
     pub fn is_write(&self) -> bool {
         ["write", "writev", "pwrite64", "sendto"].contains(&self.name.as_str())
     }
 
-    /// Whether it read from a file or a connection.
+    /// Whether the call read from a file or a connection.
     #[must_use]
     pub fn is_read(&self) -> bool {
         ["read", "readv", "recvfrom"].contains(&self.name.as_str())
     }
 
-    /// Whether it made a file's bytes durable.
+    /// Whether the call made a file's bytes durable.
     #[must_use]
     pub fn is_sync(&self) -> bool {
         ["fdatasync", "fsync"].contains(&self.name.as_str()) && self.returned == 0
     }
 
-    /// Whether it was on a client's connection to this port.
+    /// Whether the call was on a client's connection to this port.
     #[must_use]
     pub fn is_at_port(&self, port: u16) -> bool {
         let local = self.target.split_once("->").map(|(local, _)| local);
         self.target.starts_with("TCP") && local.is_some_and(|local| local.ends_with(&format!(":{port}")))
     }
 
-    /// Whether it was on a write-ahead log in a directory.
+    /// Whether the call was on a write-ahead log below the directory `shelf`.
     #[must_use]
     pub fn is_on_log_of(&self, shelf: &Path) -> bool {
         let path = Path::new(&self.target);

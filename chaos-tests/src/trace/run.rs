@@ -35,7 +35,7 @@ impl Tracer {
     /// Restarts every node of the cluster under strace, and waits until all groups have a leader.
     ///
     /// # Panics
-    /// When that does not work.
+    /// When a node does not restart, or the groups get no leaders.
     pub fn restart(cluster: &mut Cluster) -> Self {
         let dir = cluster.dir().join("trace");
         fs::create_dir(&dir).expect("a directory can be made");
@@ -63,8 +63,8 @@ impl Tracer {
     #[must_use]
     pub fn calls(&self) -> Vec<Call> {
         let mut calls = Vec::new();
-        for entry in fs::read_dir(&self.dir).expect("the directory is there") {
-            calls.extend(of_thread(&entry.expect("it can be listed").path()));
+        for entry in fs::read_dir(&self.dir).expect("the trace directory exists") {
+            calls.extend(of_thread(&entry.expect("the directory can be listed").path()));
         }
         calls.sort_by_key(|call| call.began_us);
         calls

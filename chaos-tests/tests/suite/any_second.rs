@@ -19,7 +19,7 @@ use serde_json::Value;
 const USERS: [&str; 2] = ["user1@demo.test", "user2@demo.test"];
 /// Maximum difference between log time and the test's clock, in milliseconds.
 const TOLERANCE_MS: u64 = 100;
-/// Keeps mailboxes small enough to restore twenty of them.
+/// Pause between a client's changes. It keeps the mailboxes small enough to restore twenty of them.
 const PAUSE: Duration = Duration::from_millis(40);
 
 fn now_ms() -> u64 {

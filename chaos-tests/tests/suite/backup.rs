@@ -59,7 +59,7 @@ fn unavailable_destination_blocks_no_mail_and_leaves_no_log_gap() {
     let before = wait_for(&cluster, 0, |_| true);
 
     // As if its disk were not mounted.
-    fs::rename(&dir, &away).expect("it moves");
+    fs::rename(&dir, &away).expect("the archive can be moved");
     fs::create_dir(&dir).expect("it is made");
     deliver(&cluster, "one");
     wait_for(&cluster, 3, |groups| {
@@ -97,14 +97,14 @@ fn unavailable_destination_blocks_no_mail_and_leaves_no_log_gap() {
 
 /// The files in a folder of the archive, oldest first.
 fn files(dir: &Path, folder: &str) -> Vec<PathBuf> {
-    let entries = fs::read_dir(dir.join(folder)).expect("it is there");
+    let entries = fs::read_dir(dir.join(folder)).expect("the folder exists");
     let mut files = Vec::from_iter(entries.map(|entry| entry.expect("listed").path()));
     files.sort_by_key(|file| file.metadata().and_then(|it| it.modified()).expect("it has a time"));
     files
 }
 
 fn change(file: &Path, change: impl FnOnce(&mut Vec<u8>)) {
-    let mut bytes = fs::read(file).expect("it is there");
+    let mut bytes = fs::read(file).expect("the file exists");
     change(&mut bytes);
     fs::write(file, bytes).expect("it is written");
 }
@@ -118,7 +118,7 @@ fn run_backup_expecting(cluster: &Cluster, code: i32, arguments: &[&str]) -> Val
 
 fn assert_damage_is_repaired_or_reported(cluster: &mut Cluster, dir: &Path) {
     let place = dir.to_str().expect("UTF-8");
-    // The group is idle, its latest base is truncated, and the pack with its bodies has a flipped bit.
+    // The group is idle, its latest base snapshot is truncated, and the pack with its bodies has a flipped bit.
     run_backup_expecting(cluster, 0, &["run"]);
     let (base, pack) = (files(dir, "groups/1/bases").pop(), files(dir, "groups/1/packs").pop());
     change(&base.expect("written"), |bytes| bytes.truncate(bytes.len() / 2));

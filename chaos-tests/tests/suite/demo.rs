@@ -138,7 +138,8 @@ impl Follower {
         Self { process, shown }
     }
 
-    /// Waits for an event of this kind. Each line until then must belong to an event: its number, a dash, or its evidence.
+    /// Waits for an event of this kind. Each earlier line must belong to an event: it starts with the event's number, a dash, or
+    /// the indentation of the evidence.
     fn assert_only_events_up_to(mut self, kind: &str) {
         let deadline = Instant::now() + PATIENCE;
         let shown = loop {
@@ -151,7 +152,7 @@ impl Follower {
         };
         self.process.kill().expect("it goes on until it is ended");
         self.process.wait().expect("it ends");
-        // The first line is that of `script`.
+        // `script` prints the first line.
         let (whole, _) = shown.rsplit_once('\n').expect("a line");
         let odd = |line: &&str| !line.starts_with(|start: char| start.is_ascii_digit() || "- ".contains(start));
         let odd: Vec<_> = whole.lines().skip(1).filter(odd).collect();
@@ -222,7 +223,7 @@ fn mail_survives_a_node_kill_and_a_demo_restart() {
     assert!(by_hand.wait().unwrap().success());
     assert!(demo.nodes().all(|node| !demo.node_dir(node).join("pid").exists()));
 
-    // Another demo on the same directory is the same cluster.
+    // A second demo on the same directory resumes the same cluster.
     let ready = demo.start_demo_with(&["--screen"]);
     assert!(
         ready.starts_with("ready: 3 nodes, 6 shelves, 4 groups, 2 accounts in "),

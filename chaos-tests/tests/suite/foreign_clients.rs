@@ -20,9 +20,9 @@ const ACCOUNTS: u32 = 20;
 /// Seed for the random messages.
 const SEED: u64 = 1;
 const RANDOM_MESSAGES: usize = 200;
-/// Swaks reads a message line by line, so a few large ones would use up its whole share.
+/// Maximum message size for swaks. It reads a message line by line, so a few large messages would use up its whole share.
 const SWAKS_BYTES_MAX: usize = 300_000;
-/// Faults that are shown.
+/// Maximum number of faults that a failed test prints.
 const FAULTS_SHOWN: usize = 30;
 
 /// The protocol and node through which a message is sent.
@@ -48,7 +48,8 @@ impl Route {
     }
 }
 
-/// Increments once every account has got a message on every route, so that the programs rotate through all of them.
+/// Increments once every account has got a message on every route, so that the client programs rotate through all routes and
+/// accounts.
 fn turn(id: usize) -> usize {
     id / (3 * ACCOUNTS as usize)
 }
@@ -189,7 +190,7 @@ impl Exchange {
             .collect()
     }
 
-    /// Sends the messages that SMTP and LMTP rejected by APPEND.
+    /// Uses APPEND to send the messages that SMTP and LMTP rejected.
     fn append_refused(&mut self) {
         let refused = std::mem::take(&mut self.refused);
         for answer in Python::append(self.endpoint(Route::Append), &refused) {

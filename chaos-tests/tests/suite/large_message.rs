@@ -22,7 +22,7 @@ const GROWTH_MAX: i64 = 16 << 20;
 /// Concurrent clients of the warm-up, and the messages that each sends in one warm-up round.
 const CLIENTS: usize = 4;
 const SMALL_MESSAGES: u64 = 25;
-/// Warm-up rounds within which the write buffers must have filled.
+/// Maximum number of warm-up rounds for the write buffers to fill.
 const WARM_UPS_MAX: u64 = 20;
 
 const SHAPE: Shape = Shape {

@@ -38,7 +38,7 @@ enum Fault {
 }
 
 impl Fault {
-    /// Whether it comes in the middle of a run.
+    /// Whether the fault occurs in the middle of a client run.
     fn is_mid_run(self) -> bool {
         !matches!(self, Self::Nothing | Self::OtherIsDown)
     }
@@ -89,7 +89,7 @@ impl Fixture {
         1 + (node + self.rng.random_range(0..2)) % 3
     }
 
-    /// The node for a client's run, and the one that `fault` kills beforehand.
+    /// Prepares a client run. Returns the node for the run, and the node that `fault` kills beforehand, if any.
     fn before(&mut self, fault: Fault) -> (u16, Option<u16>) {
         let node = self.any_node();
         let down = (fault == Fault::OtherIsDown).then(|| self.other(node));
@@ -155,7 +155,7 @@ mod maildir {
     const ACCOUNT: u32 = 1;
     const MAILBOXES: [&str; 5] = ["INBOX", "Work", "Work/Deep", "With Space", "Gr&APwA3w-e"];
     const MESSAGE_BYTES_MAX: usize = 300_000;
-    /// On a busy machine, a run may end before the kill.
+    /// Attempts per fault. On a busy machine, a run may end before the kill.
     const TRIES: usize = 3;
     const FLAGS: [&str; 4] = ["Answered", "Draft", "Flagged", "Seen"];
 
@@ -167,7 +167,7 @@ mod maildir {
         fresh: Vec<Vec<u8>>,
         /// Message numbers by contents.
         numbers: BTreeMap<Vec<u8>, usize>,
-        /// What should be there, by number.
+        /// The messages that the account and the Maildir should hold, by number.
         expected: BTreeMap<usize, ExpectedMessage>,
     }
 
@@ -242,7 +242,7 @@ mod maildir {
             (number, bytes, kept)
         }
 
-        /// Numbers of messages that are there, in no order.
+        /// The numbers of the expected messages, in random order.
         fn shuffled(&mut self) -> impl Iterator<Item = usize> + use<> {
             let mut numbers: Vec<usize> = self.expected.keys().copied().collect();
             numbers.shuffle(&mut self.scene.rng);
@@ -311,8 +311,8 @@ mod maildir {
             }
         }
 
-        /// Runs mbsync against a node with a fault. If that run fails, the next must repair what it left. Returns whether the
-        /// fault occurred before the run ended.
+        /// Runs mbsync against a node with a fault. If that run fails, the next run must finish the synchronization. Returns
+        /// whether the fault occurred before the run ended.
         fn synchronize(&mut self, fault: Fault) -> bool {
             let (node, down) = self.scene.before(fault);
             let before = self.mbsync.count();
@@ -437,7 +437,7 @@ mod maildir {
 mod maildrop {
     use super::*;
 
-    /// Each with the account of its number.
+    /// The fetchmail mode of each account, by account number.
     const FETCHING: [(u32, FetchMode); 2] = [(1, FetchMode::Keeping), (2, FetchMode::Deleting)];
     const MESSAGES_PER_ROUND: usize = 6;
     /// The exit status of fetchmail when there was no mail.
@@ -498,7 +498,7 @@ mod maildrop {
         }
     }
 
-    /// Runs fetchmail against one node with a fault in the middle, then again to repair what that left.
+    /// Runs fetchmail against one node with a fault in the middle, then again to fetch what the first run missed.
     fn fetch(scene: &mut Fixture, fetching: &[Fetchmail], fault: Fault) {
         let (node, down) = scene.before(fault);
         let mut down: Vec<u16> = down.into_iter().collect();

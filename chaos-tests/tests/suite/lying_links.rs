@@ -1,8 +1,8 @@
-//! Repeatedly opens a shelf on a link that returns wrong data. Whatever an opening saw, everything acknowledged must be present
-//! once the link is healthy, and the fault must be diagnosed correctly.
+//! Repeatedly opens a shelf on a link that returns wrong data. Whatever data an attempt to open the shelf read, every
+//! acknowledged entry must be present once the link is healthy, and the fault must be diagnosed correctly.
 //!
-//! The process that serves the mount must not use it. Each test therefore re-executes this program to access the shelf, and
-//! passes the task in the environment.
+//! The process that serves the mount must not use the mount. Each test therefore re-executes this program to access the shelf,
+//! and passes the task in the environment.
 
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -26,7 +26,7 @@ const START_MARKER: &str = "begins";
 const SEEDS: u64 = 3;
 /// Entries that are acknowledged before the power is cut.
 const ACKNOWLEDGED: u64 = 40;
-/// Bits flipped in each damaged file. A single one might hit unused space.
+/// Bits flipped in each damaged file. A single flipped bit might hit unused space.
 const ROTTEN_BITS: u64 = 8;
 /// The prefix of the verdict on a shelf that is in use although it has damaged bodies.
 const IN_USE: &str = "in use: ";
@@ -110,7 +110,7 @@ fn write_for_ever(shelf: &Shelf) {
     let first = count(&store).expect("the link is well");
     for index in first.. {
         if index > first + 2 * ACKNOWLEDGED {
-            // From here on the test only waits for a mark, and more entries would only take time.
+            // From here on the test only waits for a high-water mark, and more entries would only take time.
             thread::sleep(Duration::from_millis(100));
         }
         let (sender, receiver) = mpsc::channel();
@@ -169,7 +169,7 @@ fn examine_and_open(config: &ShelfConfig, pool: &SharedPool) {
                 Ok(OpenOutcome::Trusted(shelf, verdict)) => {
                     let read = read_all(&shelf);
                     incidents = shelf.incidents();
-                    // Otherwise its threads would still be running when the process exits.
+                    // Otherwise the shelf's threads would still be running when the process exits.
                     assert!(shelf.close(WAIT_TIMEOUT));
                     match read {
                         Ok(0) => RecoveryEvent::Opened(verdict),
@@ -192,7 +192,7 @@ fn examine_and_open(config: &ShelfConfig, pool: &SharedPool) {
     }
 }
 
-/// Returns the number of damaged body pieces, or the error that ended the opening. No other damage is allowed.
+/// Returns the number of damaged body pieces, or the error that made the open shelf fail. No other damage is allowed.
 fn read_all(shelf: &Shelf) -> Result<u64, ShelfError> {
     let mut scrub = shelf.scrub(u64::MAX)?;
     loop {
@@ -239,8 +239,8 @@ impl Rig {
         said.lines().last().unwrap_or_default().to_owned()
     }
 
-    /// Writes entries until another disk records that the first of them were acknowledged, then cuts the power. All unsynced data
-    /// is lost.
+    /// Writes entries until a high-water mark on another disk records that the first entries were acknowledged, then cuts the
+    /// power. All unsynced data is lost.
     fn write_until_marked(&self) -> u64 {
         let marks = || {
             let marks = std::fs::read_dir(self.dir.path().join("state/marks"))
@@ -252,7 +252,7 @@ impl Rig {
         let (mut last, mut changes) = (marks(), 0);
         self.write_while(Loss::Everything, |acknowledged| {
             let now = marks();
-            // The first mark may reflect an earlier state.
+            // The first high-water mark may reflect an earlier state.
             changes += u32::from(acknowledged >= ACKNOWLEDGED && now != last);
             last = now;
             changes < 2
@@ -301,8 +301,8 @@ impl Rig {
         }
     }
 
-    /// Returns the verdict on a shelf whose files of a kind are damaged: either before the examination, or while its link is
-    /// faulty, as if they were written then.
+    /// Returns the verdict on a shelf whose files of a kind are damaged. The damage happens either before the examination, or
+    /// while the link is faulty, as if the files had been written over the faulty link.
     fn verdict_after_damage(&self, kind: FileKind, bits: u64, seed: u64, is_in_flight: bool) -> String {
         let (files, one_in) = (Files::All, 1);
         if is_in_flight {
@@ -324,7 +324,7 @@ impl Rig {
     }
 }
 
-/// Whether an opening found all acknowledged entries.
+/// Whether the output of the `open` task reports all acknowledged entries.
 fn has_all(output: &str, acknowledged: u64) -> bool {
     let found = output.strip_prefix("has ").and_then(|count| count.parse::<u64>().ok());
     found.is_some_and(|found| found >= acknowledged)
@@ -445,8 +445,8 @@ fn transient_faults_never_cause_a_shelf_to_be_given_up() {
     });
 }
 
-/// Persistent damage costs a shelf its contents: it comes from the medium, or was written while the link was faulty. All kinds of
-/// files are tested concurrently, since most of the time is spent waiting for marks.
+/// A shelf with persistent damage loses its contents. Such damage comes from the medium, or was written while the link was
+/// faulty. All kinds of files are tested concurrently, since most of the time is spent waiting for high-water marks.
 #[test]
 fn damage_is_distinguished_from_a_faulty_link() {
     for_each_seed(|seed| {
@@ -465,14 +465,14 @@ fn damage_is_distinguished_from_a_faulty_link() {
     });
 }
 
-/// An unreadable body affects only that body, since other replicas have it. An identity has a second copy.
+/// An unreadable body affects only that body, since other replicas have it. The identity file has a second copy.
 fn damage_to(kind: FileKind, seed: u64) {
     let bits = if kind == FileKind::Identity { 1 } else { ROTTEN_BITS };
     for (is_in_flight, verdict) in [(false, "media damage"), (true, "damaged in flight")] {
         let rig = Rig::new(seed);
         let acknowledged = rig.write_until_marked();
         if kind != FileKind::Wal {
-            // An opening flushes the log's contents to separate files.
+            // Opening the shelf flushes the log's contents to separate files.
             assert!(has_all(&rig.run("open"), acknowledged));
         }
         let said = rig.verdict_after_damage(kind, bits, seed, is_in_flight);
@@ -485,7 +485,7 @@ fn damage_to(kind: FileKind, seed: u64) {
     }
 }
 
-/// A disk that falsely reported syncs has lost acknowledged data, and reading it cannot reveal that.
+/// A disk that falsely reported syncs has lost acknowledged data, and reading the disk cannot reveal the loss.
 #[test]
 fn falsely_reported_syncs_are_detected() {
     for_each_seed(|seed| {

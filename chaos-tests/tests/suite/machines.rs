@@ -87,7 +87,8 @@ fn add_a_node_while_another_is_away(cluster: &mut Cluster) {
     fs::write(cluster.file(), new).expect("it can be written");
 }
 
-/// Waits until n1 directs clients to exactly these nodes (incident i17). They share an address, so they are identified by port.
+/// Waits until the DNS zone of n1 directs clients to exactly these nodes (incident i17). The nodes share an address, so they are
+/// identified by port.
 fn await_in_zone(cluster: &Cluster, nodes: &[u16]) {
     let wanted = nodes
         .iter()
@@ -170,12 +171,12 @@ fn refuse_a_running_node(cluster: &Cluster) {
     until("status does not count on the mail of n4", || {
         cluster.status().0["survival"]["mail"]["nodes_any"] == 0
     });
-    // As in a backup of that machine, which predates the refusal.
+    // Restore the inventory, as a backup of that machine from before the refusal would.
     fs::write(file, before).expect("it can be written");
     fs::remove_dir_all(cluster.node_dir(4).join("a")).expect("it was there");
 }
 
-/// No directory is readable here, so only the inventories record the refusal.
+/// The directory is unavailable in this state, so only the inventory files record the refusal.
 fn assert_refusal_survives_restarts(cluster: &mut Cluster) {
     cluster.kill_all(&[1, 3]);
     cluster.start_node(4);

@@ -112,7 +112,7 @@ fn nodes_export_every_metric_used_by_dashboard_and_alerts() {
     let wanted: BTreeSet<String> = queries.iter().flat_map(|query| metrics_in(query)).collect();
     assert!(queries.len() > 30 && wanted.len() > 20, "{wanted:?} in {queries:?}");
 
-    // Only a cluster that may send exports the outbound metrics. No mail goes to this port.
+    // Only a cluster with outbound mail enabled exports the outbound metrics. No mail goes to this port.
     let cluster = relaying_to(Shape::SMALL, 9);
     let taken = retry_while_temporary(ClientError::is_temporary, || {
         let mut session = Smtp::connect(cluster.port(1, 25), SmtpProtocol::Smtp)?;

@@ -1,6 +1,7 @@
 //! Tests one host name for three namespace-based machines (`chaos_tests::machines`), with `dig` and mbsync from outside.
 //!
-//! One unbound acts as the site's name server, with the records that `holdfast dns show` prints. Another one is the resolver.
+//! One unbound instance acts as the site's name server, with the records that `holdfast dns show` prints. A second instance is
+//! the resolver.
 
 use chaos_tests::machines::{THREE, run_steps, should_skip};
 

@@ -13,7 +13,7 @@ pub(crate) struct Pebble {
 }
 
 impl Pebble {
-    /// Configures it to listen at `address` and to validate challenges on port 80.
+    /// Configures `pebble` to listen at `address` and to validate challenges on port 80.
     pub(crate) fn new(address: &'static str) -> Self {
         let dir = tempfile::tempdir().expect("a directory");
         let pebble = Self { dir, address };
@@ -35,7 +35,7 @@ impl Pebble {
         pebble
     }
 
-    /// Makes it require an external account binding. Returns the lines for `[acme]`.
+    /// Makes `pebble` require an external account binding. Returns the lines for `[acme]`.
     pub(crate) fn demand_binding(&self) -> String {
         const KEY: &str = "_3Rlc3Qga2V5IG9mIHRoZSBhY2NvdW50IGJpbmRpbmc";
         let (file, key_file) = (self.file("config.json"), self.file("eab.key"));
@@ -53,7 +53,7 @@ impl Pebble {
         format!("PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 exec pebble -config '{config}' </dev/null >'{log}' 2>&1")
     }
 
-    /// Returns commands that wait until it listens, and write its issuing root to [`Self::issuer`].
+    /// Returns commands that wait until `pebble` listens, and write its issuing root to [`Self::issuer`].
     pub(crate) fn fetch_issuer(&self) -> String {
         let (address, root, issuer) = (self.address, self.root(), self.issuer());
         format!(
@@ -63,22 +63,22 @@ impl Pebble {
         )
     }
 
-    /// The URL of its directory.
+    /// The URL of the ACME directory.
     pub(crate) fn directory(&self) -> String {
         format!("https://{}:14000/dir", self.address)
     }
 
-    /// The trust anchor for that URL.
+    /// The trust anchor for the ACME directory URL.
     pub(crate) fn root(&self) -> PathBuf {
         self.file("root.pem")
     }
 
-    /// The trust anchor for the certificates that it issues.
+    /// The trust anchor for the certificates that `pebble` issues.
     pub(crate) fn issuer(&self) -> PathBuf {
         self.file("issuer.pem")
     }
 
-    /// How many certificates it has issued.
+    /// The number of certificates that `pebble` has issued.
     pub(crate) fn issued(&self) -> usize {
         let log = fs::read_to_string(self.file("log")).expect("it has run");
         log.matches("Issued certificate serial").count()

@@ -82,7 +82,7 @@ fn m13_unreachable_recipients_get_the_message_later_exactly_once() {
         assert!(taken.contains("queued as "), "{taken}");
     }
     session.quit().expect("an orderly end");
-    // The queried replica may learn of it a moment later.
+    // The queried replica may learn of the queued delivery a moment later.
     let deadline = Instant::now() + PATIENCE;
     let mut waiting = cluster.queued();
     while waiting.is_empty() && Instant::now() < deadline {

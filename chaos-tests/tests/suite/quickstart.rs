@@ -1,5 +1,5 @@
-//! Runs every command of `docs/admin/quickstart.md`, and those of `docs/admin/operate.md` that say where they run, as written, on
-//! three machines.
+//! Runs on three machines, exactly as written, every command of `docs/admin/quickstart.md`, and those commands of
+//! `docs/admin/operate.md` that name their host.
 //!
 //! The machines are namespaces on this host (`chaos_tests::machines`), with loop devices for disks. These are the only
 //! differences from a real installation:
@@ -52,7 +52,7 @@ const PAGES: [&str; 3] = [
     "docs/admin/operate.md",
     "docs/admin/upgrade.md",
 ];
-/// A clone of the repository, as far as installing needs it.
+/// A clone of the repository, with only the parts that the installation needs.
 const CLONE: &str =
     "mkdir holdfast && cd /source && cp -r --parents Makefile node/packaging docs *.md LICENSE ~/holdfast/";
 /// Stands in for the filter packages.
@@ -197,7 +197,7 @@ impl Installation {
         for machine in &MACHINES {
             let said = self.run_checked(machine.name, INSPECT_NODE);
             assert!(said.contains("READY=1\n") && said.contains("WATCHDOG=1\n"), "{said}");
-            // Each was restarted by the upgrade.
+            // The upgrade restarted each node.
             assert!(said.contains("STOPPING=1\n"), "{said}");
         }
     }

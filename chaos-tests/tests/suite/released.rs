@@ -1,6 +1,6 @@
-//! Checks that this program fully reads the data that released programs stored, and continues with it, at the release's level and
-//! at the highest one. `chaos-tests/released` has an archive of each release, and beside it a record of what users and the
-//! administrator could see (`chaos-tests/clients/record.py`).
+//! Checks that this release fully reads the data that earlier releases stored, and continues to work with it, both at the earlier
+//! release's level and at the highest level. `chaos-tests/released` has an archive of each release, and next to each archive a
+//! record of what users and the administrator could see (`chaos-tests/clients/record.py`).
 
 mod backups;
 mod rebuilt;
@@ -38,7 +38,8 @@ fn assert_success(ended: &Output) {
     assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
 }
 
-/// Issues new certificates to the nodes and the administrator. Those in the archive expire, but its CA is valid for twenty years.
+/// Issues new certificates to the nodes and the administrator. The certificates in the archive expire, but the archive's CA is
+/// valid for twenty years.
 fn renew_certificates(cluster: &Cluster, recovery_key: &str) {
     let issue = |arguments: &[&str], places: &[PathBuf]| {
         let new = tempfile::tempdir().expect("a directory can be made");
@@ -218,7 +219,8 @@ fn raise(cluster: &Cluster) {
     retry_while_temporary(|()| true, is_entered).expect("each node enters its key");
 }
 
-/// Opens an archive, compares, raises the cluster and compares, uses everything, restarts, and compares again.
+/// Starts a cluster from an archive and compares it with the record. Then raises the level and compares, exercises all recorded
+/// objects, restarts, and compares again.
 fn assert_archive_usable(archive: &Path) {
     let name = archive.to_string_lossy();
     let recorded = Recorded::read(Path::new(&name.replace(".tar.zst", ".txt")));
@@ -266,7 +268,7 @@ fn data_of_each_release_is_intact_and_usable() {
     }
 }
 
-/// Compares each archive in `dir` with its expected description, which the program `describe` there produces.
+/// Compares each archive in `dir` with its expected description. The program `describe` in `dir` produces the descriptions.
 fn assert_described_archives_are_intact(dir: &Path) {
     for archive in archives(dir) {
         let expected = fs::read_to_string(archive.to_string_lossy().replace(".tar.zst", ".expected.json"));

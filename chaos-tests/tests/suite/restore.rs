@@ -84,7 +84,8 @@ fn purged_folder_is_restored_beside_or_in_place_without_duplicates() {
     let all: Value = serde_json::from_slice(&all.stdout).unwrap();
     assert!(all["messages"] == 2 && all["accounts"][1].is_object(), "{all}");
 
-    // A removed account is found as it was. An account that has taken over its address does not get its mail.
+    // The restore finds a removed account in its former state. An account that has taken over the address does not get the
+    // removed account's mail.
     done(&["account", "remove", USER]);
     done(&["account", "address", "add", "user2@demo.test", USER]);
     assert_refused(&["--at", &at], "--to");
@@ -131,7 +132,7 @@ fn restore_past_archive_end_is_refused_only_if_changes_are_missing() {
             .status
             .success()
     );
-    // A node writes its first segment of each group at once. The next one is an hour away.
+    // A node writes its first segment of each group immediately. The next segment is due an hour later.
     imap.untagged("CREATE Early").unwrap();
     for group in 0..=1 {
         let first_segment = || fs::read_dir(format!("{place}/groups/{group}/log")).ok()?.next();
@@ -174,7 +175,7 @@ fn restore_past_archive_end_is_refused_only_if_changes_are_missing() {
 fn lost_pack_loses_only_its_messages_and_check_lists_them() {
     let mut cluster = Cluster::start(SHAPE);
     let mut imap = Imap::log_in(cluster.port(1, 143), USER, "demo").unwrap();
-    // The first pack has the rows, the last one the list of bodies, and the one between them only bodies.
+    // The first pack has the rows, the last pack has the list of bodies, and the middle pack has only bodies.
     let mut rng = SmallRng::seed_from_u64(1);
     for _ in 0..9 {
         let mut message = b"Subject: large\r\n\r\n".to_vec();

@@ -1,4 +1,4 @@
-//! Outbound mail arrives although the sending node is killed. `chaos sending` has the faults that take minutes.
+//! Outbound mail arrives although the sending node is killed. `chaos sending` covers the faults that take minutes.
 
 use chaos_tests::sending::{self, SenderFault};
 

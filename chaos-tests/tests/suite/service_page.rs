@@ -263,7 +263,7 @@ fn i33_service_page_and_selftest_report_client_visible_state() {
     if std::env::var_os("HOLDFAST_WITHOUT_NAMESPACES").is_some() {
         return;
     }
-    // Each test has its own thread, and the network ends with it.
+    // Each test has its own thread, and the private network ends with that thread.
     let network = PrivateNetwork::enter();
     let mut cluster = Cluster::start(Shape::SMALL);
     autoconfig_serves_settings_without_revealing_accounts(&cluster);

@@ -1,5 +1,5 @@
-//! A demo sends to another site through `--relay`. There OpenDKIM and dkimpy verify each signature with the keys that the demo
-//! serves.
+//! A demo sends to another site through `--relay`. At that site, OpenDKIM and dkimpy verify each signature with the keys that the
+//! demo serves.
 
 use chaos_tests::machines::{run_steps, should_skip};
 

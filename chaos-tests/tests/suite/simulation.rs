@@ -161,13 +161,13 @@ fn idle_groups_keep_their_leaders_and_share_frames() {
         let (led, calls) = (leaders(&world), world.network.calls(Class::Vote));
         simulation::sleep(Duration::from_secs(10)).await;
         assert_eq!((led.len(), &led), (60, &leaders(&world)));
-        // Almost 600 are liveness messages, and 120 are roll calls. They replace 2,400 heartbeats.
+        // Almost 600 of the calls are liveness messages, and 120 are roll calls. Together they replace 2,400 heartbeats.
         let calls = world.network.calls(Class::Vote) - calls;
         assert!((600..800).contains(&calls), "{calls} calls in ten seconds");
     });
 }
 
-/// The machine that leads the first group, and the others.
+/// Returns the machine that leads the first group, and the other machines.
 fn leading_first(world: &World) -> (&Machine, Vec<&Machine>) {
     let leader = leaders(world)[&world.groups[0].group];
     let (leading, others): (Vec<_>, _) = world.machines.iter().partition(|machine| machine.runs(leader));
@@ -227,7 +227,8 @@ fn d6_deposed_leader_confirms_no_read() {
             let world = settled_world(seed, 1).await;
             let (group, (old, others)) = (world.groups[0].group, leading_first(&world));
             let [at_old, at_other] = [old, others[0]].map(|machine| machine.replicator().expect("it runs").1);
-            // The others elect a new leader at once. The old one does not learn of that, and still considers them alive.
+            // The other replicas elect a new leader at once. The old leader does not learn of the election, and still considers
+            // them alive.
             at_old.set_unfit_shelves(old.disks.iter().map(|(shelf, _)| *shelf).collect());
             others.iter().for_each(|other| world.network.cut(other.id, old.id));
             while !others.iter().any(|other| other.runs(leaders(&world)[&group])) {
@@ -261,7 +262,7 @@ fn silent_leader_exit_is_detected() {
     });
 }
 
-/// Covers every stage of an election: with some votes, with all of them, and with the first entry in flight.
+/// Covers every stage of an election: with some votes, with all votes, and with the first entry in flight.
 #[test]
 fn node_crash_during_election_causes_no_wait_for_a_timeout() {
     simulation::run(703, async {
@@ -273,7 +274,7 @@ fn node_crash_during_election_causes_no_wait_for_a_timeout() {
             let machine_of = |place: ReplicaPlace| world.machines.iter().find(|machine| machine.id == place.node);
             let place = leading[0].1;
             let (_, replicator) = machine_of(place).and_then(Machine::replicator).expect("it runs");
-            // Make one of the others lead.
+            // Make another replica the leader.
             replicator.set_unfit_shelves(vec![place.shelf]);
             simulation::sleep(Duration::from_millis(ms)).await;
             world.crash(machine_of(others[victim].1).expect("it is there"), Crash::KeepAll);

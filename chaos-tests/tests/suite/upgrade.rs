@@ -1,5 +1,5 @@
-//! A rolling upgrade under load, as administrators do it, with rollback possible until it is finished. `make upgrade-test` does
-//! the same with the programs of an older commit.
+//! A rolling upgrade under load, as administrators do it, with rollback possible until the upgrade is finished. `make
+//! upgrade-test` does the same with the binaries of an older commit.
 
 use chaos_tests::upgrade;
 

@@ -1,4 +1,4 @@
-//! Issues certificates for an existing cluster: renewals, and those of additional administrators.
+//! Issues certificates for an existing cluster: renewals, and certificates for additional administrators.
 //!
 //! Invariant: nothing is overwritten. New files go to a separate directory, and an administrator installs them.
 
@@ -15,11 +15,11 @@ use super::{Authority, BootstrapError};
 /// The recipient of a certificate.
 #[derive(Clone, Copy, Debug)]
 pub enum Recipient<'a> {
-    /// A node, with its currently registered key. It shows this certificate to other nodes and administrators.
+    /// A node, with its currently registered key. The node presents this certificate to other nodes and to administrators.
     Node(NodeId, &'a NodeConfig, Option<&'a KeyEntry>),
     /// An administrator.
     Admin(&'a Name),
-    /// All nodes, for mail clients.
+    /// The mail service: all nodes present this certificate to mail clients.
     Service(&'a ClusterConfig),
 }
 

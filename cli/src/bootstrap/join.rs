@@ -17,14 +17,15 @@ use super::plan::random_id;
 use super::write::{Files, NewFile};
 use super::{Authority, BootstrapError, add_node};
 
-/// A node of the cluster file, and where its files go.
+/// A node of the cluster file, and the directory that its files are written to.
 pub(crate) struct JoiningNode<'a> {
     pub(crate) node: &'a NodeConfig,
     pub(crate) dir: &'a Path,
 }
 
 impl JoiningNode<'_> {
-    /// The node for which an earlier attempt wrote all files, unless the cluster has since removed it.
+    /// Returns the entry of the node for which an earlier attempt wrote all files, unless the cluster has since removed that
+    /// node.
     pub(crate) fn prepared_entry(&self, cluster: &Inventory) -> Option<NodeEntry> {
         let saved = Inventory::load(self.dir).ok()??;
         let files = tls::CertificateFiles::named(self.dir, "node");
@@ -80,7 +81,7 @@ impl JoiningNode<'_> {
         inventory.nodes.retain(|node| node.name != entry.name);
         inventory.nodes.push(entry.clone());
         inventory.is_as_founded = false;
-        // Make it newer than every inventory from before the node was added.
+        // Make this inventory newer than every inventory from before the node was added.
         inventory.revision.1 += 1;
         let issued = authority.node(entry.id, &self.node.host, None, now)?;
         let service = authority.service(config, now)?;

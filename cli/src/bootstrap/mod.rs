@@ -2,7 +2,8 @@
 //!
 //! Invariants
 //! - Nothing is overwritten: conflicting files are reported, and then nothing is written.
-//! - The recovery key is never written to a file. Before anything is written, it is verified to decrypt what was sealed with it.
+//! - The recovery key is never written to a file. Before anything is written, bootstrap verifies that the key decrypts the sealed
+//!   CA key.
 //! - A node's plan is renamed into place last, so a node that has its plan has all other files.
 //!
 //! Must not know: RocksDB (each node creates its own shelves), terminals.
@@ -40,28 +41,28 @@ pub enum BootstrapError {
     /// The node is in the cluster file, but not in the cluster.
     #[error("the cluster has no node {0}: holdfast node add {0} adds it")]
     NotInCluster(String),
-    /// Not all nodes can be on this machine.
+    /// The nodes have different hosts, so they cannot all be on this machine.
     #[error(
         "the nodes are on several machines: name those on this one with --node; the files of the others go to bundles"
     )]
     SeveralMachines,
     /// Files already exist.
     #[error(
-        "these exist already and are not overwritten: {}; the cluster may exist already: holdfast status shows that, and \
+        "these files exist already and are not overwritten: {}; the cluster may exist already: holdfast status shows that, and \
          another one needs directories of its own in its cluster file",
         format_paths(.0)
     )]
     Exists(Vec<PathBuf>),
     /// Files already exist where a node is being restored.
-    #[error("these exist already and are not overwritten: {}; a shelf named by --new-shelf must be empty", format_paths(.0))]
+    #[error("these files exist already and are not overwritten: {}; a shelf named by --new-shelf must be empty", format_paths(.0))]
     RestoreConflict(Vec<PathBuf>),
-    /// A directory for keys can be read by others.
+    /// A directory for keys is accessible to other users.
     #[error("{} is in use and open to other users: make it mode 700, or choose a directory of its own", .0.display())]
     InsecureDirectory(PathBuf),
     /// A certificate could not be created.
     #[error("create {what}: {detail}")]
     Pki {
-        /// Which certificate.
+        /// The certificate that could not be created.
         what: &'static str,
         /// The cause.
         detail: String,
@@ -101,7 +102,7 @@ fn format_paths(paths: &[PathBuf]) -> String {
 pub struct NodeLocations<'a> {
     /// The names of the nodes on this machine. Empty means all nodes, provided that they share one host.
     pub local_nodes: &'a [String],
-    /// Receives a directory for each other node.
+    /// The directory in which a bundle is created for each remote node.
     pub bundles: &'a Path,
 }
 
@@ -133,7 +134,7 @@ pub struct ClusterDraft<'a> {
     now: SystemTime,
     cluster: ClusterId,
     nodes: Vec<NodePlan>,
-    /// One for each of `nodes`.
+    /// One certificate for each entry of `nodes`.
     certificates: Vec<IssuedCertificate>,
     authority: Authority,
     recovery_key: RecoveryKey,
@@ -143,7 +144,7 @@ impl<'a> ClusterDraft<'a> {
     /// Assigns ids, and creates the CA and the keys of the nodes.
     ///
     /// # Errors
-    /// When `places` does not match the cluster file, or a certificate cannot be created.
+    /// When `locations` does not match the cluster file, or a certificate cannot be created.
     pub fn new(
         config: &'a ClusterConfig,
         places: NodeLocations<'a>,
@@ -300,7 +301,7 @@ impl PlannedCluster {
         &self.plan
     }
 
-    /// The key to show, once, before [`PlannedCluster::write`].
+    /// The recovery key, which must be shown once before [`PlannedCluster::write`] is called.
     #[must_use]
     pub fn recovery_key(&self) -> &RecoveryKey {
         &self.recovery_key

@@ -3,9 +3,9 @@
 //!
 //! Invariants
 //! - The CA signs end-entity certificates only (path length 0).
-//! - A node's certificate is for server and client authentication, an administrator's for client authentication only. The one for
-//!   mail clients is for server authentication only, and has none of the names that identify cluster members.
-//! - The serial number of a node's certificate exceeds that of its currently registered one, regardless of the clock.
+//! - A node's certificate is for server and client authentication, an administrator's for client authentication only. The
+//!   certificate for mail clients is for server authentication only, and has none of the names that identify cluster members.
+//! - The serial number of a node's new certificate exceeds that of its currently registered certificate, regardless of the clock.
 //!
 //! Must not know: files.
 
@@ -40,7 +40,7 @@ const _: () = assert!(SERVICE_DAYS < MEMBER_DAYS && MEMBER_DAYS < AUTHORITY_DAYS
 pub struct IssuedCertificate {
     /// The certificate, PEM.
     pub certificate_pem: String,
-    /// Its private key, PEM (PKCS #8).
+    /// The certificate's private key, PEM (PKCS #8).
     pub key_pem: String,
 }
 
@@ -71,14 +71,14 @@ impl Authority {
     /// Loads an existing CA from its certificate (PEM) and its key (PKCS #8).
     ///
     /// # Errors
-    /// When they cannot be parsed, or do not match.
+    /// When the certificate or the key cannot be parsed, or they do not match.
     pub fn restore(certificate_pem: &str, key_der: &[u8]) -> Result<Self, BootstrapError> {
         const WHAT: &str = "certificates";
         let key = KeyPair::try_from(key_der).map_err(|error| pki_error(WHAT, &error))?;
         let certificate =
             CertificateDer::from_pem_slice(certificate_pem.as_bytes()).map_err(|_| BootstrapError::OtherAuthority)?;
         let public = key.public_key_raw();
-        // Only the certificate of this key contains its public point.
+        // Only the certificate for this key contains the key's public point.
         if !certificate.windows(public.len()).any(|part| part == public) {
             return Err(BootstrapError::OtherAuthority);
         }
@@ -89,28 +89,28 @@ impl Authority {
         })
     }
 
-    /// Its certificate, PEM.
+    /// The CA's certificate, PEM.
     #[must_use]
     pub fn certificate_pem(&self) -> &str {
         &self.certificate_pem
     }
 
-    /// Its private key (PKCS #8), which must never be stored unencrypted.
+    /// The CA's private key (PKCS #8), which must never be stored unencrypted.
     #[must_use]
     pub fn key_der(&self) -> &[u8] {
         self.issuer.key().serialized_der()
     }
 
-    /// Its public key, a point of P-256.
+    /// The CA's public key, a point of P-256.
     #[must_use]
     pub fn public_key(&self) -> &[u8] {
         self.issuer.key().public_key_raw()
     }
 
-    /// Issues a certificate for a node, which also covers the node's host. It supersedes `registered_key`.
+    /// Issues a certificate for a node, which also covers the node's host. The new key supersedes `registered_key`.
     ///
     /// # Errors
-    /// When it cannot be signed.
+    /// When the certificate cannot be signed.
     pub fn node(
         &self,
         node: NodeId,
@@ -127,20 +127,21 @@ impl Authority {
         self.issue("a node's certificate", names, &usage, Some(serial), MEMBER_DAYS, now)
     }
 
-    /// A certificate for an administrator.
+    /// Issues a certificate for an administrator.
     ///
     /// # Errors
-    /// When it cannot be signed.
+    /// When the certificate cannot be signed.
     pub fn admin(&self, name: &Name, now: SystemTime) -> Result<IssuedCertificate, BootstrapError> {
         let names = vec![tls::admin_name(name)];
         let usage = [ExtendedKeyUsagePurpose::ClientAuth];
         self.issue("the administrator's certificate", names, &usage, None, MEMBER_DAYS, now)
     }
 
-    /// A certificate for mail clients, for all names of the service and of its MTA-STS policy, and the hosts of its nodes.
+    /// Issues a certificate for mail clients. It covers all names of the service and of the MTA-STS policy, and the hosts of all
+    /// nodes.
     ///
     /// # Errors
-    /// When it cannot be signed.
+    /// When the certificate cannot be signed.
     pub fn service(&self, config: &ClusterConfig, now: SystemTime) -> Result<IssuedCertificate, BootstrapError> {
         let service = &config.service;
         let own = [service.certificate_names(), service.policy_hosts()].concat();

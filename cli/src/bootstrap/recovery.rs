@@ -47,7 +47,7 @@ pub enum InvalidRecoveryKey {
     #[error("invalid character {0:?} in the recovery key")]
     Character(char),
     /// The checksum does not match.
-    #[error("the recovery key does not match its last {CHECK_CHARS} characters: one of them was misread")]
+    #[error("the recovery key does not match its last {CHECK_CHARS} characters: a character was mistyped")]
     Checksum,
 }
 
@@ -57,8 +57,8 @@ pub enum RecoveryError {
     /// The system gave no random bytes.
     #[error("the system gave no random bytes")]
     Random,
-    /// Sealing failed, or the sealed value could not be opened again.
-    #[error("seal the key of the CA under the recovery key")]
+    /// Sealing failed, or the sealed value could not be decrypted afterwards.
+    #[error("failed to encrypt the CA key with the recovery key")]
     Seal,
     /// The sealed value is malformed, or has an unknown version.
     #[error("the sealed key of the CA is damaged or of a later version")]
@@ -94,10 +94,10 @@ impl RecoveryKey {
         Ok(STANDARD.encode([&[VERSION][..], &nonce, &sealed].concat()))
     }
 
-    /// Opens what was sealed for `cluster`.
+    /// Decrypts a value that was sealed for `cluster`.
     ///
     /// # Errors
-    /// When it is damaged, or was sealed under another key or for another cluster.
+    /// When the value is damaged, or was sealed under another key or for another cluster.
     pub fn open(&self, cluster: ClusterId, sealed: &str) -> Result<Vec<u8>, RecoveryError> {
         let bytes = STANDARD.decode(sealed).map_err(|_| RecoveryError::Damaged)?;
         let (version, rest) = bytes.split_first().ok_or(RecoveryError::Damaged)?;

@@ -1,7 +1,7 @@
 //! Recreates a node's lost state directory from the data in the cluster or on a shelf (incident i04).
 //!
 //! Invariants
-//! - The node keeps its id from the inventory. It gets a new key, which replaces the old one when it starts.
+//! - The node keeps its id from the inventory. The node gets a new key, which replaces the old key when the node starts.
 //! - Only shelves that are declared lost are touched, and only if they are empty.
 
 use std::path::{Path, PathBuf};
@@ -20,7 +20,7 @@ use super::{Authority, BootstrapError, add_node};
 pub struct LostNodeState<'a> {
     /// The node.
     pub node: &'a NodeConfig,
-    /// Where to create its state directory: in place, or in a directory to be copied to its machine.
+    /// Where to create the node's state directory: in place, or in a directory to be copied to the node's machine.
     pub state_dir: &'a Path,
     /// Shelves whose disks were lost, too.
     pub shelves: &'a [&'a ShelfDir],

@@ -6,7 +6,7 @@
 //! - The final name is checked again after the temporary file has been created exclusively, so two concurrent bootstraps cannot
 //!   both succeed.
 //! - Directories have mode 0700, secrets 0600.
-//! - When one file fails, those written before are removed.
+//! - When writing one file fails, the files written before it are removed.
 
 use std::fs::{self, DirBuilder, File, OpenOptions, Permissions};
 use std::io::{self, Write};
@@ -73,7 +73,7 @@ impl NewFile {
             fs::rename(&temporary, &self.path)
         })();
         if written.is_err() {
-            // Best effort: the first error is the one that matters, and the next attempt reports any leftover.
+            // Best effort: the first error is the one that matters, and the next attempt reports any leftover file.
             let _ = fs::remove_file(&temporary);
         }
         written?;
@@ -81,7 +81,7 @@ impl NewFile {
     }
 }
 
-/// The name that a file has until it is complete.
+/// The path that a file has until it is complete.
 pub(super) fn temporary(path: &Path) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(".new");
@@ -113,12 +113,12 @@ pub(crate) fn save_inventory(dir: &Path, inventory: &Inventory) -> Result<(), Bo
 pub(super) struct Files {
     files: Vec<NewFile>,
     empty: Vec<PathBuf>,
-    /// The user and group that will own all files; `None` for those of this process.
+    /// The user and group that will own all files. `None` means the user and group of this process.
     owner: Option<(u32, u32)>,
 }
 
 impl Files {
-    /// Files with the same owner as `dir`, if it exists.
+    /// Creates an empty set whose files get the same owner as `dir`, if `dir` exists.
     pub(super) fn owned_like(dir: &Path) -> Self {
         let found = fs::metadata(dir).ok();
         Self {

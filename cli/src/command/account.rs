@@ -35,7 +35,7 @@ pub(super) enum Account {
     Add {
         /// The address of the account
         address: String,
-        /// Its quota, such as 500M or 5G; none for no limit [default: see holdfast policy show]
+        /// The account's quota, such as 500M or 5G; none for no limit [default: see holdfast policy show]
         #[arg(long, value_name = "SIZE")]
         quota: Option<Size>,
         #[command(flatten)]
@@ -53,8 +53,8 @@ pub(super) enum Account {
         /// Show the size of each account, largest first; exits with status 3 if some groups do not answer
         #[arg(long, conflicts_with = "removed")]
         by_size: bool,
-        /// List only accounts without SCRAM keys. SCRAM is not offered while one of them is active; each gets keys at its next
-        /// password login
+        /// List only accounts without SCRAM keys. SCRAM is not offered while any such account is active; each account gets keys
+        /// at its next password login
         #[arg(long, conflicts_with_all = ["removed", "by_size"])]
         without_scram: bool,
     },
@@ -295,7 +295,7 @@ fn show(global: &Global, all: &[AccountRow], none: &str) -> anyhow::Result<()> {
         return output::json(&all);
     }
     for address in all.iter().flat_map(|account| &account.addresses) {
-        // Earlier releases accepted non-ASCII addresses. Some of them look like ASCII in the table.
+        // Earlier releases accepted non-ASCII addresses. Some of those addresses look like ASCII in the table.
         if !address.is_ascii() {
             let typed = address.as_bytes().escape_ascii();
             note(&format!(

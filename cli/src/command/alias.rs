@@ -18,7 +18,7 @@ use crate::output::{self, Rows};
 pub(super) enum Alias {
     /// Add an alias, or a catch-all with @DOMAIN
     ///
-    /// An existing alias keeps its targets and gains these. For a catch-all, this target replaces the old one.
+    /// An existing alias keeps its targets and gains the given ones. For a catch-all, the given target replaces the old target.
     #[command(after_help = "Example:\n  holdfast alias add info@example.org ann@example.org bob@example.org")]
     Add {
         /// The alias, or @DOMAIN
@@ -67,7 +67,7 @@ pub(super) fn run(global: &Global, alias: &Alias) -> anyhow::Result<()> {
             let (what, done) = match (targets.as_slice(), is_gone) {
                 ([], _) => ("anybody any more".to_owned(), "removed"),
                 (last, true) => (
-                    format!("{} any more, nor for anybody: it is removed", last.join(" ")),
+                    format!("{} any more; the alias has no targets left and was removed", last.join(" ")),
                     "removed",
                 ),
                 (some, false) => (format!("{} any more", some.join(" ")), "targets removed"),
@@ -96,7 +96,7 @@ async fn add(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow::R
     Ok(())
 }
 
-/// Returns whether the alias is gone. Removing its last target removes it.
+/// Returns whether the alias no longer exists. Removing the last target removes the alias.
 async fn remove(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow::Result<bool> {
     match alias.strip_prefix('@') {
         Some(domain) => {

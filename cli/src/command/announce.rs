@@ -9,8 +9,8 @@ use crate::output::{self, Rows};
 
 /// Post an announcement on the service page, or withdraw one
 ///
-/// Everybody who can reach the page can read it. The newest announcement stands at the top for a week. The last 50 stay under
-/// "What happened" until you withdraw them.
+/// Everybody who can reach the page can read the announcement. The newest announcement is shown at the top for a week. The last
+/// 50 stay under "What happened" until you withdraw them.
 #[derive(clap::Args)]
 #[command(
     group = clap::ArgGroup::new("what").args(["text", "list", "withdraw"]).required(true),
@@ -34,7 +34,7 @@ pub(super) fn run(global: &Global, announce: &Announce) -> anyhow::Result<()> {
         (Some(text), _) => (global.block_on(client.call_any(&AddAnnouncement { text }))??, "added"),
         (None, Some(number)) => {
             let withdrawn = global.block_on(client.call_any(&WithdrawAnnouncement { number }))?;
-            withdrawn.map_err(|error| error.with_advice("holdfast announce --list shows all"))?;
+            withdrawn.map_err(|error| error.with_advice("holdfast announce --list shows all announcements"))?;
             (number, "withdrawn")
         }
         (None, None) => return list(global, &client),

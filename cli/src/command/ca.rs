@@ -1,5 +1,5 @@
 //! `holdfast ca`: issues certificates for an existing cluster. The cluster stores its CA key encrypted. The recovery key decrypts
-//! it on the administrator's machine, and never leaves that machine.
+//! the CA key on the administrator's machine, and never leaves that machine.
 
 use std::io::{IsTerminal, stdin};
 use std::path::{Path, PathBuf};
@@ -64,7 +64,7 @@ struct RecipientArgs {
 struct IssuedFiles {
     certificate: String,
     key: String,
-    /// Human-readable instructions for installing them.
+    /// Human-readable instructions for installing the files.
     next: String,
 }
 
@@ -95,7 +95,7 @@ pub(super) fn run(global: &Global, ca: &Ca) -> anyhow::Result<()> {
 }
 
 impl AuthorityData {
-    /// Loads it from `dir`, which must contain a plan, or else from any node that answers.
+    /// Loads the data from `dir`, which must contain a plan. Without `dir`, loads it from any node that answers.
     pub(super) fn find(global: &Global, config: &ClusterConfig, dir: Option<&Path>) -> anyhow::Result<Self> {
         match dir {
             Some(dir) => Self::from_dir(dir),
@@ -186,7 +186,7 @@ fn read_key() -> anyhow::Result<RecoveryKey> {
 fn next_step(config: &ClusterConfig, recipient: Recipient<'_>) -> String {
     match recipient {
         Recipient::Node(_, node, _) => format!(
-            "put both in place of those in {} of {}, with the same owner, then restart it",
+            "replace the certificate and key in {} of {} with these files, keeping the owner, then restart the node",
             node.state_dir.display(),
             node.name
         ),
@@ -204,7 +204,7 @@ fn next_step(config: &ClusterConfig, recipient: Recipient<'_>) -> String {
                 .iter()
                 .map(|node| format!("{} of {}", node.state_dir.display(), node.name));
             format!(
-                "put both in place of those in {}, with the same owner, then systemctl reload each node",
+                "replace the certificate and key in {} with these files, keeping the owner, then systemctl reload each node",
                 dirs.collect::<Vec<_>>().join(", ")
             )
         }

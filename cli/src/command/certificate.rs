@@ -16,7 +16,7 @@ use crate::output::{self, Cell, Rows, Tone};
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast certificate list\n  holdfast certificate renew")]
 pub(super) enum Certificate {
-    /// Show each name, when its certificate expires, when the next order is due, and why the last one failed
+    /// Show each name, when its certificate expires, when the next order is due, and why the last order failed
     #[command(after_help = "Example:\n  holdfast certificate list\n\n\
         Exit status: 0 every name is valid; 3 one is not; 1 the query failed")]
     List,
@@ -67,8 +67,8 @@ pub(super) fn run(global: &Global, certificate: &Certificate) -> anyhow::Result<
     })
 }
 
-/// Polls until the orders for these names end or time out, and returns their rows. Like the order, it survives the failure of a
-/// node.
+/// Polls until the orders for these names end or time out, and returns their rows. Like the order itself, the polling survives
+/// the failure of a node.
 async fn wait_for_orders(client: &AdminClient, names: &[String]) -> Option<Vec<CertificateRow>> {
     let (deadline, mut last) = (Instant::now() + RENEWAL_WITHIN, None);
     while Instant::now() < deadline {

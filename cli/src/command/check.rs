@@ -19,8 +19,8 @@ use crate::progress::Progress;
 
 /// Check the consistency of stored data
 ///
-/// For one account it checks counts, references, UIDs, quota and tombstones. Without an account it checks all accounts, the
-/// bodies that groups store for them, and whether all replicas of each group are identical.
+/// For one account, the command checks counts, references, UIDs, quota and tombstones. Without an account, it checks all
+/// accounts, the bodies that groups store for them, and whether all replicas of each group are identical.
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast check\n  holdfast check ann@example.org --mail\n\n\
@@ -71,7 +71,7 @@ struct CheckedAccount {
 }
 
 impl CheckReport {
-    /// The exit status, and a sentence that explains it.
+    /// The exit status, and a sentence that explains the status.
     fn verdict(&self) -> (u8, Cell) {
         let partial = self.groups.iter().filter(|of| of.copies < of.copies_of);
         let partial: Vec<u32> = partial.map(|of| of.group).collect();

@@ -41,7 +41,8 @@ pub(super) fn run(completion: &Completion) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Combines clap's script for commands and options with ours for names. clap's dynamic completion is not stable yet.
+/// Combines clap's script for commands and options with the project's script for names. clap's dynamic completion is not stable
+/// yet.
 fn script(shell: Shell) -> String {
     let mut script = Vec::new();
     generate(shell, &mut Cli::command(), "holdfast", &mut script);

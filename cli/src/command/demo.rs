@@ -64,7 +64,7 @@ pub(super) struct Demo {
     /// Create the demo from the backup at this location, like holdfast backup restore --cluster
     #[arg(long, value_name = "PLACE")]
     restore_from: Option<Address>,
-    /// Restore it as it was at this time, such as 2h or '2026-03-01 14:30' [default: the last state]
+    /// Restore the cluster as it was at this time, such as 2h or '2026-03-01 14:30' [default: the last state]
     #[arg(long, value_name = "TIME", requires = "restore_from", value_parser = moment::parse)]
     at: Option<u64>,
     /// If that time falls in a gap of the backup, use the last state before the gap; also continue without lost messages
@@ -125,7 +125,7 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Starts the cluster, announces that it is ready, and then shows its status indefinitely.
+/// Starts the cluster, announces that the cluster is ready, and then shows its status indefinitely.
 async fn run_cluster(
     nodes: &mut Nodes,
     client: &AdminClient,
@@ -161,7 +161,7 @@ async fn run_cluster(
 }
 
 impl Demo {
-    /// The cluster to bootstrap, and whether its recovery key is new.
+    /// Returns the cluster to bootstrap, and whether its recovery key is new.
     fn prepare(
         &self,
         global: &Global,

@@ -17,18 +17,19 @@ use crate::output::{self, Cell, Rows, Tone};
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast dkim show\n  holdfast dkim rotate")]
 pub(super) enum Dkim {
-    /// Show the keys, which of them sign for each domain, and why the newest do not yet
+    /// Show the keys, which of them sign for each domain, and why the newest keys do not sign yet
     ///
-    /// A key signs for a domain once all its name servers have the record that holdfast dns show prints. The cluster notices a
-    /// new record within five minutes. To sign despite a broken name server, list it in dkim_skip_name_servers of the cluster
-    /// file.
+    /// A key signs for a domain once all the domain's name servers have the record that holdfast dns show prints. The cluster
+    /// notices a new record within five minutes. To sign despite a broken name server, list that server in dkim_skip_name_servers
+    /// of the cluster file.
     #[command(after_help = "Example:\n  holdfast dkim show\n\n\
         Exit status: 0 every domain signs with the newest keys; 3 one does not; 1 the query failed")]
     Show,
     /// Generate new keys
     ///
-    /// The current keys sign for a domain until it has the records of the new ones, and are kept for seven more days. There are
-    /// at most two pairs, so a second rotation waits for the first. With a zone, the cluster rotates automatically twice a year.
+    /// The current keys sign for a domain until the domain has the records of the new keys, and are kept for seven more days.
+    /// There are at most two pairs of keys, so a second rotation waits for the first. If the cluster serves a zone, it rotates
+    /// the keys automatically twice a year.
     #[command(after_help = "Examples:\n  holdfast dkim rotate\n  holdfast dkim rotate --revoke")]
     Rotate {
         /// Drop the current keys immediately, after a theft. Queued mail loses its signature, and new mail is unsigned until the

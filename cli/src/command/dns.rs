@@ -24,15 +24,16 @@ use crate::output::{self, Rows, Tone};
 pub(super) enum Dns {
     /// Print the records for your own zones, as lines of a zone file
     ///
-    /// They are derived from the names, zone, floating addresses and senders in the cluster file, and from the cluster's current
-    /// nodes, domains and DKIM keys.
+    /// The records are derived from the names, zone, floating addresses and senders in the cluster file, and from the cluster's
+    /// current nodes, domains and DKIM keys.
     #[command(after_help = "Examples:\n  holdfast dns show\n  holdfast dns show example.org --relay relay.example.org")]
     Show(Scope),
     /// Query the DNS as clients do, and explain what is wrong and why it matters
     ///
-    /// It checks the delegation, each node as a name server, and the names of the service. For each domain it checks MX, the SRV
-    /// records, autoconfig, autodiscover and MTA-STS. If mail leaves, it checks PTR and HELO name of each sender, and SPF, DKIM, DMARC and
-    /// their alignment for each domain. The resolver may have an old record in its cache.
+    /// The command checks the delegation, each node as a name server, and the names of the service. For each domain it checks MX,
+    /// the SRV records, autoconfig, autodiscover and MTA-STS. If the cluster sends outbound mail, the command also checks PTR and
+    /// HELO name of each sender, and SPF, DKIM, DMARC and their alignment for each domain. The resolver may have an old record in
+    /// its cache.
     #[command(
         after_help = "Examples:\n  holdfast dns check\n  holdfast dns check example.org --resolver 192.0.2.53\n\n\
     Exit status: 0 nothing is wrong; 1 the cluster is unreachable; 2 wrong usage; 3 something is wrong, or the DNS gave no answer"
@@ -93,7 +94,7 @@ pub(super) fn run(global: &Global, dns: &Dns) -> anyhow::Result<ExitCode> {
     }
 }
 
-/// The site, and the holder of its floating addresses.
+/// Fetches the description of the site, and the node that holds the floating addresses.
 async fn site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Option<String>)> {
     let public = client.call_any(&GetPublicAddresses {}).await?;
     let rows = domain::all(client).await?;

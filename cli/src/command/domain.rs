@@ -17,7 +17,7 @@ pub(super) enum Domain {
     Add {
         /// The domain name
         domain: String,
-        /// Make it an alias of this domain, for all addresses
+        /// Make the new domain an alias of this existing domain, for all addresses
         #[arg(long, value_name = "DOMAIN")]
         alias_of: Option<String>,
     },

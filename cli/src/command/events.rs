@@ -1,5 +1,5 @@
-//! `holdfast events`: shows the cluster journal, which every node has, and events that nodes have not yet written to it. The
-//! journal accepts nothing while the system group has no quorum, which is when events matter most.
+//! `holdfast events`: shows the cluster journal, which every node has, and events that nodes have not yet written to the journal.
+//! The journal accepts no events while the system group has no quorum, which is when events matter most.
 
 use std::collections::VecDeque;
 
@@ -38,7 +38,7 @@ impl Events {
         event.about == "shelf" && shelf_matches(&event.subject, wanted)
     }
 
-    /// The first request. Without `--after` or `--shelf`, it asks only for the newest events.
+    /// Builds the first request. Without `--after` or `--shelf`, the request asks only for the newest events.
     fn first_request(&self) -> ListEvents {
         let after = self.after.or(self.shelf.as_ref().map(|_| 0));
         let limit = if after.is_some() { EVENTS_PER_CALL } else { EVENTS_SHOWN };
@@ -46,7 +46,7 @@ impl Events {
     }
 }
 
-/// Whether `wanted`, with or without a node, names the shelf `NODE/SHELF`.
+/// Whether `shelf_filter`, with or without a node, names the shelf `NODE/SHELF`.
 fn shelf_matches(shelf: &str, wanted: &str) -> bool {
     shelf == wanted || shelf.rsplit_once('/').is_some_and(|(_, name)| name == wanted)
 }
@@ -117,7 +117,7 @@ async fn fetch_new_events(
     Ok((shown.filter_new(journaled, pending.collect()), last))
 }
 
-/// Returns all journal events from that point on, and the number to resume after.
+/// Returns all journal events from the position in `call` on, and the number to resume after.
 async fn list(client: &AdminClient, mut call: ListEvents) -> anyhow::Result<(Vec<EventRow>, u64)> {
     let mut events: Vec<EventRow> = Vec::new();
     loop {

@@ -22,13 +22,15 @@ use crate::output::{self, Cell, Rows, Tone};
 pub(super) enum Filter {
     /// Show what each step would do with a message, and its verdict for each recipient
     ///
-    /// A node queries the DNS, the lists and the filters as it does for mail from an unauthenticated client. It delivers nothing.
+    /// A node queries the DNS, the lists and the filters as it does for mail from an unauthenticated client. The message is not
+    /// delivered.
     #[command(after_help = "Examples:\n  holdfast filter test message.eml\n  \
         holdfast filter test message.eml --client 192.0.2.7 --helo out.example.net --to ann@example.org")]
     Test {
         /// The message with its header; - is standard input
         file: PathBuf,
-        /// The address of the sending host. Without it SPF, PTR, HELO and block lists are not checked, as behind a relay
+        /// The address of the sending host. Without this option, SPF, PTR, HELO and block lists are not checked, as behind a
+        /// relay
         #[arg(long, value_name = "ADDRESS")]
         client: Option<IpAddr>,
         /// The HELO name of that host
@@ -74,11 +76,11 @@ fn read(file: &Path) -> anyhow::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     input.take(TRIED_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
     let message = to_wire_format(&bytes);
-    ensure!(!message.is_empty(), "it is empty");
+    ensure!(!message.is_empty(), "the message is empty");
     let mebibytes = TRIED_BYTES_MAX >> 20;
     ensure!(
         bytes.len().max(message.len()) <= TRIED_BYTES_MAX,
-        "it is larger than {mebibytes} MiB"
+        "the message is larger than {mebibytes} MiB"
     );
     Ok(message)
 }

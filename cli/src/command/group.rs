@@ -22,8 +22,8 @@ pub(super) enum Group {
     /// Recover groups without a majority from their most complete surviving replica
     ///
     /// Use this only if the lost replicas will never come back: a node or shelf that returns loses nothing. Without
-    /// --accept-data-loss it changes nothing and shows what would be lost. With it, the other replicas are abandoned permanently,
-    /// and writes acknowledged after the last write shown are lost.
+    /// --accept-data-loss the command changes nothing and shows what would be lost. With that option, the other replicas are
+    /// abandoned permanently, and writes acknowledged after the last write shown are lost.
     #[command(
         after_help = "Examples:\n  holdfast group recover\n  holdfast group recover --accept-data-loss\n\n\
         Exit status: 0 every group has a majority, or has one again; 3 some have none; 1 not done; \
@@ -74,8 +74,8 @@ pub(super) fn run(global: &Global, group: &Group) -> anyhow::Result<ExitCode> {
     Ok(NEEDS_ATTENTION.into())
 }
 
-/// Returns what remains of each group without a majority, and whether every such group has a remaining replica. The system group
-/// goes first, because it tracks the others.
+/// Returns a report on the surviving replica of each group without a majority, and whether every such group has a surviving
+/// replica. The system group is recovered first, because it tracks the other groups.
 async fn recover(client: &AdminClient, accept_data_loss: bool) -> anyhow::Result<(Vec<GroupRecoveryReport>, bool)> {
     let groups = status::gather(client).await.groups.into_iter();
     let groups = groups.filter(|group| group.leader.is_none());

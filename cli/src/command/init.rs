@@ -40,7 +40,7 @@ struct BootstrapSummary {
     /// Absent if the key of the former cluster is reused.
     #[serde(skip_serializing_if = "Option::is_none")]
     recovery_key: Option<String>,
-    /// Where the administrator's certificate is.
+    /// The directory of the administrator's certificate.
     admin_dir: String,
     /// Directories to copy to other machines.
     carry: Vec<BundleCopy>,
@@ -72,12 +72,12 @@ pub(super) fn run(global: &Global, init: &Init) -> anyhow::Result<()> {
     complete(global, &config, (bootstrap, None), true)
 }
 
-/// Where the files of nodes on other machines go.
+/// The directory for the files of nodes on other machines.
 pub(super) fn bundles_dir(config: &ClusterConfig, given: Option<&Path>) -> std::io::Result<PathBuf> {
     given.map_or_else(|| Ok(config.file.with_file_name("bundles")), std::path::absolute)
 }
 
-/// Shows the recovery key if it `is_new`, writes the files, and prints the next steps.
+/// Shows the recovery key if `is_key_new`, writes the files, and prints the next steps.
 pub(super) fn complete(
     global: &Global,
     config: &ClusterConfig,
@@ -119,7 +119,7 @@ impl BootstrapSummary {
     }
 }
 
-/// Must be called before any file is written.
+/// Prints the recovery key. Must be called before any file is written.
 fn show_key(global: &Global, summary: &BootstrapSummary) -> anyhow::Result<()> {
     if global.json {
         return output::json(summary);

@@ -16,8 +16,8 @@ use crate::output::{self, Cell, Rows, Tone};
 
 /// Allow or deny mail by its sender, its network or its header
 ///
-/// An account's list takes precedence over the site's, and the site's over subscribed lists. Within a list, the order of
-/// precedence is address, domain, network, header field. A rule that matches everybody is refused.
+/// An account's list takes precedence over the site's list, and the site's list over subscribed lists. Within a list, the order
+/// of precedence is address, domain, network, header field. A rule that matches everybody is refused.
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast list deny spam.example\n  holdfast list show")]
 pub(super) enum List {
@@ -29,7 +29,7 @@ pub(super) enum List {
     /// Put matching mail into Junk
     #[command(after_help = "Example:\n  holdfast list junk 'Subject: you have won'")]
     Junk(Rule),
-    /// Refuse matching mail; it goes to Junk if other recipients of the same SMTP transaction accept it
+    /// Refuse matching mail; the mail goes to Junk if other recipients of the same SMTP transaction accept it
     #[command(after_help = "Example:\n  holdfast list deny 192.0.2.0/24 --expires 7d --comment 'ticket 1234'")]
     Deny(Rule),
     /// Remove a rule

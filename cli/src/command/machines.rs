@@ -22,7 +22,7 @@ pub(super) fn find_node<'c>(client: &'c AdminClient, name: &str) -> anyhow::Resu
     config.node(name).with_context(|| unknown_node_message(config, name))
 }
 
-/// The newest inventory that nodes have sent. Ignores a node that most answers list as removed.
+/// Returns the newest inventory that nodes have sent. Ignores the answer of a node that most answers list as removed.
 pub(super) fn newest_inventory<'a>(answers: &'a [(&str, Inventory)]) -> Option<&'a Inventory> {
     let removal_votes = |name| {
         answers
@@ -38,7 +38,7 @@ pub(super) fn newest_inventory<'a>(answers: &'a [(&str, Inventory)]) -> Option<&
         .max_by_key(|inventory| inventory.revision)
 }
 
-/// Calls any node except `name`, which may stop before it answers, or may be compromised.
+/// Calls any node except `name`, because that node may stop before it answers, or may be compromised.
 pub(super) fn call_other_nodes<C: Call>(
     global: &Global,
     client: &AdminClient,
@@ -53,7 +53,7 @@ pub(super) fn call_other_nodes<C: Call>(
         .collect();
     anyhow::ensure!(
         !others.is_empty(),
-        "{name} is the only node in the cluster file: this needs another one that runs"
+        "{name} is the only node in the cluster file: this command needs another running node"
     );
     Ok(global.block_on(client.call_in_order(others, call))??)
 }

@@ -231,7 +231,7 @@ impl Global {
         Progress::new(!self.quiet)
     }
 
-    /// Runs a future that calls nodes to completion.
+    /// Runs a future that calls nodes, and blocks until the future completes.
     fn block_on<F: Future>(&self, future: F) -> anyhow::Result<F::Output> {
         block_on(&self.progress(), future)
     }
@@ -242,7 +242,7 @@ fn run_until_interrupted<F: Future>(future: F) -> anyhow::Result<F::Output> {
     Ok(runtime()?.block_on(future))
 }
 
-/// Runs a future that calls nodes to completion, and shows progress if it takes long.
+/// Runs a future that calls nodes, blocks until the future completes, and shows progress if it takes long.
 fn block_on<F: Future>(progress: &Progress, future: F) -> anyhow::Result<F::Output> {
     Ok(runtime()?.block_on(show_progress(progress, future)))
 }
@@ -262,7 +262,7 @@ fn runtime() -> std::io::Result<Runtime> {
     Ok(Runtime(Some(runtime)))
 }
 
-/// A runtime that does not wait for its threads on drop: one may hang on a mount, or on a read of standard input.
+/// A runtime that does not wait for its threads on drop: a thread may hang on a mount, or on a read of standard input.
 struct Runtime(Option<tokio::runtime::Runtime>);
 
 impl Runtime {
@@ -285,9 +285,9 @@ impl Drop for Runtime {
 /// The JSON report of a completed change.
 #[derive(Serialize)]
 struct Changed<'a> {
-    /// What was changed.
+    /// The object that was changed.
     what: &'a str,
-    /// What was done to it.
+    /// The action that was applied to the object.
     done: &'a str,
 }
 

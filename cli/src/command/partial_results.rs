@@ -6,10 +6,10 @@ use super::note;
 use crate::admin_client::CallError;
 use crate::exit::{NEEDS_ATTENTION, UNCERTAIN};
 
-/// Returns the successful replies, and the exit status for any failed parts. Prints each failure.
+/// Returns the successful replies, and an exit status if any call failed. Prints each failure.
 ///
 /// # Errors
-/// When all parts failed.
+/// When all calls failed.
 pub(super) fn replies<T>(answers: Vec<Result<T, CallError>>) -> Result<(Vec<T>, Option<ExitCode>), CallError> {
     let (mut replies, mut errors) = (Vec::new(), Vec::new());
     for answer in answers {

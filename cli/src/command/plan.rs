@@ -52,7 +52,7 @@ pub(super) fn control_rebalance(global: &Global, call: ControlRebalance) -> anyh
     global.report_done(&lines.join("\n"), &report)
 }
 
-/// On a terminal, shows at most `planned_max` of the moves that have not started.
+/// Prints the plan. On a terminal, shows at most `planned_max` of the moves that have not started.
 pub(super) fn show(global: &Global, planned_max: usize) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
     let report = global.block_on(client.call_any(&GetPlan {}))??;
@@ -151,7 +151,7 @@ fn moves_in_progress(report: &PlanReport) -> usize {
     report.moves.iter().filter(|row| row.under_way).count()
 }
 
-/// The state in sentences, with the command that changes it.
+/// Describes the state of the rebalance in sentences, with the command that changes that state.
 fn summary(report: &PlanReport) -> Vec<String> {
     let (moved, left, moving) = (report.moved, report.moves.len(), moves_in_progress(report));
     let all = counted(moved as usize + left, "move", "moves");

@@ -34,14 +34,14 @@ pub(super) struct Set {
     /// The domain for logins without a domain
     #[arg(long, value_name = "DOMAIN")]
     default_domain: Option<String>,
-    /// The recipient of mail for postmaster@ in domains without that address; first selects the oldest account
+    /// The recipient of mail for postmaster@ in domains without that address; the value first selects the oldest account
     #[arg(long, value_name = "ADDRESS")]
     postmaster: Option<String>,
     /// The time zone in which new mail is dated, such as Europe/Berlin or UTC
     #[arg(long, value_name = "ZONE")]
     time_zone: Option<String>,
-    /// What happens to submitted mail with a From address that the account may not send as; warn only lists it in account
-    /// send-as missing
+    /// What happens to submitted mail with a From address that the account may not send as; warn only lists the address in
+    /// account send-as missing
     #[arg(long, value_name = "RULE", value_parser = ["refuse", "warn"])]
     foreign_from: Option<String>,
     /// All IP addresses and networks from which an account may send as anybody, separated by commas; or none
@@ -53,7 +53,8 @@ pub(super) struct Set {
     /// Days for which undeliverable forwarded mail is kept; 0 keeps none. Older retained mail is dropped within seconds
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(..=i64::from(UNDELIVERABLE_DAYS_MAX)))]
     undeliverable_days: Option<u32>,
-    /// How much undeliverable forwarded mail is kept, such as 500M or 5G; none for no limit. Beyond that, the oldest is dropped
+    /// How much undeliverable forwarded mail is kept, such as 500M or 5G; none for no limit. Beyond that, the oldest mail is
+    /// dropped
     #[arg(long, value_name = "SIZE")]
     undeliverable_size: Option<Size>,
 }
@@ -155,8 +156,8 @@ async fn change(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
     if quota.is_none() {
         return Ok(());
     }
-    // Groups store the quotas of their accounts, not the policy. An account that is still being created gets its quota on
-    // completion.
+    // Groups store the quotas of their accounts, not the policy, so each account with the default quota is updated. An account
+    // that is still being created gets its quota on completion.
     let accounts = account::all(client).await?.into_iter();
     let updates = accounts
         .filter(|account| account.quota_bytes.is_none() && account.state != "creating")

@@ -52,10 +52,10 @@ enum Command {
     /// Show the details of a queued message, with the last replies of the other sites
     #[command(after_help = "Example:\n  holdfast queue show 5c1f0e7a9b3d4c62a8e1f07d2b946c35")]
     Show {
-        /// Its id, or its Message-ID
+        /// The id of the message, or its Message-ID
         id: String,
     },
-    /// Retry queued mail that is not held now; all of it, unless you give a filter
+    /// Immediately retry queued mail that is not held; all such mail, unless you give a filter
     #[command(
         after_help = "Examples:\n  holdfast queue retry\n  holdfast queue retry --to ann@example.org\n\n\
         Mail for an account here that cannot be delivered keeps its schedule. The command then exits with status 3.\n\
@@ -109,8 +109,8 @@ struct FilterArgs {
     /// Only deliveries to this recipient
     #[arg(long, value_name = "ADDRESS")]
     to: Option<String>,
-    /// Only mail from this sender. The first address of an account, or the IP address of a host, also matches all that it sent to
-    /// other sites; via:ADDRESS matches what that address forwards
+    /// Only mail from this sender. The first address of an account, or the IP address of a host, also matches all mail that the
+    /// account or host sent to other sites; via:ADDRESS matches the mail that this address forwards
     #[arg(long, value_name = "SENDER")]
     from: Option<String>,
     /// Only deliveries to this domain

@@ -1,6 +1,6 @@
 //! `holdfast read-list`: normalizes a list of users into lines that a shell loop can read safely.
 //!
-//! Invariants: it writes nothing unless every line is valid. Errors never quote a line, because lines contain passwords.
+//! Invariants: the command writes nothing unless every line is valid. Errors never quote a line, because lines contain passwords.
 
 use std::io::stdin;
 

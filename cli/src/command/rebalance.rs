@@ -24,11 +24,11 @@ pub(super) struct Rebalance {
 
 #[derive(Clone, Copy, ValueEnum)]
 enum PaceName {
-    /// One in the cluster
+    /// One move at a time in the whole cluster
     Slow,
-    /// One for each shelf, and two for each node
+    /// One move at a time for each shelf, and two for each node
     Normal,
-    /// Four for each shelf, and eight for each node
+    /// Four moves at a time for each shelf, and eight for each node
     Fast,
 }
 

@@ -11,9 +11,9 @@ use crate::output::{self, Cell, Rows, Tone};
 
 /// Connect to every node as mail clients do, and show which services work
 ///
-/// It tries each port in plain text, with STARTTLS and with TLS, verifies the certificates, and checks that disabled ports are
-/// closed. It does not log in. It needs only the cluster file and ca.pem in the administrator's directory, so it can run on a
-/// machine outside your firewall.
+/// The command tries each port in plain text, with STARTTLS and with TLS, verifies the certificates, and checks that disabled
+/// ports are closed. It does not log in. It needs only the cluster file and ca.pem in the administrator's directory, so it can
+/// run on a machine outside your firewall.
 #[derive(clap::Args)]
 #[command(after_help = "Examples:\n  holdfast selftest\n  holdfast selftest --json\n\n\
     Exit status: 0 all is as the cluster file says; 3 something is not, but each service works at some node; 4 a service works \

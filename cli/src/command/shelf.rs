@@ -36,18 +36,20 @@ pub(super) enum Shelf {
     /// Explain the state of a shelf: its cause, what happens next automatically, and what you need to do
     #[command(after_help = "Example:\n  holdfast shelf explain n1/shelf2")]
     Explain(ShelfArg),
-    /// Test the disk of a shelf: read some of its files twice, and write one and read it back
+    /// Test the disk of a shelf: read some of its files twice, and write a file and read it back
     ///
-    /// On a shelf in use it reads a file or two. On one that is not in use, it reads all files needed to open it.
+    /// On a shelf in use, the probe reads a file or two. On a shelf that is not in use, the probe reads all files needed to open
+    /// the shelf.
     #[command(after_help = "Example:\n  holdfast shelf probe n1/shelf2\n\n\
         Exit status: 0 every step was fine; 3 a step failed; 1 the disk could not be tested; 2 wrong usage")]
     Probe(ShelfArg),
     /// Read everything on a shelf from disk now, and repair damaged data from good copies
     ///
-    /// Each shelf does this automatically every week, slowly enough that users do not notice. holdfast events shows when it ends.
+    /// Each shelf does this automatically every week, slowly enough that users do not notice. holdfast events shows when the
+    /// scrub ends.
     #[command(after_help = "Example:\n  holdfast shelf scrub n1/shelf2")]
     Scrub(ShelfArg),
-    /// Check a shelf that is not in use now, and put it back into use if it is sound
+    /// Immediately check a shelf that is out of use, and put it back into use if it is sound
     ///
     /// Nodes do this automatically every few seconds if the disk may come back, but never for a damaged shelf.
     #[command(after_help = "Example:\n  holdfast shelf reopen n1/shelf2")]
@@ -55,22 +57,22 @@ pub(super) enum Shelf {
     /// End the probation of a suspect shelf, so that it may lead groups again
     ///
     /// After a fault, a shelf leads no group until it has been healthy for a while. Use this once you have fixed the cause. A new
-    /// fault starts a new probation. A healthy shelf stays as it is, and one that is not in use is refused.
+    /// fault starts a new probation. The command leaves a healthy shelf unchanged, and refuses a shelf that is not in use.
     #[command(after_help = "Example:\n  holdfast shelf trust n1/shelf2")]
     Trust(ShelfArg),
     /// Move all replicas of a shelf to other shelves, for example before removing its disk
     ///
-    /// The shelf keeps serving its replicas until they are replaced. holdfast events shows when it is empty. A drain that would
-    /// reduce the cluster's fault tolerance is refused.
+    /// The shelf keeps serving its replicas until they are replaced. holdfast events shows when the shelf is empty. A drain that
+    /// would reduce the cluster's fault tolerance is refused.
     #[command(after_help = "Examples:\n  holdfast shelf drain n1/shelf2\n  holdfast shelf drain --cancel n1/shelf2")]
     Drain(Drain),
     /// Create a new shelf to replace one whose disk is lost
     ///
-    /// Mount an empty disk in its place first. The command changes nothing if the directory is not empty, if no disk is mounted
-    /// there, or if a group would be left without a majority of good replicas.
+    /// First mount an empty disk at the shelf's directory. The command changes nothing if the directory is not empty, if no disk
+    /// is mounted there, or if a group would be left without a majority of good replicas.
     #[command(after_help = "Example:\n  holdfast shelf replace n1/shelf2")]
     Replace(Replace),
-    /// Add a shelf to a running node, or apply new labels and a new weight to an existing one
+    /// Add a shelf to a running node, or apply new labels and a new weight to an existing shelf
     ///
     /// First mount an empty disk, and write the shelf into the cluster file on the machine of that node.
     #[command(after_help = "Example:\n  holdfast shelf add n1/shelf3")]
@@ -88,7 +90,7 @@ pub(super) struct Drain {
     /// Cancel the drain, and let the shelf accept replicas again
     #[arg(long)]
     cancel: bool,
-    /// Drain it even if that reduces the cluster's fault tolerance
+    /// Drain the shelf even if that reduces the cluster's fault tolerance
     #[arg(long, conflicts_with = "cancel")]
     accept_risk: bool,
 }
@@ -98,7 +100,7 @@ pub(super) struct Drain {
 pub(super) struct Replace {
     #[command(flatten)]
     which: ShelfArg,
-    /// Create it even if no disk seems to be mounted there
+    /// Create the shelf even if no disk seems to be mounted at its directory
     #[arg(long)]
     accept_risk: bool,
 }
@@ -112,7 +114,7 @@ pub(super) struct ShelfArg {
 }
 
 impl ShelfArg {
-    /// Returns its node, and its name on that node.
+    /// Returns the shelf's node, and the shelf's name on that node.
     fn find<'c>(&'c self, client: &'c AdminClient) -> anyhow::Result<(&'c NodeConfig, &'c str)> {
         let unknown = || anyhow!("there is no shelf {}: holdfast shelf list shows all", self.shelf);
         let (node, shelf) = self.shelf.split_once('/').with_context(unknown)?;
@@ -183,7 +185,7 @@ pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
     done.map(|()| ExitCode::SUCCESS)
 }
 
-/// A line for each shelf on probation, with the command that ends it.
+/// Returns a line for each shelf on probation, with the command that ends the probation.
 pub(super) fn probations(cluster: &ClusterStatus) -> Vec<String> {
     let mut lines = Vec::new();
     for node in &cluster.nodes {

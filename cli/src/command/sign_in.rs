@@ -16,7 +16,7 @@ use crate::{admin_client, output};
 #[derive(clap::Args)]
 #[command(after_help = "Examples:\n  holdfast sign-in\n  holdfast sign-in --minutes 480")]
 pub(super) struct SignIn {
-    /// How long the link is valid, up to 720
+    /// Minutes for which the link is valid, up to 720
     #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u64).range(1..=PASS_MINUTES_MAX))]
     minutes: u64,
 }

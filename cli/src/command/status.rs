@@ -42,12 +42,12 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
     if client.config().nodes != before.config().nodes {
         answers = global.block_on(client.call_all(&GetNode {}, STATUS_WITHIN))?;
     }
-    // If the nodes reject this administrator, report that instead of reporting all nodes as down.
+    // If the nodes reject this administrator, report the rejection instead of reporting all nodes as down.
     let refused = answers.iter().position(|(_, answer)| is_refused(answer));
     if let Some(refused) = refused.filter(|_| answers.iter().all(|(_, answer)| answer.is_err())) {
         answers.swap_remove(refused).1?;
     }
-    // TLS trust failed with every node. The cluster may be healthy, but this tool cannot tell.
+    // Certificate verification failed with every node. The cluster may be healthy, but this tool cannot tell.
     if answers.iter().all(|(_, answer)| {
         matches!(
             answer,
@@ -108,7 +108,7 @@ fn is_refused<T>(answer: &Result<T, CallError>) -> bool {
     matches!(answer, Err(CallError::Failed { failure }) if failure.kind == FailureKind::Refused)
 }
 
-/// Queries every node.
+/// Queries every node, and combines the replies into the cluster status.
 pub(crate) async fn gather(client: &AdminClient) -> ClusterStatus {
     status_from_replies(client, client.call_all(&GetNode {}, STATUS_WITHIN).await)
 }
@@ -125,7 +125,7 @@ fn status_from_replies(
     ClusterStatus::from_reports(answers.collect(), client.config().groups)
 }
 
-/// When nodes share a host, another node may answer on the expected port.
+/// Checks that the report comes from the expected node. When nodes share a host, another node may answer on the expected port.
 fn verify_node_name(name: &str, at: &str, answer: Result<NodeReport, CallError>) -> Result<NodeReport, String> {
     match answer {
         Ok(report) if report.node == name => Ok(report),

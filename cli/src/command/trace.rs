@@ -14,7 +14,7 @@ use crate::output::{self, Cell, Rows, Tone};
 
 /// Show what happened to a message, or to the mail from or to an address
 ///
-/// The full address of an account also finds its mail that came through aliases and its other addresses.
+/// The full address of an account also finds the account's mail that came through aliases and through its other addresses.
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast trace ann@example.org\n  holdfast trace '<4711@example.net>'\n\n\
@@ -117,7 +117,8 @@ fn outcome(record: &TraceRow) -> Cell {
     }
 }
 
-/// For a terminal: a heading for each message, and a line for each recipient. Ids and addresses are too long for a table.
+/// Formats records for a terminal: a heading for each message, and a line for each recipient. Ids and addresses are too long for
+/// a table.
 fn format_by_message(records: &[TraceRow], width: usize) -> String {
     let heading = |record: &TraceRow| {
         let mut cells: Vec<Cell> = vec![
@@ -145,7 +146,7 @@ fn format_by_message(records: &[TraceRow], width: usize) -> String {
     lines.join("\n")
 }
 
-/// Joins fields on a line. A field that does not fit starts a new line, so that it can be copied whole.
+/// Joins fields on a line. A field that does not fit starts a new line, so that the field can be copied whole.
 fn wrap_fields(indent: &str, cells: &[Cell], width: usize) -> String {
     const CONTINUED: &str = "    ";
     let (mut text, mut column) = (String::new(), 0);

@@ -1,4 +1,4 @@
-//! `holdfast upgrade`: shows the active level and what the next one is waiting for, and activates it.
+//! `holdfast upgrade`: shows the active level and what the next level is waiting for, and activates the next level.
 
 use std::cmp::Reverse;
 use std::process::ExitCode;
@@ -19,7 +19,7 @@ use crate::limits::{LOOK_EVERY, TAKEN_UP_WITHIN};
 use crate::output::{self, Cell, Rows, Tone};
 use crate::progress::Progress;
 
-/// The error for nodes that predate levels, which cannot talk to later nodes.
+/// The error for nodes that predate levels, which cannot talk to nodes of later releases.
 pub(super) fn full_restart_required_message() -> String {
     format!(
         "nodes of the first release and later ones cannot run together: this once, stop all, and start them with the new \
@@ -30,8 +30,8 @@ pub(super) fn full_restart_required_message() -> String {
 
 /// Show the versions of the nodes, and activate the changes of a new release
 ///
-/// A new release behaves like the old one until you run finish. Its cluster-wide changes are called a level. Until then you can
-/// reinstall the old program.
+/// A new release behaves like the old release until you run finish. The cluster-wide changes of a release are called a level.
+/// Until you run finish, you can reinstall the old release.
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast upgrade status\n  holdfast upgrade finish")]
 pub(super) enum Upgrade {
@@ -40,10 +40,11 @@ pub(super) enum Upgrade {
         Exit status: 0 the highest level that any node knows is in force; 3 something is left to do; \
         1 the query failed; 2 wrong usage")]
     Status,
-    /// Activate the highest level that all nodes support; older programs cannot run in the cluster afterwards
+    /// Activate the highest level that all nodes support; older releases cannot run in the cluster afterwards
     ///
-    /// This cannot be undone. holdfast upgrade status shows beforehand what the level adds, and which release it needs. The
-    /// cluster must be healthy, and the replicas of every group are compared first. If interrupted, run it again to resume.
+    /// This cannot be undone. holdfast upgrade status shows beforehand what the level adds, and which release the level needs.
+    /// The cluster must be healthy, and the replicas of every group are compared first. If the command is interrupted, run it
+    /// again to resume.
     #[command(after_help = "Example:\n  holdfast upgrade finish\n\n\
         Exit status: 0 done, or nothing was to be done; 1 not done, and nothing changed; 2 wrong usage; 3 begun, and not \
         every group or not every level is there yet; 5 the outcome is unknown")]
@@ -78,7 +79,7 @@ async fn gather(client: &AdminClient) -> anyhow::Result<(ClusterStatus, LevelSta
         running.peek().is_none() || running.any(|node| node.knows.is_some()),
         full_restart_required_message()
     );
-    // Ask the newest node first: it knows the most about the next level.
+    // Ask the node with the newest release first, because that node can best describe the next level.
     let mut nodes: Vec<(&NodeConfig, Option<u32>)> = client
         .config()
         .nodes
@@ -167,7 +168,7 @@ fn finish(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
     global.report_done(&levels.summary_line(), &levels)?;
     let all_adopted = levels.groups_behind.is_empty();
     if !all_adopted {
-        note("each group adopts it automatically once it has a leader: holdfast upgrade status shows the progress");
+        note("each group adopts the level automatically once it has a leader: holdfast upgrade status shows the progress");
     }
     Ok(if all_adopted {
         ExitCode::SUCCESS
@@ -180,7 +181,7 @@ fn is_uncertain(error: &anyhow::Error) -> bool {
     error.downcast_ref::<CallError>().is_some_and(CallError::is_uncertain)
 }
 
-/// Raises the level step by step, each time after all groups have adopted the previous one. Sets `has_started` if any level was
+/// Raises the level step by step, each time after all groups have adopted the previous level. Sets `has_started` if any level was
 /// allowed.
 async fn raise_all(client: &AdminClient, progress: &Progress, has_started: &mut bool) -> anyhow::Result<LevelStatus> {
     loop {

@@ -12,7 +12,7 @@ use crate::command::{account, domain};
 use crate::limits::{DEMO_ACCOUNTS_AT_ONCE, DEMO_LOOK_EVERY, DEMO_READY_WITHIN};
 use crate::progress::Progress;
 
-/// The domain of a demo (RFC 2606 reserves its top level).
+/// The domain of a demo (RFC 2606 reserves its top-level domain).
 pub(crate) const DOMAIN: &str = "demo.test";
 /// The password of every account.
 pub(crate) const PASSWORD: &str = "demo";

@@ -76,8 +76,8 @@ impl DemoDir {
         &self.dir
     }
 
-    /// Loads the existing cluster file, which must match `shape`, or writes a new one. In both cases it applies `relay` and
-    /// `screens`.
+    /// Loads the existing cluster file, which must match `shape`, or writes a new file. In both cases, applies `relay` and
+    /// `has_screening`.
     pub(crate) fn cluster(
         &self,
         shape: &ShapeOptions,
@@ -107,7 +107,7 @@ impl DemoDir {
         let text = with_options(&cluster_file(&shape.or_default())?, shape.or_default().base_port);
         let config = ClusterConfig::parse(&file, &text)?;
         if let Some(port) = find_port_in_use(&config) {
-            bail!("{port}: choose other ports with --base-port PORT, or stop the program that has it");
+            bail!("{port}: choose other ports with --base-port PORT, or stop the program that uses the port");
         }
         self.write(&file, &text).map(|()| config)
     }
@@ -122,7 +122,7 @@ impl DemoDir {
         write().with_context(|| format!("write {}", file.display()))
     }
 
-    /// Bootstraps the cluster if necessary. Returns the recovery key if `prepare` reports that it is new.
+    /// Bootstraps the cluster if necessary. Returns the recovery key if `prepare` reports that the key is new.
     pub(crate) fn bootstrap(
         &self,
         config: &ClusterConfig,
@@ -208,7 +208,7 @@ mod tests {
         base_port: None,
     };
 
-    /// A base port at which the ports of five nodes appear to be free. Each test gets a different one.
+    /// Returns a base port at which the ports of five nodes appear to be free. Each test gets a different base port.
     fn free_base() -> u16 {
         static NEXT_INDEX: AtomicU16 = AtomicU16::new(0);
         let is_free = |base: &u16| {

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A node that is already running, from an earlier demo or started by hand, is reused.
-//! - The lock on its state directory shows whether a node is running, so a stale pid never gets a signal.
+//! - The lock on a node's state directory shows whether the node is running, so a stale pid never gets a signal.
 
 use std::fs::{self, File, OpenOptions};
 use std::os::unix::fs::OpenOptionsExt;
@@ -22,15 +22,15 @@ use tokio::time::{Instant, sleep};
 use crate::limits::{DEMO_LOG_LINES, DEMO_LOOK_EVERY, DEMO_STOP_WITHIN};
 
 const LOG_FILE: &str = "log";
-/// The node binary, beside this program.
+/// The file name of the node binary, which is installed next to this binary.
 pub(crate) const NODE_PROGRAM: &str = "holdfast-node";
 
 /// The paths of the two programs.
 #[derive(Clone)]
 pub(crate) struct Programs {
-    /// This program.
+    /// This binary.
     pub(crate) tool: PathBuf,
-    /// `holdfast-node`, beside it.
+    /// `holdfast-node`, in the same directory as this binary.
     pub(crate) node: PathBuf,
 }
 
@@ -96,7 +96,7 @@ impl Nodes {
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)
-            // Only the demo receives Ctrl-C; it then stops its nodes cleanly.
+            // Only the demo receives Ctrl-C; the demo then stops its nodes cleanly.
             .process_group(0);
         Ok(command)
     }
@@ -150,7 +150,7 @@ impl Nodes {
             .retain_mut(|(_, child)| matches!(child.try_wait(), Ok(None)));
     }
 
-    /// Stops every running node, whoever started it, and waits for it to exit.
+    /// Stops every running node, whoever started it, and waits for all nodes to exit.
     pub(crate) async fn stop(&mut self) -> anyhow::Result<()> {
         let deadline = Instant::now() + DEMO_STOP_WITHIN;
         let mut signalled = vec![false; self.config.nodes.len()];

@@ -18,7 +18,7 @@ use crate::dns::resolver::{Dns, Network, Via};
 use crate::limits::{DEMO_GREET_WITHIN, DEMO_LOOK_EVERY, DEMO_READY_WITHIN};
 use crate::progress::Progress;
 
-/// Returns the cluster status once it is ready.
+/// Returns the cluster status once the cluster is ready.
 pub(crate) async fn wait(
     nodes: &mut Nodes,
     client: &AdminClient,
@@ -67,7 +67,7 @@ async fn unresponsive_listener(config: &ClusterConfig) -> Option<String> {
     join_all(all).await.into_iter().flatten().next()
 }
 
-/// A node whose zone does not have all nodes yet, if there is one.
+/// Describes a node whose DNS zone does not list all nodes yet, if there is one.
 async fn incomplete_zone(client: &AdminClient) -> Option<String> {
     let config = client.config();
     let zone = config.service.zone.as_ref()?;

@@ -1,4 +1,4 @@
-//! The demo's notes on outgoing mail. With `--relay` it first waits until such mail is signed.
+//! The demo's notes on outgoing mail. With `--relay`, the demo first waits until outgoing mail can be signed.
 
 use anyhow::bail;
 use cluster_config::admin::{DkimReport, GetDkim, GetUpgrade};
@@ -46,7 +46,7 @@ pub(crate) async fn wait(client: &AdminClient, progress: &Progress) -> anyhow::R
     }
 }
 
-/// The command that fetches the signing key, once there is one.
+/// Returns the command that fetches the signing key, once a key exists.
 fn key_line(config: &ClusterConfig, report: &DkimReport) -> Option<String> {
     let selector = report
         .domains

@@ -9,7 +9,8 @@ use hickory_resolver::proto::op::{Message, MessageType, ResponseCode};
 use hickory_resolver::proto::rr::{RData, Record};
 use tokio::net::UdpSocket;
 
-/// Its offset among the ports of the first node. No service uses it, and the ports below that node may belong to another demo.
+/// The resolver's offset among the ports of the first node. No service uses this port, and the ports below that node's range may
+/// belong to another demo.
 const PORT_OFFSET: u16 = 54;
 
 pub(super) fn address(base_port: u16) -> SocketAddr {

@@ -1,4 +1,4 @@
-//! The sample senders of `holdfast demo --screen`: their DNS records, one message each, and the commands that send it.
+//! The sample senders of `holdfast demo --screen`: their DNS records, one message each, and the commands that send the messages.
 
 use std::fs;
 use std::net::IpAddr;
@@ -13,12 +13,12 @@ use hickory_resolver::proto::rr::{Name, RData};
 use super::accounts::address;
 use super::processes::quoted;
 
-/// The name of 127.0.0.1.
+/// The host name of 127.0.0.1.
 const HOST: &str = "out.friend.test";
 const REJECT: &str = "v=DMARC1; p=reject";
-/// Allows a host that is not this machine.
+/// An SPF record that allows only a host other than this machine.
 const SPF_OTHER_HOST: &str = "v=spf1 ip4:192.0.2.1 -all";
-/// The public key for the signature below. Nobody has the private one.
+/// The public key for the signature below. Nobody has the private key.
 const KEY: &str = "v=DKIM1; k=ed25519; p=8YyJNdEitKxeaIr+rbPD7QlKFiFt8xWpv8sNX6AFW6I=";
 
 struct Sample {

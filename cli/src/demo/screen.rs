@@ -64,7 +64,7 @@ fn port(node: &NodeConfig, listener: Listener) -> String {
     at.map_or_else(|| "-".to_owned(), |at| at.port.to_string())
 }
 
-/// The line that other programs wait for.
+/// The line that announces readiness. Other programs wait for this line.
 pub(crate) fn ready_line(status: &ClusterStatus, accounts: u32, dir: &Path) -> String {
     let shelves: usize = status.nodes.iter().map(|node| node.shelves.len()).sum();
     format!(
@@ -153,8 +153,8 @@ pub(crate) async fn watch(nodes: &mut Nodes, client: &AdminClient, first: Cluste
     }
 }
 
-/// Overwrites the last `before` rows of the terminal with `lines`. Returns the number of rows used: the command that starts a
-/// node wraps on most terminals, and must not be truncated because users paste it.
+/// Overwrites the last `previous_rows` rows of the terminal with `lines`. Returns the number of rows used: the command that
+/// starts a node wraps on most terminals, and must not be truncated because users paste it.
 fn redraw(lines: &[String], before: usize) -> std::io::Result<usize> {
     let mut out = stdout().lock();
     if before > 0 {

@@ -29,7 +29,7 @@ pub(crate) struct Site {
     pub(crate) domains: Vec<Domain>,
     /// Hosts in front of the cluster that accept mail from other servers.
     pub(crate) relays: Vec<Domain>,
-    /// `None` if no mail leaves.
+    /// `None` if the cluster sends no outbound mail.
     pub(crate) sending: Option<Sending>,
 }
 
@@ -44,7 +44,7 @@ impl Sending {
         self.dkim.domains.iter().find(|row| row.domain == domain.as_str())
     }
 
-    /// The keys that sign for a domain.
+    /// The selectors of the keys that sign for a domain.
     fn selectors(&self, domain: &Domain) -> &[String] {
         self.row(domain).map_or(&[], |row| &row.selectors)
     }
@@ -71,13 +71,13 @@ impl Site {
             .filter(|zone| cluster_config::dns::is_within_zone(name, zone))
     }
 
-    /// The MTA-STS policy of a domain, if the cluster file gives it one.
+    /// The MTA-STS policy of a domain, if the cluster file configures one for that domain.
     fn mta_sts(&self, domain: &Domain) -> Option<&Policy> {
         let policy = self.service.mta_sts.as_ref();
         policy.filter(|policy| policy.domains.contains(domain))
     }
 
-    /// Whether a name has other records beside its addresses, so that it cannot be an alias (RFC 1034 section 3.6.2).
+    /// Whether a name has other records besides its addresses, so that the name cannot be an alias (RFC 1034 section 3.6.2).
     fn has_other_records(&self, name: &Domain) -> bool {
         let is_above = |zone: &Domain| cluster_config::dns::is_within_zone(zone.as_str(), name);
         self.domains.contains(name) || self.service.zone.as_ref().is_some_and(is_above)
@@ -92,7 +92,7 @@ pub(crate) enum Data {
     Ns(String),
     Soa(String),
     Ptr(String),
-    /// Its strings, joined.
+    /// The record's strings, concatenated.
     Txt(String),
     /// Preference and host.
     Mx(u16, String),
@@ -140,7 +140,7 @@ impl fmt::Display for Data {
         match self {
             Self::Address(address) => write!(f, "{address}"),
             Self::Cname(name) | Self::Ns(name) | Self::Soa(name) | Self::Ptr(name) => write!(f, "{name}."),
-            // A string has at most 255 octets. Our own texts need no escapes.
+            // A TXT string has at most 255 octets. The texts that this tool generates need no escapes.
             Self::Txt(text) => {
                 let strings = text.as_bytes().chunks(u8::MAX.into()).map(String::from_utf8_lossy);
                 write!(f, "\"{}\"", Vec::from_iter(strings).join("\" \""))

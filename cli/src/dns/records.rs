@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - Nothing here depends on the health of a node.
-//! - An alias is the only record of its name, and no MX record names one.
+//! - An alias is the only record of its name, and no MX record names an alias.
 
 use std::fmt;
 
@@ -21,7 +21,7 @@ pub(super) const PLAIN_RECORDS_CAVEAT: &str = "Plain records do not follow the h
 
 /// Records that belong together.
 pub(crate) struct Section {
-    /// What they are for, in whole sentences.
+    /// The purpose of the records, in whole sentences.
     pub(crate) description: String,
     pub(crate) records: Vec<(String, Data)>,
 }
@@ -125,7 +125,7 @@ fn domain(site: &Site, domain: &Domain) -> Section {
         for host in AUTOCONFIG_HOSTS {
             let target = zone.map_or_else(|| service.names[0].to_string(), |zone| format!("{host}.{zone}"));
             let name = format!("{host}.{domain}");
-            // As a service name, it already has its records.
+            // If this host is also a service name, it already has its records.
             if site.names().iter().all(|other| other.as_str() != name) {
                 records.push((name, Data::Cname(target)));
             }
@@ -151,7 +151,7 @@ fn mta_sts(site: &Site, domain: &Domain) -> Option<Section> {
         format!("{HOST_LABEL}.{domain}"),
         vec![(format!("{RECORD_LABEL}.{domain}"), record)],
     );
-    // As a service name, it already has its records.
+    // If this host is also a service name, it already has its records.
     if site.names().iter().all(|name| name.as_str() != host) {
         records.push((host, Data::Cname(target)));
     }

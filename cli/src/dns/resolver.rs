@@ -15,7 +15,7 @@ use crate::limits::{DNS_ANSWER_WITHIN, DNS_RETRIES};
 /// Where a query is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Via {
-    /// The recursive resolver: it sees what clients see.
+    /// The recursive resolver, which gives the same answers as clients get.
     Resolver,
     /// One name server, queried without recursion.
     Server(SocketAddr, Transport),
@@ -34,7 +34,7 @@ pub(crate) trait Dns: Sync {
 pub(crate) struct Network(Client);
 
 impl Network {
-    /// Uses this resolver, or else those of `/etc/resolv.conf`.
+    /// Uses the given resolver, or else the resolvers of `/etc/resolv.conf`.
     pub(crate) fn new(resolver: Option<SocketAddr>) -> anyhow::Result<Self> {
         let servers = match resolver {
             Some(address) => vec![address],

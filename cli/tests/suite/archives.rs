@@ -25,7 +25,7 @@ const TOOL: &str = env!("CARGO_BIN_EXE_holdfast");
 const GROUPS: [GroupId; 3] = [GroupId(0), GroupId(1), GroupId(2)];
 const HOUR_MS: u64 = 3_600_000;
 
-/// A state whose log time is as many hours as its index says.
+/// A log position whose timestamp is `index` hours after the epoch.
 fn position(index: u64) -> LogPosition {
     let entry = EntryId {
         term: 1,
@@ -36,7 +36,8 @@ fn position(index: u64) -> LogPosition {
     LogPosition { entry, time_ms }
 }
 
-/// A directory with the file `recovery`, and an archive in `$the archive`. Each group has bases at 10 and 40, and the log up to 50.
+/// A directory with the file `recovery`, and an archive in `$the archive`. Each group has base snapshots at indexes 10 and 40,
+/// and the log up to index 50.
 struct ArchiveFixture {
     dir: TempDir,
     root: PathBuf,
@@ -244,7 +245,7 @@ async fn backup_key_is_derived_from_recovery_key_without_overwriting() {
     assert!(status == 1 && said.contains("is sealed to the backup key"), "{said}");
 }
 
-/// Starts an `sshd` for each connection to a port of loopback. The key `writer` is append-only, and `admin` is not. Returns the
+/// Starts an `sshd` for each connection to a loopback port. The key `writer` is append-only, and `admin` is not. Returns the
 /// port, and the count of connections.
 fn sshd(vault: &ArchiveFixture) -> (u16, Arc<AtomicUsize>) {
     let [host, writer, admin] = ["host", "writer", "admin"].map(|name| {
@@ -271,7 +272,7 @@ fn sshd(vault: &ArchiveFixture) -> (u16, Arc<AtomicUsize>) {
     ] {
         fs::write(vault.file(name), text).unwrap();
     }
-    // Only an sshd that runs as root needs this, and only root can create it.
+    // Only an sshd that runs as root needs this directory, and only root can create it.
     let _ = fs::create_dir("/run/sshd");
     let (count, config) = (Arc::new(AtomicUsize::new(0)), vault.file("sshd_config"));
     let counted = count.clone();
@@ -288,7 +289,7 @@ fn sshd(vault: &ArchiveFixture) -> (u16, Arc<AtomicUsize>) {
     (port, count)
 }
 
-/// The `ssh` that this process has started for a port, and the file of its key.
+/// Finds the `ssh` process that this process has started for a port. Returns its pid and its key file.
 fn our_ssh(port: u16) -> (Pid, PathBuf) {
     let found = fs::read_dir("/proc").unwrap().find_map(|entry| {
         let dir = entry.ok()?.path();

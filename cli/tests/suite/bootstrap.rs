@@ -1,4 +1,4 @@
-//! Tests of bootstrap: the files that it writes, whom they authenticate, and what it never does.
+//! Tests of bootstrap: the files that it writes, whom the certificates authenticate, and what bootstrap never does.
 
 use std::fs;
 use std::io::Write;
@@ -17,7 +17,7 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, ClientConnection, HandshakeKind, ServerConfig, ServerConnection};
 
-/// A cluster file in a directory of its own.
+/// A cluster file in its own temporary directory.
 struct Site {
     dir: tempfile::TempDir,
     config: ClusterConfig,
@@ -89,12 +89,12 @@ impl Site {
             .stderr(Stdio::piped())
             .spawn()
             .unwrap();
-        // A command that does not read it may have exited already.
+        // A command that does not read standard input may have exited already.
         let _ = tool.stdin.take().unwrap().write_all(input.as_bytes());
         tool.wait_with_output().unwrap()
     }
 
-    /// Every path below, sorted.
+    /// Every path below the directory, sorted.
     fn all_paths(&self) -> Vec<PathBuf> {
         let (mut all, mut left) = (Vec::new(), vec![self.dir.path().to_owned()]);
         while let Some(dir) = left.pop() {
@@ -111,7 +111,7 @@ impl Site {
     }
 }
 
-/// Runs a handshake in memory. Returns both ends if both accept it.
+/// Runs a TLS handshake in memory. Returns both ends if both accept the handshake.
 fn handshake(
     client: ClientConfig,
     name: NodeId,
@@ -185,9 +185,9 @@ fn members_of_another_cluster_are_refused_at_both_ends() {
     let client = |site: &Site| tls::node_client_config(&site.member("n1")).unwrap();
     let server = |site: &Site| tls::node_server_config(&site.member("n2")).unwrap();
     handshake(client(&ours), to, server(&ours)).unwrap();
-    // Their server, at our client.
+    // Our client connects to the other cluster's server.
     assert!(handshake(client(&ours), to, server(&theirs)).is_err());
-    // Their client, made to trust our CA, at our server.
+    // The other cluster's client, configured to trust our CA, connects to our server.
     let n1 = theirs.config.node("n1").unwrap();
     let spy = tls::Credentials::load(&n1.node_certificate(), &ours.config.node("n1").unwrap().authority()).unwrap();
     let error = handshake(tls::node_client_config(&spy).unwrap(), to, server(&ours))
@@ -222,7 +222,7 @@ fn sign_in_pass_must_be_unexpired_and_from_this_clusters_admin() {
     let good = checker.check(&pass, now_s).unwrap();
     assert_eq!((good.administrator.as_str(), good.left_s), ("founder", 60));
     assert_eq!(checker.check(&pass, now_s + 60), None);
-    // The first ten letters encode the expiry time, except for its last four bits.
+    // The first ten characters encode the expiry time, except for its last four bits.
     let later = site.admin().sign_in_token(now_s + 600).unwrap();
     for (what, wrong) in [
         ("prolonged", format!("{}{}", &later[..10], &pass[10..])),
@@ -261,7 +261,7 @@ fn tls_session_resumes_after_many_other_clients() {
     };
     let phone = anonymous(&site);
     connect(phone.clone());
-    // More than rustls keeps in memory.
+    // Open more sessions than rustls keeps in memory.
     (0..300).for_each(|_| assert_eq!(connect(anonymous(&site)), Some(HandshakeKind::Full)));
     assert_eq!(connect(phone), Some(HandshakeKind::Resumed));
 }
@@ -647,7 +647,7 @@ fn i04_restored_node_keeps_its_identity() {
     let key = founding.recovery_key().to_string();
     let plan = founding.write().unwrap();
     let node = site.config.node("n2").unwrap();
-    // The ports in this cluster file are not the test's own, so the tool must not try them.
+    // The test has not reserved the ports in this cluster file, so the tool must not connect to them.
     let restore = ["node", "restore", "n2", "--new-shelf", "shelf2", "--accept-risk"];
     let in_the_way = make(&site, &key, &restore).unwrap_err();
     assert!(in_the_way.contains("has the files of n2 already"), "{in_the_way}");

@@ -19,11 +19,11 @@ use inspect::cluster_status::ClusterStatus;
 use serde::Serialize;
 use serde_json::Value;
 
-/// Words that may precede a command on a line, and those that end one.
+/// Shell words that may precede a command on a line. `COMMAND_TERMINATORS` has the words that end a command.
 const BEFORE: [&str; 8] = ["", "|", "||", "&&", "until", "if", "do", "then"];
 const AFTER: [&str; 7] = ["|", "||", "&&", "<", ">", "#", "\\|"];
 
-/// Every command with its whole name, the tool itself first.
+/// Every command with its full name, the tool itself first.
 fn commands() -> Vec<(String, Command)> {
     fn add(name: String, command: &Command, all: &mut Vec<(String, Command)>) {
         all.push((name.clone(), command.clone()));
@@ -45,7 +45,7 @@ fn examples(command: &Command) -> Vec<String> {
     lines.map(|line| line.trim().to_owned()).collect()
 }
 
-/// The words that a shell would hand to `holdfast` on such a line; none where it is not called.
+/// The words that a shell would pass to `holdfast` on this line; empty if the line does not call `holdfast`.
 fn words(line: &str) -> Vec<String> {
     let (mut words, mut word, mut quoted) = (Vec::new(), String::new(), false);
     for letter in line.chars() {
@@ -147,7 +147,7 @@ fn commands_on_page(page: &str) -> Vec<(String, bool)> {
             text.push('\n');
         }
     }
-    // Parse each paragraph separately, so that a stray backquote affects no other.
+    // Parse each paragraph separately, so that a stray backquote affects no other paragraph.
     for paragraph in text.split("\n\n") {
         let codes = paragraph.split('`').skip(1).step_by(2);
         typed.extend(codes.map(|code| (code.replace('\n', " "), false)));
@@ -209,7 +209,7 @@ fn every_exit_status_is_documented() {
     }
 }
 
-/// The keys of a value, at any depth.
+/// Collects the keys of a value, at any depth.
 fn keys(value: &Value, all: &mut BTreeSet<String>) {
     match value {
         Value::Object(fields) => {
@@ -559,7 +559,7 @@ fn node_report() -> NodeReport {
     }
 }
 
-/// A cluster file in a directory of its own.
+/// A cluster file in its own temporary directory.
 fn site() -> tempfile::TempDir {
     let shape = cluster_config::demo::DemoShape {
         nodes: 2,
@@ -657,7 +657,7 @@ fn config_show_lists_all_settings_and_limits_with_their_source() {
         .unwrap();
     assert_eq!((&own["value"], &own["unit"]), (&Value::from(4_000), &Value::from("ms")));
 
-    // The same as text lines, filtered by a word.
+    // The same report as text lines, filtered by a word.
     let lines = holdfast(&site, &["config", "show", "CONNECT_within"]);
     let lines = String::from_utf8(lines.stdout).unwrap();
     assert!(lines.lines().all(|line| line.contains("\tCONNECT_WITHIN\t")), "{lines}");

@@ -1,4 +1,4 @@
-//! Tests of sizes, sessions, mailboxes and the queue against mock nodes. Some are down, and some run an older release.
+//! Tests of sizes, sessions, mailboxes and the queue against mock nodes. Some nodes are down, and some run an older release.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -22,7 +22,8 @@ fn assert_json_is_documented(site: &Site, line: &str, row: &str) {
     assert_documented(row, &serde_json::from_str::<Value>(&shown).expect(&said));
 }
 
-/// The first node replies by path, and fails as unavailable if it has no reply. The second node is down.
+/// Creates a mock cluster. The first node replies according to the request path, and fails as unavailable if `reply` returns
+/// `None`. The second node is down.
 pub(super) fn site(mut reply: impl FnMut(&str) -> Option<Value> + Send + 'static) -> Site {
     let mut site = Site::new();
     site.mock_node(0, move |path| match reply(path) {

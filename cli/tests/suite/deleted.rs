@@ -6,7 +6,7 @@ use super::commands::assert_documented;
 use super::daily::{run, site};
 use super::site::Site;
 
-/// A node that gives these replies one after the other, and then fails as unavailable.
+/// Creates a mock cluster whose node gives these replies in order, and then fails as unavailable.
 fn replying(replies: Vec<Value>) -> Site {
     let mut replies = replies.into_iter();
     site(move |_| replies.next())

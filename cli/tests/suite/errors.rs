@@ -1,5 +1,5 @@
-//! Tests of errors: each names the file or the node, the key with its line, and the remedy. Each exit status is the documented
-//! one.
+//! Tests of errors: each error names the file or the node, the key with its line, and the remedy. Each exit status matches the
+//! documentation.
 
 use std::fs;
 use std::path::Path;
@@ -110,7 +110,7 @@ fn certificate_of_another_cluster_reports_the_mismatch() {
     let (mut ours, theirs) = (Site::new(), Site::new());
     ours.node(0, Some((200, "{}")));
     ours.node(1, Some((200, "{}")));
-    // The certificate of another cluster's administrator, and then trust in that cluster's CA as well.
+    // First use the certificate of another cluster's administrator. Then also trust that cluster's CA.
     for file in ["admin.pem", "admin.key"] {
         fs::copy(theirs.path("admin").join(file), ours.path("admin").join(file)).unwrap();
     }

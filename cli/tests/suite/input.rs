@@ -1,4 +1,5 @@
-//! Tests of input as people save and type it: the tool gives the same result, or names the cause.
+//! Tests of input as people really save and type it. The tool must give the same result as for clean input, or name the cause of
+//! the failure.
 
 use std::fs;
 use std::process::Command;
@@ -9,7 +10,7 @@ use cluster_config::{BootstrapPlan, INVENTORY_FILE, Inventory, RemovedNodeEntry}
 
 use super::site::{Site, tool};
 
-/// What the tool shows when it succeeds.
+/// Runs the tool, which must succeed, and returns its output.
 #[track_caller]
 fn shown(site: &Site, arguments: &[&str]) -> String {
     let output = site.output(arguments);
@@ -17,7 +18,7 @@ fn shown(site: &Site, arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// A text that was copied with its fence, and saved by PowerShell.
+/// Returns `text` as if it had been copied together with its Markdown code fence, and saved by PowerShell.
 fn pasted(text: &str) -> Vec<u8> {
     let text = format!("\u{feff}```\n{text}```\n").replace('\n', "\r\n");
     text.encode_utf16().flat_map(u16::to_le_bytes).collect()
@@ -93,7 +94,7 @@ fn node_only_in_the_cluster_file_is_flagged_and_not_restored() {
     restored.assert_is(1, &["has no node n3", "holdfast node add n3"]);
 }
 
-/// A cluster of which only the administrator's tool knows that n2 is removed.
+/// A cluster in which the removal of n2 is recorded only in the administrator's inventory.
 fn without_n2() -> Site {
     let site = Site::new();
     let mut inventory = Inventory::of(&BootstrapPlan::load(&site.path("n1")).unwrap());
@@ -156,7 +157,7 @@ fn a_shelf_that_is_added_again_while_it_is_down_gets_a_warning() {
     assert!(output.status.success() && said.contains("is not healthy"), "{said}");
 }
 
-/// A cluster whose first node has two accounts, a removed one and an alias, and accepts every change.
+/// A cluster whose first node has two accounts, a removed account and an alias, and accepts every change.
 fn site_with_accounts() -> Site {
     let mut site = Site::new();
     site.close(1);
@@ -176,7 +177,7 @@ fn site_with_accounts() -> Site {
     site
 }
 
-/// Runs bash in the directory of the cluster file, with the tool in its path. Returns what it shows.
+/// Runs bash in the directory of the cluster file, with the tool in its `PATH`. Returns the script's output.
 fn bash(site: &Site, script: &str) -> String {
     let script = format!("PATH=$PWD:${{0%/*}}:$PATH\nexec 2>&1\n{script}");
     let mut bash = Command::new("bash");
@@ -279,7 +280,7 @@ fn import_mail_gives_each_folder_state_files_of_its_own() {
     let script = format!("chmod +x mbsync && HOME=$PWD/n1 '{import}' localhost localhost <logins 2>&1");
     let said = bash(&site, &script);
     let prefixes = Vec::from_iter(said.lines().map(|line| line.strip_prefix("prefix ").unwrap()));
-    // The others keep the files of earlier runs.
+    // Folders without a prefix keep using the state files of earlier runs.
     let have_one = Vec::from_iter(prefixes.iter().map(|prefix| !prefix.is_empty()));
     assert_eq!(have_one, [false, false, true, true, false, true]);
     assert_ne!(prefixes[2], prefixes[3]);
@@ -288,7 +289,7 @@ fn import_mail_gives_each_folder_state_files_of_its_own() {
 #[test]
 fn bash_completes_the_names_of_the_cluster() {
     let site = site_with_accounts();
-    // The line before the word that bash replaces, that word, and what is offered for it.
+    // Each case has the command line up to the word being completed, that partial word, and the expected completions.
     for (before, word, offered) in [
         ("shelf explain ", "n2", "n2/shelf1 n2/shelf2"),
         ("events --shelf=", "n1", "n1/shelf1 n1/shelf2"),

@@ -1,4 +1,4 @@
-//! Tests that `holdfast node restore` with a wrong name changes nothing, and suggests the right one.
+//! Tests that `holdfast node restore` with a wrong name changes nothing, and suggests the correct name.
 
 use std::fs;
 
@@ -6,7 +6,7 @@ use cluster_config::{BootstrapPlan, SHELF_IDENTITY_FILE};
 
 use super::site::{Site, ToolOutput};
 
-/// What the command says once all its checks have passed.
+/// The output of the command once all its checks have passed.
 const ASKS_FOR_KEY: &[&str] = &["no recovery key on standard input"];
 
 fn restore(site: &Site, more: &[&str]) -> ToolOutput {
@@ -14,7 +14,7 @@ fn restore(site: &Site, more: &[&str]) -> ToolOutput {
     site.run(&[&["node", "restore", "n2", "--from", from.to_str().unwrap()], more].concat())
 }
 
-/// Puts something like the identity of a shelf of `owner` into `dir`.
+/// Writes a fake identity file for a shelf of `owner` into `dir`.
 fn mount(site: &Site, dir: &str, owner: &str) {
     let id = BootstrapPlan::load(&site.path("n1")).unwrap().node(owner).unwrap().id;
     fs::create_dir_all(site.path(dir)).unwrap();
@@ -53,7 +53,7 @@ fn files_of_another_node_are_reported_with_their_owner() {
     for file in ["node.pem", "node.key"] {
         fs::copy(site.path("n1").join(file), site.path("n2").join(file)).unwrap();
     }
-    // It runs as n1 on the machine of n2.
+    // A node with the files of n1 runs on the machine of n2.
     site.node(1, None);
     let refused = restore(&site, &[]);
     refused.assert_is(1, &["has the files of n1, not of n2", "stop holdfast-node@n1"]);

@@ -17,7 +17,7 @@ use rustls::{ServerConfig, ServerConnection, StreamOwned};
 pub(super) struct Site {
     dir: tempfile::TempDir,
     config: ClusterConfig,
-    /// Bound, but not served yet.
+    /// The admin listeners that are bound, but not served yet.
     ports: Vec<Option<TcpListener>>,
 }
 
@@ -59,7 +59,7 @@ impl Site {
         self.dir.path().join(name)
     }
 
-    /// Starts a node that answers every call with this status and body. With `None` it closes the connection.
+    /// Starts a node that answers every call with this status and body. With `None`, the node closes the connection.
     pub(super) fn node(&mut self, number: usize, answer: Option<(u16, &str)>) {
         let answer = answer.map(|(status, body)| (status, body.to_owned()));
         self.mock_node(number, move |_| answer.clone());
@@ -83,7 +83,7 @@ impl Site {
         });
     }
 
-    /// Closes the listener of a node.
+    /// Closes the listener of a node, and returns its port.
     pub(super) fn close(&mut self, number: usize) -> u16 {
         self.ports[number].take().unwrap().local_addr().unwrap().port()
     }

@@ -27,7 +27,7 @@ fn status(site: &Site) -> Value {
     serde_json::from_slice(&site.output(&["status", "--json"]).stdout).unwrap()
 }
 
-/// The leader that `status` shows for a group whose only replica leads after `looks` polls.
+/// The leader that `status` shows for a group whose only replica leads after `polls` polls.
 fn leader_after(looks: usize) -> Value {
     let (mut site, mut asked) = (Site::new(), 0);
     site.close(1);
@@ -58,7 +58,7 @@ fn node_with_a_superseded_key_gets_no_further_requests() {
     site.close(1);
     site.mock_node(0, move |path| {
         counted.fetch_add(1, Ordering::Relaxed);
-        // Without a leader, the same command asks again.
+        // Without a leader, the same command polls the nodes again.
         Some((
             200,
             if path == GetInventory::PATH {
@@ -83,7 +83,7 @@ fn probation_notes_name_the_command_that_ends_it() {
         asked += usize::from(path == GetNode::PATH);
         let mut report: Value = serde_json::from_str(&report(true)).unwrap();
         report["shelves"] = json!([{"name": "a", "state": "suspect"}]);
-        // A node without levels ends the wait of the restart.
+        // Reporting no level support makes the restart stop waiting.
         report["knows"] = json!((asked <= 3).then_some(2));
         Some((200, report.to_string()))
     });

@@ -1,5 +1,5 @@
-//! Tests of `holdfast upgrade` and `holdfast node restart` against mock nodes: their calls, the order of these, and their
-//! outcome.
+//! Tests of `holdfast upgrade` and `holdfast node restart` against mock nodes: the calls that the commands make, the order of the
+//! calls, and the outcome.
 
 use std::process::Output;
 use std::sync::{Arc, Mutex};
@@ -12,19 +12,19 @@ use serde::Serialize;
 
 use super::site::Site;
 
-/// Two nodes, of which the first has the only copy of the only group.
+/// Two nodes, of which the first has the only replica of the only group.
 struct MockCluster {
-    /// The level that the cluster may use, and that its group has.
+    /// The level that the cluster may use, which its group has also adopted.
     level: u32,
-    /// The highest level of each node.
+    /// The highest level that each node supports.
     knows: [u32; 2],
-    /// The process of each node.
+    /// The process id of each node.
     pids: [u32; 2],
-    /// What is wrong with the copies.
+    /// The findings that a comparison of the replicas reports.
     findings: Vec<String>,
-    /// Why no node can restart.
+    /// If set, every node refuses to restart with this reason.
     refusal: Option<&'static str>,
-    /// Calls that change or compare something.
+    /// The log of received calls that change or compare something.
     done: Vec<String>,
 }
 

@@ -1,4 +1,4 @@
-//! The addresses of an account. Each can be used to receive mail, send mail and log in.
+//! The addresses of an account. Each address can be used to receive mail, send mail and log in.
 
 use serde::{Deserialize, Serialize};
 
@@ -14,7 +14,8 @@ pub struct AddAddress {
 }
 call!(change AddAddress, "account/address/add", Done);
 
-/// Removes an address from its account, unless it is the only one. If it was the first, the next one becomes the first.
+/// Removes an address from its account, unless it is the account's only address. If the primary address is removed, the next
+/// address becomes the primary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveAddress {
     /// The address.

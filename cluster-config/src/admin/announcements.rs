@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Call, Done};
 
-/// Adds an announcement. The reply is its number.
+/// Adds an announcement. The reply is the announcement's number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AddAnnouncement {
     /// Plain text, which may have several lines.
@@ -15,7 +15,7 @@ call!(change AddAnnouncement, "announcement/add", u64);
 /// Removes an announcement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WithdrawAnnouncement {
-    /// Its number.
+    /// The announcement's number.
     pub number: u64,
 }
 call!(change WithdrawAnnouncement, "announcement/withdraw", Done);
@@ -28,10 +28,10 @@ call!(ListAnnouncements, "announcement/list", Vec<AnnouncementRow>);
 /// One announcement.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AnnouncementRow {
-    /// Its number.
+    /// The announcement's number.
     pub number: u64,
     /// Creation time, in milliseconds since 1970.
     pub time_ms: u64,
-    /// Its text.
+    /// The announcement's text.
     pub text: String,
 }

@@ -16,7 +16,7 @@ pub struct BackupReport {
     pub place: Option<String>,
     /// The schedule.
     pub schedule: BackupScheduleRow,
-    /// The latest run.
+    /// The start time of the latest run.
     pub run_ms: Option<u64>,
     /// When the next run is due.
     pub next_run_ms: Option<u64>,
@@ -31,18 +31,18 @@ pub struct BackupReport {
 pub struct BackupScheduleRow {
     /// When a run begins, in minutes after midnight.
     pub at_minute: u32,
-    /// The zone of that time.
+    /// The time zone of `at_minute`.
     pub time_zone: String,
     /// Days between two runs.
     pub every_days: u32,
-    /// Seconds between two segments of a group that changes.
+    /// Seconds between two log segments of a group that is being changed.
     pub log_every_s: u32,
 }
 
 /// The archive's state for one group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupGroupRow {
-    /// Its number.
+    /// The group's number.
     pub group: u32,
     /// The index of the entry at which the archived log continues.
     pub archived_index: Option<u64>,
@@ -50,30 +50,30 @@ pub struct BackupGroupRow {
     pub archived_ms: Option<u64>,
     /// How long later entries have waited to be archived, in seconds. A node without a replica reports 0.
     pub behind_s: u64,
-    /// Its latest base.
+    /// The group's latest base snapshot.
     pub base: Option<BackupBaseRow>,
-    /// Its latest gap.
+    /// The group's latest gap.
     pub gap: Option<BackupGapRow>,
-    /// The base that a node is writing now.
+    /// The base snapshot that a node is writing now.
     pub running: Option<BackupRunningRow>,
-    /// Why a node cannot archive it.
+    /// Why a node cannot archive the group.
     pub error: Option<BackupErrorRow>,
 }
 
-/// A full snapshot of a group in the archive.
+/// A base snapshot: the full state of a group in the archive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupBaseRow {
-    /// When it began.
+    /// When writing the snapshot began.
     pub began_ms: u64,
-    /// The latest run at that time.
+    /// The start time of the latest run when the snapshot began.
     pub run_ms: u64,
-    /// Bytes that it added to the destination.
+    /// Bytes that the snapshot added to the destination.
     pub added_bytes: u64,
     /// Pieces of message bodies that are missing because no replica had an intact copy.
     #[serde(default)]
     pub missing_pieces: u64,
-    /// Whether the node has not yet read the base back from the archive, or has failed to. If so, `missing_pieces` is
-    /// meaningless. `None` from a node of release 0.11.0, which does not verify bases.
+    /// Whether the node has not yet read the base snapshot back from the archive, or has failed to. If so, `missing_pieces` is
+    /// meaningless. `None` from a node of release 0.11.0, which does not verify base snapshots.
     #[serde(default)]
     pub is_unverified: Option<bool>,
 }
@@ -83,25 +83,25 @@ pub struct BackupBaseRow {
 pub struct BackupGapRow {
     /// The time of the last archived state before the gap.
     pub after_ms: u64,
-    /// The time of the base that ends the gap; absent until there is one.
+    /// The time of the base snapshot that ends the gap; absent while the gap is open.
     pub until_ms: Option<u64>,
 }
 
-/// A base that is being written.
+/// A base snapshot that is being written.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupRunningRow {
-    /// The node that writes it.
+    /// The node that writes the snapshot.
     pub node: String,
-    /// Bytes that it has added so far.
+    /// Bytes that the snapshot has added to the destination so far.
     pub added_bytes: u64,
 }
 
 /// A failure of one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupErrorRow {
-    /// That node.
+    /// The node that failed.
     pub node: String,
-    /// The latest run when its attempt began.
+    /// The start time of the latest run when the failed attempt began.
     pub run_ms: u64,
     /// What failed.
     pub text: String,
@@ -112,13 +112,13 @@ pub struct BackupErrorRow {
 #[serde(transparent)]
 pub struct BackupAccess(pub Password);
 
-/// Gets the archive that this node finds at a destination. Fails if the archive is this cluster's and the node cannot write to
-/// it.
+/// Gets the archive that this node finds at a destination. Fails if the archive belongs to this cluster and the node cannot write
+/// to the archive.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProbeArchive {
     /// The address of the destination.
     pub place: String,
-    /// Its credential.
+    /// The credential for the destination.
     pub secret: BackupAccess,
 }
 call!(ProbeArchive, "backup/reach", Option<ArchiveRow>);
@@ -126,11 +126,11 @@ call!(ProbeArchive, "backup/reach", Option<ArchiveRow>);
 /// The reply to [`ProbeArchive`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ArchiveRow {
-    /// Whether it belongs to this cluster.
+    /// Whether the archive belongs to this cluster.
     pub is_ours: bool,
-    /// The fingerprint of its backup key.
+    /// The fingerprint of the archive's backup key.
     pub key: u64,
-    /// Its unique id, which differs even between archives with the same key.
+    /// The archive's unique id, which differs even between archives with the same key.
     pub mark: String,
     /// Whether the destination overwrites files, as an S3 server does that ignores conditional writes.
     #[serde(default)]
@@ -142,11 +142,11 @@ pub struct ArchiveRow {
 pub struct CreateArchive {
     /// The address of the destination.
     pub place: String,
-    /// Its credential.
+    /// The credential for the destination.
     pub secret: BackupAccess,
     /// The fingerprint of the backup key.
     pub key: u64,
-    /// That key, sealed to the cluster's CA, in base64.
+    /// The backup key, sealed to the cluster's CA, in base64.
     pub secret_key: Password,
 }
 call!(change CreateArchive, "backup/make", ());
@@ -156,7 +156,7 @@ call!(change CreateArchive, "backup/make", ());
 pub struct SetBackupDestination {
     /// The address of the destination.
     pub place: String,
-    /// Its credential.
+    /// The credential for the destination.
     pub secret: BackupAccess,
     /// The key for appending to the archive, in base64.
     pub secret_key: Password,
@@ -165,7 +165,7 @@ pub struct SetBackupDestination {
 }
 call!(change SetBackupDestination, "backup/place", u64);
 
-/// Starts a run. The reply identifies it.
+/// Starts a run. The reply identifies the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunBackup {}
 call!(change RunBackup, "backup/run", u64);
@@ -173,11 +173,11 @@ call!(change RunBackup, "backup/run", u64);
 /// Changes the given fields of the [`BackupScheduleRow`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScheduleBackup {
-    /// Minutes after midnight.
+    /// When a run begins, in minutes after midnight.
     pub at_minute: Option<u32>,
     /// Days between two runs.
     pub every_days: Option<u32>,
-    /// Seconds between two segments.
+    /// Seconds between two log segments.
     pub log_every_s: Option<u32>,
 }
 call!(change ScheduleBackup, "backup/schedule", ());

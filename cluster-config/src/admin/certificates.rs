@@ -12,15 +12,15 @@ call!(ListCertificates, "certificate/list", Vec<CertificateRow>);
 /// The ordered certificate of one host name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CertificateRow {
-    /// The name.
+    /// The host name.
     pub name: String,
-    /// Its state.
+    /// The state of the name's certificate.
     pub state: CertificateState,
-    /// Expiry of its certificate, in milliseconds since 1970; absent without one.
+    /// Expiry of the certificate, in milliseconds since 1970; absent if the name has no certificate.
     pub end_ms: Option<u64>,
-    /// When its next order is due, in milliseconds since 1970; absent if it is due now.
+    /// When the next order is due, in milliseconds since 1970; absent if the order is due now.
     pub next_ms: Option<u64>,
-    /// Why its last order has failed, if it has.
+    /// Why the last order failed; absent if it did not fail.
     pub failure: Option<String>,
 }
 
@@ -28,13 +28,13 @@ pub struct CertificateRow {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum CertificateState {
-    /// It has a certificate.
+    /// The name has a certificate.
     Valid,
-    /// It has none, and its order has not begun.
+    /// The name has no certificate, and its order has not begun.
     Waiting,
-    /// An order is under way, or an administrator has asked for one.
+    /// An order is under way, or an administrator has requested an order.
     Ordering,
-    /// Its last order has failed. An earlier certificate stays in use.
+    /// The last order for the name has failed. An earlier certificate stays in use.
     Failing,
 }
 

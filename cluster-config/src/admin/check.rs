@@ -15,7 +15,7 @@ call!(CheckAccount, "check", CheckRow);
 /// The reply to [`CheckAccount`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckRow {
-    /// Its id.
+    /// The account's id.
     pub account: u64,
     /// Mailboxes checked.
     pub mailboxes: u32,
@@ -30,7 +30,7 @@ pub struct CheckRow {
 pub struct CheckMail {
     /// Any address of the account.
     pub address: String,
-    /// The `next` of the previous reply; zeros in the first call.
+    /// The cursor: `next` of the previous reply, or zeros in the first call.
     pub from: (u64, u32),
 }
 call!(CheckMail, "check/mail", MailCheckRow);
@@ -59,7 +59,7 @@ pub struct GroupCheckRow {
     pub group: u32,
     /// Bodies checked.
     pub bodies: u64,
-    /// References to them.
+    /// References to those bodies.
     pub references: u64,
     /// Descriptions of the problems found, if any.
     pub findings: Vec<String>,
@@ -84,7 +84,8 @@ pub struct CopiesRow {
     pub findings: Vec<String>,
 }
 
-/// Recovers a group that has permanently lost its quorum from this node's replica, or only reports what that would lose.
+/// Recovers a group that has permanently lost its quorum, using this node's replica. Without `accept_data_loss`, only reports
+/// what the recovery would lose.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecoverGroup {
     /// The group.

@@ -29,7 +29,7 @@ pub struct DeletedFilter {
     /// Includes messages that have a copy in another folder.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub copies: bool,
-    /// The mail goes here instead of into `folder`. Without a `folder`, all folders go below this one.
+    /// The folder to restore into, instead of `folder`. Without a `folder`, all folders are restored below this folder.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
 }
@@ -51,11 +51,12 @@ call!(ListDeleted, "mailbox/deleted", DeletedReport);
 pub struct DeletedReport {
     /// The policy's retention period for deleted mail, in days.
     pub undelete_days: u32,
-    /// All selected messages.
+    /// The number of all selected messages.
     pub messages: u64,
-    /// Their bytes.
+    /// The total size of the selected messages, in bytes.
     pub bytes: u64,
-    /// Their folders, sorted by name. Limited to the latest [`DELETED_ROWS_MAX`](crate::limits::DELETED_ROWS_MAX) rows.
+    /// The folders of the selected messages, sorted by name. Limited to the latest
+    /// [`DELETED_ROWS_MAX`](crate::limits::DELETED_ROWS_MAX) rows.
     pub folders: Vec<DeletedFolderRow>,
     /// The messages that were deleted last, in the order of their deletion.
     pub latest: Vec<DeletedRow>,
@@ -64,16 +65,16 @@ pub struct DeletedReport {
     pub left_out: ExcludedMail,
 }
 
-/// Mail that was deleted with a folder, or expunged from it.
+/// Mail that was deleted together with a folder, or expunged from that folder.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeletedFolderRow {
     /// The folder's current name, or the name that it will be restored under.
     pub folder: String,
-    /// The folder itself was deleted.
+    /// Whether the folder itself was deleted.
     pub is_whole: bool,
     /// Selected messages.
     pub messages: u64,
-    /// Their bytes.
+    /// The total size of the selected messages, in bytes.
     pub bytes: u64,
     /// The first deletion, in milliseconds since 1970.
     pub first_ms: u64,
@@ -84,17 +85,17 @@ pub struct DeletedFolderRow {
 /// One deleted message.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeletedRow {
-    /// The folder that it would be restored to.
+    /// The folder that the message would be restored to.
     pub folder: String,
-    /// When it was deleted, in milliseconds since 1970.
+    /// When the message was deleted, in milliseconds since 1970.
     pub deleted_ms: u64,
-    /// When it had arrived (INTERNALDATE); negative before 1970.
+    /// When the message arrived (INTERNALDATE); negative before 1970.
     pub arrived_ms: i64,
     /// The From field, decoded. Long text is truncated.
     pub from: String,
     /// The Subject field, decoded and truncated likewise.
     pub subject: String,
-    /// Its bytes.
+    /// The size of the message, in bytes.
     pub bytes: u64,
 }
 
@@ -110,9 +111,9 @@ pub struct ExcludedMail {
 /// A folder that still has copies of deleted messages.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemainingCopiesRow {
-    /// Its name.
+    /// The folder's name.
     pub folder: String,
-    /// The number of messages that it has a copy of.
+    /// The number of deleted messages of which the folder has a copy.
     pub messages: u64,
 }
 
@@ -123,13 +124,13 @@ pub struct Undelete {
     pub address: String,
     /// The selection.
     pub filter: DeletedFilter,
-    /// Restores it even if the account then exceeds its quota.
+    /// Restores the mail even if the account then exceeds its quota.
     #[serde(default)]
     pub over_quota: bool,
 }
 call!(change Undelete, "mailbox/undelete", DeletedMailOutcome);
 
-/// Permanently purges deleted mail, with every retained copy of it.
+/// Permanently purges deleted mail, including every retained copy of that mail.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ForgetDeleted {
     /// An address of the account.
@@ -144,11 +145,11 @@ call!(change ForgetDeleted, "mailbox/forget", DeletedMailOutcome);
 pub struct DeletedMailOutcome {
     /// Messages restored or purged.
     pub messages: u64,
-    /// Their bytes.
+    /// The total size of those messages, in bytes.
     pub bytes: u64,
-    /// The names of the folders that it has selected.
+    /// The names of the folders that the call has selected.
     pub folders: Vec<String>,
-    /// The call reached its time limit; repeat it to continue.
+    /// Whether the call reached its time limit. If so, repeat the call to continue.
     pub more: bool,
     /// The error that interrupted the call.
     pub trouble: Option<String>,

@@ -13,7 +13,7 @@ call!(GetDkim, "dkim/get", DkimReport);
 /// The reply to [`GetDkim`]. Empty below level 7.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DkimReport {
-    /// Oldest first.
+    /// The keys, oldest first.
     pub keys: Vec<DkimKeyRow>,
     /// Whether an administrator's request for new keys is pending.
     pub is_asked: bool,
@@ -24,30 +24,31 @@ pub struct DkimReport {
 /// One key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DkimKeyRow {
-    /// Its DKIM selector.
+    /// The key's DKIM selector.
     pub selector: String,
-    /// Its signing algorithm.
+    /// The key's signing algorithm.
     pub algorithm: Algorithm,
-    /// The text of its TXT record.
+    /// The text of the key's TXT record.
     pub record: String,
-    /// Whether it belongs to the newest pair.
+    /// Whether the key belongs to the newest pair.
     pub is_newest: bool,
     /// Creation time, in milliseconds since 1970.
     pub made_ms: u64,
-    /// How many domains sign with it.
+    /// How many domains sign with the key.
     pub domains: u64,
-    /// When it will be removed, in milliseconds since 1970; absent for the newest pair, and while a domain signs with its pair.
+    /// When the key will be removed, in milliseconds since 1970; absent for the newest pair, and while a domain signs with the
+    /// key's pair.
     pub end_ms: Option<u64>,
 }
 
 /// How the mail of one domain is signed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DkimDomainRow {
-    /// Its name.
+    /// The domain name.
     pub domain: String,
-    /// The keys that sign.
+    /// The selectors of the keys that sign for the domain.
     pub selectors: Vec<String>,
-    /// Why a key of the newest pair is not used for this domain, if any is unused.
+    /// Why a key of the newest pair is not used for this domain; absent if the whole pair is used.
     pub lack: Option<String>,
 }
 

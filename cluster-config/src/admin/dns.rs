@@ -31,6 +31,6 @@ call!(ListFloatingConnections, "floating/connections", Vec<FloatingConnection>);
 pub struct FloatingConnection {
     /// The floating address, and the port of a listener.
     pub server: SocketAddr,
-    /// The other end.
+    /// The client's address and port.
     pub client: SocketAddr,
 }

@@ -9,13 +9,13 @@ pub struct FilterRow {
     pub node: String,
     /// Name of the filter.
     pub filter: String,
-    /// Whether it is a virus scanner rather than a spam filter.
+    /// Whether the filter is a virus scanner rather than a spam filter.
     pub is_scanner: bool,
-    /// Whether mail is deferred while none of its hosts answers. If not, mail is delivered unchecked.
+    /// Whether mail is deferred while none of the filter's hosts answers. If not, mail is delivered unchecked.
     pub defers: bool,
     /// Address and port, or the path of a socket.
     pub host: String,
-    /// Why the host gives no verdicts; absent while it does.
+    /// Why the host gives no verdicts; absent while the host works.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trouble: Option<String>,
 }

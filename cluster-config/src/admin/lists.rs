@@ -28,18 +28,18 @@ impl fmt::Display for Effect {
     }
 }
 
-/// Adds a rule, or replaces the one with this pattern. The reply is the normalized pattern.
+/// Adds a rule, or replaces the rule with the same pattern. The reply is the normalized pattern.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetRule {
     /// An address of the account that owns the list; `None` for the site's list.
     pub account: Option<String>,
     /// An address, a domain, a network, or `Field: text`.
     pub pattern: String,
-    /// Its effect.
+    /// The rule's effect.
     pub effect: Effect,
     /// The reason for the rule; may be empty.
     pub comment: String,
-    /// Its lifetime in seconds from now; `None` if it never expires.
+    /// The rule's lifetime in seconds from now; `None` if the rule never expires.
     pub lasts_s: Option<u64>,
 }
 call!(change SetRule, "list/set", String);
@@ -72,19 +72,19 @@ call!(ListRules, "list/rules", Vec<RuleRow>);
 pub struct RuleRow {
     /// The first address of the account that owns the list; `None` for the site's list.
     pub account: Option<String>,
-    /// Its pattern.
+    /// The rule's pattern.
     pub pattern: String,
-    /// Its effect.
+    /// The rule's effect.
     pub effect: Effect,
     /// The reason for the rule.
     pub comment: String,
-    /// The administrator who set it.
+    /// The administrator who set the rule.
     pub author: String,
-    /// When its effect was set, in milliseconds since 1970.
+    /// When the rule's effect was set, in milliseconds since 1970.
     pub made_ms: u64,
-    /// Its expiry, in milliseconds since 1970.
+    /// When the rule expires, in milliseconds since 1970.
     pub expires_ms: Option<u64>,
-    /// Whether it has expired.
+    /// Whether the rule has expired.
     pub is_expired: bool,
     /// Messages whose verdict this rule decided, summed over all nodes.
     pub hits: u64,
@@ -102,17 +102,17 @@ call!(ListSubscriptions, "list/subscriptions", Vec<SubscriptionRow>);
 pub struct SubscriptionRow {
     /// The name of the node.
     pub node: String,
-    /// Its name in the cluster file.
+    /// The list's name in the cluster file.
     pub name: String,
-    /// The effect of its entries.
+    /// The effect of the list's entries.
     pub effect: Effect,
     /// How many entries are in use.
     pub entries: u64,
-    /// Seconds since its publisher changed it; `None` if the node has never read it.
+    /// Seconds since the publisher changed the list; `None` if the node has never read the list.
     pub age_s: Option<u64>,
     /// Messages whose verdict this list decided since the node started.
     pub hits: u64,
-    /// How many lines were skipped, and the error in the first of them.
+    /// How many lines were skipped, and the error in the first skipped line.
     pub skipped: Option<String>,
     /// A problem that needs an administrator's attention.
     pub warning: Option<String>,

@@ -1,4 +1,4 @@
-//! Calls that add and remove nodes and shelves. Each is safe to repeat.
+//! Calls that add and remove nodes and shelves. Each call is safe to repeat.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,7 +8,7 @@ use crate::{Inventory, NodeEntry};
 /// Gets the cluster's nodes and shelves.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetInventory {
-    /// The node first reads the inventory from a quorum of the system group, and applies it.
+    /// Whether the node first reads the inventory from a quorum of the system group, and applies that inventory.
     pub is_fresh: bool,
 }
 call!(GetInventory, "inventory", Inventory);
@@ -33,11 +33,11 @@ call!(CheckNewNode, "node/check", Done);
 /// Moves all replicas off a node, or cancels the drain.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DrainNode {
-    /// Its name.
+    /// The node's name.
     pub node: String,
     /// `true` starts the drain, `false` cancels it.
     pub drained: bool,
-    /// Drains it even if that reduces the cluster's fault tolerance.
+    /// Drains the node even if that reduces the cluster's fault tolerance.
     pub accept_risk: bool,
 }
 call!(change DrainNode, "node/drain", DrainReply);
@@ -45,19 +45,19 @@ call!(change DrainNode, "node/drain", DrainReply);
 /// Removes a node permanently.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveNode {
-    /// Its name.
+    /// The node's name.
     pub node: String,
-    /// Its key is compromised.
+    /// Whether the node's key is compromised.
     pub refuse: bool,
-    /// Abandons the replicas that it still holds.
+    /// Abandons the replicas that the node still holds.
     pub accept_risk: bool,
 }
 call!(change RemoveNode, "node/remove", Removal);
 
-/// Makes the called node create and use a shelf from its cluster file, or update the labels and weight of an existing one.
+/// Makes the called node create and use a shelf from its cluster file, or update the labels and weight of an existing shelf.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AddShelf {
-    /// The name of that node.
+    /// The name of the called node.
     pub node: String,
     /// The name of the shelf.
     pub shelf: String,
@@ -69,11 +69,11 @@ call!(change AddShelf, "shelf/add", Inventory);
 /// Removes a shelf permanently.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveShelf {
-    /// The name of its node.
+    /// The name of the shelf's node.
     pub node: String,
-    /// Its name.
+    /// The shelf's name.
     pub shelf: String,
-    /// Abandons the replicas that it still holds.
+    /// Abandons the replicas that the shelf still holds.
     pub accept_risk: bool,
 }
 call!(change RemoveShelf, "shelf/remove", Removal);
@@ -81,8 +81,8 @@ call!(change RemoveShelf, "shelf/remove", Removal);
 /// The result of removing a node or shelf.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Removal {
-    /// The groups that have lost a voter by this call.
+    /// The groups that lost a voter because of this call.
     pub weakened: Vec<u32>,
-    /// The cluster afterwards.
+    /// The inventory after the removal.
     pub inventory: Inventory,
 }

@@ -11,7 +11,7 @@ pub struct SetForwarding {
     pub address: String,
     /// Local or remote addresses; empty turns forwarding off.
     pub targets: Vec<String>,
-    /// Whether the account gets the mail, too.
+    /// Whether the account also keeps a copy of forwarded mail.
     pub keeps_copy: bool,
 }
 call!(change SetForwarding, "account/forward", Done);
@@ -21,7 +21,7 @@ call!(change SetForwarding, "account/forward", Done);
 pub struct SetAllowance {
     /// An address of the account.
     pub address: String,
-    /// Absent for the default from the cluster file.
+    /// The rate limit; absent for the default from the cluster file.
     pub allowance: Option<Allowance>,
 }
 call!(change SetAllowance, "account/allowance", Done);
@@ -29,9 +29,9 @@ call!(change SetAllowance, "account/allowance", Done);
 /// A sending rate limit: the number of remote recipients after which further mail is held.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Allowance {
-    /// In one hour.
+    /// Remote recipients per hour.
     pub per_hour: u32,
-    /// In one day.
+    /// Remote recipients per day.
     pub per_day: u32,
 }
 
@@ -43,12 +43,12 @@ call!(ListOutboundSettings, "account/outward", Vec<OutboundSettingsRow>);
 /// One row of [`ListOutboundSettings`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OutboundSettingsRow {
-    /// Its first address.
+    /// The account's first address.
     pub address: String,
-    /// The forwarding targets; empty if its mail is not forwarded.
+    /// The forwarding targets; empty if the account's mail is not forwarded.
     pub forwarded_to: Vec<String>,
-    /// Whether it gets forwarded mail, too.
+    /// Whether the account also keeps a copy of forwarded mail.
     pub keeps_copy: bool,
-    /// Absent if the default from the cluster file applies.
+    /// The account's own rate limit; absent if the default from the cluster file applies.
     pub allowance: Option<Allowance>,
 }

@@ -15,11 +15,12 @@ call!(ListAppPasswords, "app-password/list", Vec<AppPasswordRow>);
 /// One app password.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AppPasswordRow {
-    /// The name that its owner gave it.
+    /// The name that the owner gave the app password.
     pub name: String,
     /// Creation time, in milliseconds since 1970.
     pub made_ms: u64,
-    /// The first log-in on the last day on which it was used, in milliseconds since 1970; absent if there was none.
+    /// The time of the first login on the last day on which the app password was used, in milliseconds since 1970; absent if it
+    /// was never used.
     pub used_ms: Option<u64>,
 }
 
@@ -44,7 +45,7 @@ call!(ListWithoutScram, "account/without-scram", WithoutScramPage);
 /// The reply to [`ListWithoutScram`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WithoutScramPage {
-    /// The accounts of this page that lack keys, maybe none.
+    /// The accounts of this page that lack keys; may be empty.
     pub rows: Vec<AccountRow>,
     /// The id of the account after which the next page begins; absent after the last page.
     pub next: Option<u64>,

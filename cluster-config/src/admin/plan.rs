@@ -16,7 +16,7 @@ call!(GetPlan, "plan", PlanReport);
 pub enum ControlRebalance {
     /// Starts or continues the rebalance.
     Start {
-        /// If absent, the current pace, or else normal.
+        /// The pace. If absent, the current pace is kept, or else the normal pace is used.
         pace: Option<Pace>,
     },
     /// Suspends all balancing moves.
@@ -33,15 +33,15 @@ call!(change ControlRebalance, "plan/steer", PlanReport);
 pub struct PlanReport {
     /// State of the present or last rebalance.
     pub state: RebalanceState,
-    /// The pace that an administrator has set for it.
+    /// The pace that an administrator has set for the rebalance.
     pub pace: Option<Pace>,
-    /// Moves that were completed while it ran.
+    /// Moves that were completed while the rebalance ran.
     pub moved: u64,
-    /// How long it has run, without pauses.
+    /// How long the rebalance has run, excluding pauses.
     pub running_s: u64,
-    /// Its average rate, from the first complete move on.
+    /// The average rate of the rebalance, measured from the first complete move.
     pub moves_per_hour: Option<f64>,
-    /// Estimated time for the remaining moves at this rate; present only while it runs and is not waiting.
+    /// Estimated time for the remaining moves at this rate; present only while the rebalance runs and is not waiting.
     pub left_s: Option<u64>,
     /// Why no balancing move can start now.
     pub waits: Option<String>,
@@ -60,11 +60,11 @@ pub struct MoveRow {
     pub group: u32,
     /// The shelf that the replica leaves; absent for an additional replica.
     pub from: Option<String>,
-    /// The shelf that gets it.
+    /// The shelf that receives the replica.
     pub to: String,
-    /// Whether it has begun.
+    /// Whether the move has begun.
     pub under_way: bool,
-    /// Why it is planned; absent once it has begun.
+    /// Why the move is planned; absent once the move has begun.
     pub reason: Option<String>,
 }
 
@@ -73,7 +73,7 @@ pub struct MoveRow {
 pub struct StuckRow {
     /// The replica's group.
     pub group: u32,
-    /// Its shelf.
+    /// The replica's shelf.
     pub shelf: String,
 }
 
@@ -82,11 +82,11 @@ pub struct StuckRow {
 pub struct ShareRow {
     /// The shelf.
     pub shelf: String,
-    /// Its weight.
+    /// The shelf's weight.
     pub weight: u32,
-    /// Its complete replicas now.
+    /// The number of complete replicas on the shelf now.
     pub replicas: usize,
-    /// Its replicas after all moves.
+    /// The number of replicas on the shelf after all moves.
     pub planned: usize,
     /// Why the shelf accepts no new replicas.
     pub closed: Option<String>,

@@ -12,9 +12,9 @@ call!(GetPolicy, "policy", PolicyRow);
 /// The reply to [`GetPolicy`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PolicyRow {
-    /// Quota in bytes of accounts without one of their own; absent for no limit.
+    /// The quota in bytes of accounts that have no quota of their own; absent for no limit.
     pub default_quota_bytes: Option<u64>,
-    /// The domain assumed for a login name without one.
+    /// The domain assumed for a login name without a domain.
     pub default_domain: Option<String>,
     /// The recipient of mail for `postmaster` where no such address exists; absent for the oldest account.
     pub postmaster: Option<String>,
@@ -27,10 +27,10 @@ pub struct PolicyRow {
     /// Networks from which every account may send as anybody.
     #[serde(default)]
     pub send_as_hosts: Vec<String>,
-    /// Days to retain deleted mail; absent below level 9, where none is retained.
+    /// Days to retain deleted mail; absent below level 9, where no deleted mail is retained.
     #[serde(default)]
     pub undelete_days: Option<u32>,
-    /// Days to retain undeliverable forwarded mail; absent below level 11, where none is retained.
+    /// Days to retain undeliverable forwarded mail; absent below level 11, where no such mail is retained.
     #[serde(default)]
     pub undeliverable_days: Option<u32>,
     /// The size limit for retained undeliverable mail; absent for no limit, and below level 11.
@@ -52,7 +52,7 @@ pub enum ForeignFromRule {
 /// Changes the cluster-wide policy atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetPolicy {
-    /// Applied in this order.
+    /// The changes, applied in this order.
     pub changes: Vec<PolicyChange>,
 }
 call!(change SetPolicy, "policy/set", Done);
@@ -61,7 +61,8 @@ call!(change SetPolicy, "policy/set", Done);
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PolicyChange {
-    /// The caller must propagate it to accounts without their own quota, by [`SetQuota`](super::SetQuota) without a number.
+    /// The default quota. The caller must propagate the new value to each account without its own quota, by calling
+    /// [`SetQuota`](super::SetQuota) without a number.
     DefaultQuotaBytes(Option<u64>),
     /// A domain of the cluster.
     DefaultDomain(String),
@@ -78,7 +79,7 @@ pub enum PolicyChange {
     /// At most [`UNDELIVERABLE_DAYS_MAX`](crate::limits::UNDELIVERABLE_DAYS_MAX); 0 retains nothing. Also applies to mail already
     /// retained.
     UndeliverableDays(u32),
-    /// For all groups together; none for no limit.
+    /// The size limit for all groups together; `None` for no limit.
     UndeliverableBytes(Option<u64>),
 }
 

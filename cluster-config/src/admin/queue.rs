@@ -14,7 +14,7 @@ use super::Call;
 pub struct ListQueue {
     /// The group.
     pub group: u32,
-    /// The selection. An older node ignores it and lists everything.
+    /// The selection. An older node ignores the filter and lists everything.
     #[serde(default)]
     pub filter: QueueFilter,
     /// [`QueuePage::next`] of the previous page.
@@ -28,7 +28,7 @@ call!(ListQueue, "queue/list", QueuePage);
 pub struct QueuePage {
     /// The deliveries.
     pub rows: Vec<QueueRow>,
-    /// Whether more may follow.
+    /// Whether more rows may follow.
     pub more: bool,
     /// The cursor for the next page. Absent from an older node.
     #[serde(default)]
@@ -41,32 +41,33 @@ pub struct QueuePage {
 /// One queued delivery of a message to one recipient.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueRow {
-    /// The transaction, as its 250 reply named it.
+    /// The id of the transaction, as given in its 250 reply.
     pub id: String,
     /// The reverse path, empty for `<>`.
     pub sender: String,
     /// The forward path.
     pub recipient: String,
-    /// The Message-ID, where there is one.
+    /// The Message-ID, if the message has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message_id: Option<String>,
-    /// The group in whose queue it is.
+    /// The group whose queue holds the delivery.
     pub group: u32,
-    /// The group where the recipient's account is; 0 for a recipient at another site.
+    /// The group that holds the recipient's account; 0 for a recipient at another site.
     pub target: u32,
-    /// When it was queued, in milliseconds since 1970.
+    /// When the delivery was queued, in milliseconds since 1970.
     pub queued_ms: u64,
     /// The number of failed attempts.
     pub attempts: u32,
-    /// Time of the next retry, in milliseconds since 1970; 0 while it is held.
+    /// Time of the next retry, in milliseconds since 1970; 0 while the delivery is held.
     pub next_ms: u64,
-    /// Whether it waits for space in a full mailbox.
+    /// Whether the delivery waits for space in a full mailbox.
     #[serde(default)]
     pub is_full: bool,
-    /// Why it waits. Absent from an older node: see [`Self::reason`].
+    /// Why the delivery waits. Absent from an older node: see [`Self::reason`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<QueueReason>,
-    /// Whose rate limit it counts against: an account's first address, a host's IP address, or `via:` and the forwarder.
+    /// Whose rate limit the delivery counts against: an account's first address, a host's IP address, or `via:` and the
+    /// forwarder.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub charged_to: Option<String>,
     /// The result of the last remote attempt: the server's reply, or a local error message.
@@ -81,7 +82,7 @@ pub struct QueueRow {
 }
 
 impl QueueRow {
-    /// Why it waits. Also works for a row from an older node.
+    /// Why the delivery waits. Also works for a row from an older node.
     #[must_use]
     pub fn reason(&self) -> QueueReason {
         let local_reason = if self.is_full {
@@ -107,17 +108,17 @@ pub enum QueueReason {
     Full,
     /// The group of a local mailbox is unreachable.
     Group,
-    /// It is for another site, and its first attempt has not ended.
+    /// The delivery is for another site, and its first attempt has not ended.
     New,
-    /// The remote site has not accepted it yet.
+    /// The remote site has not accepted the message yet.
     Deferred,
-    /// Its sender has reached the rate limit.
+    /// The sender has reached the rate limit.
     Allowance,
-    /// An administrator has put it on hold.
+    /// An administrator has put the delivery on hold.
     Held,
-    /// It was restored from a backup, and the former cluster may have sent it already.
+    /// The delivery was restored from a backup, and the former cluster may have sent the message already.
     Restored,
-    /// It was forwarded and has failed, its sender got no bounce, and no mailbox has a copy.
+    /// The message was forwarded and the delivery has failed, the sender got no bounce, and no mailbox has a copy.
     Undeliverable,
 }
 
@@ -151,8 +152,8 @@ impl FromStr for QueueReason {
     }
 }
 
-/// Selects the deliveries that meet all of its conditions. A node rejects unknown fields, because ignoring one would select too
-/// much.
+/// Selects the deliveries that meet all of the filter's conditions. A node rejects unknown fields, because ignoring a condition
+/// would select too much.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct QueueFilter {
@@ -166,10 +167,10 @@ pub struct QueueFilter {
     /// The domain of the recipient.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub domain: Option<String>,
-    /// Why it waits.
+    /// Why the delivery waits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<QueueReason>,
-    /// A substring of [`QueueRow::last`].
+    /// A substring of the last attempt's result, [`QueueRow::last`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub said: Option<String>,
 }
@@ -241,13 +242,13 @@ pub enum SumBy {
 pub struct QueueSum {
     /// The domain or the sender.
     pub name: String,
-    /// Why they wait.
+    /// Why the deliveries wait.
     pub reason: QueueReason,
-    /// How many there are.
+    /// The number of deliveries.
     pub deliveries: u64,
-    /// When the oldest one was queued, in milliseconds since 1970.
+    /// When the oldest delivery was queued, in milliseconds since 1970.
     pub oldest_ms: u64,
-    /// [`QueueRow::last`] of the oldest one.
+    /// [`QueueRow::last`] of the oldest delivery.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last: Option<String>,
 }
@@ -269,7 +270,7 @@ impl QueueSum {
         }
     }
 
-    /// Adds it to the sum of the same name and reason.
+    /// Merges this sum into the entry of `sums` with the same name and reason.
     pub fn add_to(self, sums: &mut BTreeMap<(String, QueueReason), Self>) {
         let key = (self.name.clone(), self.reason);
         let mut merged = self;
@@ -285,11 +286,11 @@ impl QueueSum {
 /// Mail held by a rate limit, or held since the cluster was restored.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HeldRow {
-    /// As in [`QueueRow::charged_to`]; empty with `is_restored`.
+    /// As in [`QueueRow::charged_to`]; empty if `is_restored` is set.
     pub charged_to: String,
     /// The number of recipients.
     pub deliveries: u64,
-    /// It waits for [`QueueReason::Restored`].
+    /// Whether the mail is held for the reason [`QueueReason::Restored`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_restored: bool,
 }
@@ -297,9 +298,9 @@ pub struct HeldRow {
 /// The amount of retained undeliverable forwarded mail.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UndeliverableMail {
-    /// Messages, once for each domain at which they have failed.
+    /// The number of messages. A message counts once for each domain at which it has failed.
     pub messages: u64,
-    /// Their size.
+    /// The total size of those messages, in bytes.
     pub bytes: u64,
 }
 
@@ -315,7 +316,7 @@ impl std::iter::Sum for UndeliverableMail {
 /// Changes queued deliveries. May be sent to any node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeQueue {
-    /// The group that holds them.
+    /// The group that holds the deliveries.
     pub group: u32,
     /// The action.
     pub action: QueueAction,
@@ -347,20 +348,20 @@ pub enum QueueAction {
 /// The outcome for the selected deliveries.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueChanged {
-    /// How many are in their mailboxes now.
+    /// The number of deliveries that are in their mailboxes now.
     pub delivered: usize,
-    /// How many were removed with a bounce. A retry does that only if the account no longer exists.
+    /// The number of deliveries that were removed with a bounce. A retry bounces a delivery only if the account no longer exists.
     pub removed: usize,
-    /// How many were removed without a bounce.
+    /// The number of deliveries that were removed without a bounce.
     #[serde(default)]
     pub dropped: usize,
-    /// How many are held now.
+    /// The number of deliveries that are held now.
     #[serde(default)]
     pub held: usize,
-    /// How many remote deliveries are due now.
+    /// The number of remote deliveries that are due now.
     #[serde(default)]
     pub due: usize,
-    /// How many remain in the queue unchanged.
+    /// The number of deliveries that remain in the queue unchanged.
     pub waiting: usize,
     /// Errors that prevented changes, one line each.
     pub troubles: Vec<String>,

@@ -1,4 +1,4 @@
-//! Removed accounts whose mail is still retained. They can be restored, or erased early.
+//! Removed accounts whose mail is still retained. Such an account can be restored, or erased early.
 
 use serde::{Deserialize, Serialize};
 
@@ -24,22 +24,22 @@ call!(ListRemoved, "account/removed", Page<RemovedRow>);
 /// One removed account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemovedRow {
-    /// Its id.
+    /// The account's id.
     pub account: u64,
-    /// Its former addresses, which may have been reassigned.
+    /// The account's former addresses, which may have been reassigned.
     pub addresses: Vec<String>,
-    /// When it was removed, in milliseconds since 1970.
+    /// When the account was removed, in milliseconds since 1970.
     pub removed_ms: u64,
-    /// Until when it can be restored, in milliseconds since 1970; `None` while its mail is being erased.
+    /// Until when the account can be restored, in milliseconds since 1970; `None` while its mail is being erased.
     pub kept_until_ms: Option<u64>,
 }
 
 /// Restores a removed account, with its addresses and its mail.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoreAccount {
-    /// Its id.
+    /// The account's id.
     pub account: u64,
-    /// A new password; the old one was discarded.
+    /// A new password; the old password was discarded.
     pub password: Password,
 }
 call!(change RestoreAccount, "account/restore", AccountCreated);
@@ -47,7 +47,7 @@ call!(change RestoreAccount, "account/restore", AccountCreated);
 /// Erases the mail of a removed account now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EraseAccount {
-    /// Its id.
+    /// The account's id.
     pub account: u64,
 }
 call!(change EraseAccount, "account/erase", Done);

@@ -7,7 +7,7 @@ use super::{Call, Password, RemainingCopiesRow};
 /// Gets the label of an archive. A reply shows that the node can reach the archive.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetLabel {
-    /// Where the archive is, as the node sees it.
+    /// The location of the archive, as the node sees it.
     pub place: String,
     /// The credential for that location as JSON. If absent, the node uses the credential of the cluster's backup destination.
     pub place_password: Option<Password>,
@@ -21,7 +21,7 @@ pub struct LabelRow {
     pub cluster: [u8; 16],
     /// The id of the backup key.
     pub key: u64,
-    /// That key, sealed to the CA.
+    /// The backup key, sealed to the CA.
     pub sealed_key: Vec<u8>,
     /// The key of the CA, sealed under the recovery key.
     pub sealed_authority_key: String,
@@ -33,7 +33,7 @@ pub struct StartRestore {
     /// The archive.
     #[serde(flatten)]
     pub archive: GetLabel,
-    /// The backup key. The node keeps it in memory until the job ends.
+    /// The backup key. The node keeps the key in memory until the job ends.
     pub key_password: Password,
     /// What to restore.
     #[serde(flatten)]
@@ -56,7 +56,7 @@ pub struct RestoreSpec {
     pub at_ms: Option<u64>,
     /// If the point in time is in a gap, uses the last state before the gap.
     pub accept_gap: bool,
-    /// An address of the destination account, if it is not the original one.
+    /// An address of the destination account, if the mail is not restored into the original account.
     pub to: Option<String>,
     /// Restores the mail into its original folders.
     pub in_place: bool,
@@ -66,18 +66,18 @@ pub struct RestoreSpec {
     pub over_quota: bool,
     /// Without `in_place`: the days until the restored folders expire.
     pub keep_days: u32,
-    /// Without `in_place`: whether wildcards match the restored folders.
+    /// Without `in_place`: whether mail clients can list the restored folders with wildcards.
     pub show: bool,
-    /// Nothing is changed.
+    /// If set, the job only reports what it would restore.
     pub dry_run: bool,
 }
 
 /// Gets the progress of a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetRestore {
-    /// Its number.
+    /// The job's number.
     pub job: u64,
-    /// How many of its accounts the caller has received. The node discards those.
+    /// How many of the job's account results the caller has received. The node discards those results.
     pub known: usize,
 }
 call!(GetRestore, "backup/restore/progress", RestoreReport);
@@ -87,9 +87,9 @@ call!(GetRestore, "backup/restore/progress", RestoreReport);
 pub struct RestoreReport {
     /// A human-readable description of the current step.
     pub doing: String,
-    /// The next accounts that it has finished.
+    /// The results of the next accounts that the job has finished.
     pub accounts: Vec<RestoredAccount>,
-    /// Whether the job has ended and the caller has received all its accounts.
+    /// Whether the job has ended and the caller has received the results of all accounts.
     pub is_over: bool,
     /// Why the job ended early.
     pub trouble: Option<String>,
@@ -98,11 +98,11 @@ pub struct RestoreReport {
 /// The result of a restore or dry run for one account.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoredAccount {
-    /// Its address.
+    /// The account's address.
     pub address: String,
     /// The address of the account that gets the mail.
     pub to: Option<String>,
-    /// Log time of its group's last archived entry up to the point in time, in milliseconds since 1970.
+    /// The timestamp of the last archived log entry of the account's group up to the restore point, in milliseconds since 1970.
     pub state_ms: Option<u64>,
     /// The selected folders.
     pub folders: Vec<RestoredFolder>,
@@ -112,10 +112,11 @@ pub struct RestoredAccount {
     pub lacking: u64,
     /// The first few of the skipped messages.
     pub lacking_first: Vec<MissingBodyRow>,
-    /// Bytes that the restore needs on each shelf of the account's group, at most.
+    /// An upper bound on the bytes that the restore needs on each shelf of the account's group.
     #[serde(default)]
     pub needed_bytes: Option<u64>,
-    /// Bytes that the fullest of those shelves can take before groups drop deleted mail, if its node has reported that.
+    /// Bytes that the fullest of those shelves can take before groups purge deleted mail early, if that shelf's node has reported
+    /// its free space.
     #[serde(default)]
     pub room_bytes: Option<u64>,
     /// Metadata entries restored.
@@ -133,13 +134,13 @@ pub struct RestoredAccount {
 /// One folder of the archived state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoredFolder {
-    /// Its name in the archive.
+    /// The folder's name in the archive.
     pub name: String,
-    /// The exact name of the folder that has its mail now.
+    /// The exact name of the folder that the mail is restored into.
     pub into: String,
     /// Messages restored.
     pub messages: u64,
-    /// Their bytes.
+    /// The total size of the restored messages, in bytes.
     pub bytes: u64,
     /// Selected messages that the account had already.
     pub present: u64,
@@ -148,9 +149,9 @@ pub struct RestoredFolder {
 /// A message whose body the backup lacks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MissingBodyRow {
-    /// Its folder in the archive.
+    /// The message's folder in the archive.
     pub folder: String,
-    /// Its UID there.
+    /// The message's UID in that folder.
     pub uid: u32,
     /// The From field, decoded. Long text is truncated.
     pub from: String,
@@ -170,9 +171,9 @@ pub struct BackupCheckInput {
 /// The standard output of `holdfast-node --check-backup`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupCheckOutput {
-    /// The accounts of the latest state.
+    /// The number of accounts in the latest state.
     pub accounts: u64,
-    /// Their messages.
+    /// The number of messages in those accounts.
     pub messages: u64,
     /// Descriptions of the problems found in that state.
     pub findings: Vec<String>,

@@ -9,7 +9,8 @@ use super::Call;
 /// Runs each screening step on a message. Nothing is delivered or counted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TestScreening {
-    /// The message with CR LF line ends, in base64. At most [`TRIED_BYTES_MAX`](crate::limits::TRIED_BYTES_MAX) octets.
+    /// The message with CR LF line ends, in base64. At most [`FILTER_TEST_BYTES_MAX`](crate::limits::FILTER_TEST_BYTES_MAX)
+    /// octets.
     pub message: String,
     /// The sending host. `None` means a relay of the site.
     pub client: Option<IpAddr>,
@@ -29,22 +30,22 @@ pub struct ScreeningTestReport {
     pub sender: String,
     /// The results of the steps.
     pub findings: Vec<FindingRow>,
-    /// One for each account and each remote address that the recipients expand to.
+    /// One verdict for each account and each remote address that the recipients expand to.
     pub verdicts: Vec<VerdictRow>,
 }
 
 /// The result of one step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindingRow {
-    /// Such as `sender`, or the name of a filter.
+    /// The name of the step, such as `sender`, or the name of a filter.
     pub step: String,
     /// `allow`, `pass`, `junk`, `defer` or `refuse`.
     pub action: String,
     /// The reason for the action.
     pub reason: String,
-    /// The recipients that it applies to. Empty if it applies to all.
+    /// The recipients that the result applies to. Empty if the result applies to all recipients.
     pub recipients: Vec<String>,
-    /// The header lines that it adds.
+    /// The header lines that the step adds.
     pub fields: String,
 }
 
@@ -53,10 +54,10 @@ pub struct FindingRow {
 pub struct VerdictRow {
     /// The local address.
     pub recipient: String,
-    /// Whether this row is about its forwarding to another site.
+    /// Whether this row is about the recipient's forwarding to another site.
     pub is_forwarded: bool,
     /// `inbox`, `junk`, `deferred` or `refused`.
     pub verdict: String,
-    /// The steps' findings for this recipient. The deciding one comes first.
+    /// The steps' findings for this recipient. The deciding finding comes first.
     pub found: String,
 }

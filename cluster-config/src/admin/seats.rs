@@ -1,13 +1,13 @@
-//! The number of groups, and of replicas in each.
+//! The number of groups, and the number of replicas in each group.
 
 use serde::{Deserialize, Serialize};
 
 use super::Call;
 
-/// Sets the given targets. The cluster then converges on them.
+/// Sets the given targets. The cluster then converges on those targets.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResizeGroups {
-    /// The new numbers.
+    /// The new targets.
     #[serde(flatten)]
     pub goal: SeatGoalRow,
     /// The administrator accepts that groups lose voters.
@@ -45,7 +45,7 @@ impl From<placement::SeatGoal> for SeatGoalRow {
 pub struct SeatsReport {
     /// The targets.
     pub goal: SeatGoalRow,
-    /// The numbers of all groups except those still forming. The sequence may have gaps.
+    /// The numbers of all groups except those that are still being created. The sequence may have gaps.
     pub groups: Vec<u32>,
     /// This node's applied index in the directory's log. The report with the highest index wins.
     pub as_of: u64,

@@ -1,4 +1,4 @@
-//! Send-as rights, and the accounts that send without one.
+//! Send-as rights, and the accounts that send as other addresses without such a right.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,7 +11,7 @@ pub struct SetSendAs {
     pub account: String,
     /// An address, or `@` and a domain.
     pub from: String,
-    /// Whether the account may send as that.
+    /// Whether the account may send as `from`.
     pub allowed: bool,
 }
 call!(change SetSendAs, "send-as/set", Done);
@@ -40,10 +40,10 @@ call!(ListForeignFrom, "send-as/missing", Vec<ForeignFromRow>);
 pub struct ForeignFromRow {
     /// The first address of the account.
     pub address: String,
-    /// The address in the field, or the text of a field without one.
+    /// The address in the From field, or the text of the field if it contains no address.
     pub from: String,
     /// The IP address of the client.
     pub peer: String,
-    /// When it was seen, in milliseconds since 1970; renewed at most once a day.
+    /// When the field was seen, in milliseconds since 1970; updated at most once a day.
     pub seen_ms: u64,
 }

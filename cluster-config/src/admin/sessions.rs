@@ -1,4 +1,4 @@
-//! Sessions that are logged in. Each node knows only its own.
+//! Sessions that are logged in. Each node knows only its own sessions.
 
 use std::net::IpAddr;
 
@@ -9,7 +9,7 @@ use super::{Call, Page};
 /// Lists a page of the called node's sessions, sorted by account and number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListSessions {
-    /// Only those of this account.
+    /// Lists only the sessions of this account.
     pub account: Option<u64>,
     /// Account and number of the last row of the previous page.
     pub after: Option<(u64, u64)>,
@@ -19,7 +19,7 @@ call!(ListSessions, "session/list", Page<SessionRow>);
 /// One session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionRow {
-    /// Its number on its node. Numbering restarts when the node restarts.
+    /// The session's number on its node. Numbering restarts when the node restarts.
     pub number: u64,
     /// Id of the account.
     pub account: u64,
@@ -29,7 +29,7 @@ pub struct SessionRow {
     pub protocol: String,
     /// The client's address.
     pub peer: IpAddr,
-    /// When it logged in, in milliseconds since 1970.
+    /// When the session logged in, in milliseconds since 1970.
     pub since_ms: u64,
 }
 

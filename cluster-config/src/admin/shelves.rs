@@ -4,10 +4,10 @@ use serde::{Deserialize, Serialize};
 
 use super::{Call, Done, ReplicaRow, ShelfRow};
 
-/// Gets the state of a shelf, and the reason for it, from the shelf's node.
+/// Gets the state of a shelf, and the reason for that state, from the shelf's node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetShelf {
-    /// Its name on the node.
+    /// The shelf's name on the node.
     pub shelf: String,
 }
 call!(GetShelf, "shelf", ShelfReport);
@@ -15,12 +15,12 @@ call!(GetShelf, "shelf", ShelfReport);
 /// The reply to [`GetShelf`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShelfReport {
-    /// Name of its node.
+    /// Name of the shelf's node.
     pub node: String,
-    /// Its row in the node's report.
+    /// The shelf's row in the node's report.
     #[serde(flatten)]
     pub row: ShelfRow,
-    /// When it entered this state, in milliseconds since 1970.
+    /// When the shelf entered this state, in milliseconds since 1970.
     pub since_ms: u64,
     /// An explanation of the state.
     pub means: String,
@@ -31,14 +31,14 @@ pub struct ShelfReport {
     /// The supporting observations, one line each.
     #[serde(default)]
     pub evidence: Vec<String>,
-    /// The replicas that run on it.
+    /// The replicas that run on the shelf.
     pub replicas: Vec<ReplicaRow>,
 }
 
 /// Triggers an immediate check of a shelf that is not in use.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RecheckShelf {
-    /// Its name on the node.
+    /// The shelf's name on the node.
     pub shelf: String,
 }
 call!(change RecheckShelf, "shelf/look", Done);
@@ -46,7 +46,7 @@ call!(change RecheckShelf, "shelf/look", Done);
 /// Scrubs a shelf: reads all its data from disk and repairs any damage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScrubShelf {
-    /// Its name on the node.
+    /// The shelf's name on the node.
     pub shelf: String,
 }
 call!(change ScrubShelf, "shelf/scrub", Done);
@@ -54,17 +54,17 @@ call!(change ScrubShelf, "shelf/scrub", Done);
 /// Ends the probation of a suspect shelf.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TrustShelf {
-    /// Its name on the node.
+    /// The shelf's name on the node.
     pub shelf: String,
 }
 call!(change TrustShelf, "shelf/trust", Done);
 
-/// Creates a new shelf in the directory of a lost one. The directory must be empty.
+/// Creates a new shelf in the directory of a lost shelf. The directory must be empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplaceShelf {
-    /// Its name on the node.
+    /// The shelf's name on the node.
     pub shelf: String,
-    /// Creates it even if no disk seems to be mounted there.
+    /// Creates the shelf even if no disk seems to be mounted at its directory.
     #[serde(default)]
     pub accept_risk: bool,
 }
@@ -73,13 +73,13 @@ call!(change ReplaceShelf, "shelf/replace", Done);
 /// Moves all replicas off a shelf, or cancels the drain. May be sent to any node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DrainShelf {
-    /// Name of its node.
+    /// Name of the shelf's node.
     pub node: String,
-    /// Its name there.
+    /// The shelf's name on that node.
     pub shelf: String,
     /// `true` starts the drain, `false` cancels it.
     pub drained: bool,
-    /// Drains it even if that reduces the cluster's fault tolerance.
+    /// Drains the shelf even if that reduces the cluster's fault tolerance.
     #[serde(default)]
     pub accept_risk: bool,
 }
@@ -95,7 +95,7 @@ pub struct DrainReply {
 /// Tests the disk of a shelf, whether in use or not: reads the existing data twice, then writes a file and reads it back.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProbeShelf {
-    /// Its name on the node.
+    /// The shelf's name on the node.
     pub shelf: String,
 }
 call!(ProbeShelf, "shelf/probe", ShelfProbeReport);
@@ -103,7 +103,7 @@ call!(ProbeShelf, "shelf/probe", ShelfProbeReport);
 /// The reply to [`ProbeShelf`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShelfProbeReport {
-    /// In order of execution.
+    /// The steps, in order of execution.
     pub steps: Vec<ProbeRow>,
 }
 

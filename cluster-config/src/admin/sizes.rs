@@ -25,11 +25,11 @@ call!(GetUsage, "account/usage", Vec<(u64, UsageRow)>);
 /// The usage of one account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UsageRow {
-    /// Bytes of its messages, as the quota counts them.
+    /// Bytes of the account's messages, as the quota counts them.
     pub used_bytes: u64,
-    /// Messages in all its mailboxes.
+    /// Messages in all the account's mailboxes.
     pub messages: u64,
-    /// The quota in force, its own or the policy's; `None` for no limit.
+    /// The effective quota, either the account's own or the policy's default; `None` for no limit.
     pub limit_bytes: Option<u64>,
     /// Bytes of deleted messages retained for undelete, which the quota does not count; absent below level 9.
     #[serde(default)]
@@ -54,7 +54,7 @@ pub struct SetSpecialUse {
     pub address: String,
     /// The use, as in `\Sent`.
     pub special_use: String,
-    /// The full name of the mailbox; `None` selects it by name automatically.
+    /// The full name of the mailbox; `None` selects the mailbox automatically by its name.
     pub mailbox: Option<String>,
 }
 call!(change SetSpecialUse, "mailbox/use", Done);
@@ -62,26 +62,26 @@ call!(change SetSpecialUse, "mailbox/use", Done);
 /// One mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MailboxRow {
-    /// Its id in the account.
+    /// The mailbox's id in the account.
     pub mailbox: u64,
-    /// Its full name, with `/` between levels.
+    /// The mailbox's full name, with `/` between levels.
     pub name: String,
-    /// Its first special use (RFC 6154), as in `\Sent`.
+    /// The mailbox's first special use (RFC 6154), as in `\Sent`.
     pub special_use: Option<String>,
-    /// All its special uses. Older nodes leave this out.
+    /// All special uses of the mailbox. Absent from an older node.
     #[serde(default)]
     pub special_uses: Vec<String>,
-    /// Messages in it.
+    /// The number of messages in the mailbox.
     pub messages: u32,
     /// Messages without `\Seen`.
     pub unseen: u32,
     /// Messages with `\Deleted`. They count for the quota until they are expunged.
     pub deleted: u32,
-    /// Bytes of its messages.
+    /// The total size of the mailbox's messages, in bytes.
     pub bytes: u64,
-    /// Whether the account subscribes to it. Many mail clients hide unsubscribed mailboxes.
+    /// Whether the account subscribes to the mailbox. Many mail clients hide unsubscribed mailboxes.
     pub is_subscribed: bool,
-    /// When it expires, in milliseconds since 1970, if a restore created it as a separate folder.
+    /// When the mailbox expires, in milliseconds since 1970, if a restore created it as a separate folder.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_ms: Option<u64>,
 }

@@ -1,5 +1,5 @@
 //! Calls for upgrades: the levels that take a cluster from one release to the next, and the restart that makes a node run the
-//! installed program. Every release supports all levels from 0 up to its own highest.
+//! installed release. Every release supports all levels from 0 up to its own highest level.
 
 use mail_model::{Level, LevelMark};
 use serde::{Deserialize, Serialize};
@@ -14,13 +14,13 @@ call!(GetUpgrade, "upgrade", UpgradeReport);
 /// The reply to [`GetUpgrade`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UpgradeReport {
-    /// The level that groups may adopt. Only [`RaiseLevel`] raises it, and nothing lowers it.
+    /// The level that groups may adopt. Only [`RaiseLevel`] raises this level, and nothing lowers it.
     pub allowed: LevelRow,
     /// Every node, with the version and level that it reported at its last start.
     pub nodes: Vec<NodeVersionRow>,
     /// Every group, the system group first.
     pub groups: Vec<GroupLevelRow>,
-    /// The level after the allowed one, if the responding node supports it.
+    /// The level after the allowed level, if the responding node supports it.
     #[serde(default)]
     pub next: Option<NextLevelRow>,
 }
@@ -28,9 +28,9 @@ pub struct UpgradeReport {
 /// A level with the release that it needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LevelRow {
-    /// Its number.
+    /// The level's number.
     pub level: u32,
-    /// The first release that supports it; absent for level 0.
+    /// The first release that supports the level; absent for level 0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub program: Option<String>,
 }
@@ -49,10 +49,10 @@ impl From<LevelMark> for LevelRow {
 pub struct NodeVersionRow {
     /// Name of the node.
     pub node: String,
-    /// The highest level that the node supports; absent if it has not reported one.
+    /// The highest level that the node supports; absent if the node has not reported a level.
     #[serde(default)]
     pub knows: Option<u32>,
-    /// Version of its program; absent like `knows`.
+    /// The release that the node runs; absent whenever `knows` is absent.
     #[serde(default)]
     pub program: Option<String>,
 }
@@ -62,23 +62,23 @@ pub struct NodeVersionRow {
 pub struct GroupLevelRow {
     /// The group.
     pub group: u32,
-    /// Its level.
+    /// The level that the group has adopted.
     pub level: u32,
 }
 
 /// A level that the cluster may not use yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NextLevelRow {
-    /// Its number.
+    /// The level's number.
     pub level: u32,
-    /// The first release that supports it.
+    /// The first release that supports the level.
     pub program: String,
-    /// What it changes: the end of a sentence that begins with "it brings".
+    /// What the level changes, phrased as the end of a sentence that begins with "it brings".
     pub brings: String,
 }
 
 impl NextLevelRow {
-    /// Describes a level. Returns `None` if the level is newer than this program.
+    /// Describes a level. Returns `None` if the level is newer than this release.
     #[must_use]
     pub fn of(level: Level) -> Option<Self> {
         let info = level.info()?;
@@ -90,15 +90,15 @@ impl NextLevelRow {
     }
 }
 
-/// Allows the groups to adopt the next level. Older programs cannot run in the cluster after that.
+/// Allows the groups to adopt the next level. Older releases cannot run in the cluster after that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RaiseLevel {
-    /// The level after the allowed one.
+    /// The level to allow, which follows the currently allowed level.
     pub to: u32,
 }
 call!(change RaiseLevel, "upgrade/raise", Done);
 
-/// Shuts the called node down gracefully. systemd then starts the installed program.
+/// Shuts the called node down gracefully. systemd then starts the installed release.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestartNode {}
 call!(change RestartNode, "node/restart", Done);

@@ -5,11 +5,11 @@ use serde::{Deserialize, Serialize};
 /// One background worker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WorkerRow {
-    /// Its name, such as `queue`.
+    /// The worker's name, such as `queue`.
     pub name: String,
-    /// Its state.
+    /// The worker's state.
     pub state: WorkerState,
-    /// How often it has panicked since the node started.
+    /// How often the worker has panicked since the node started.
     pub panics: u64,
     /// The message of the last panic.
     pub last_panic: Option<String>,
@@ -21,8 +21,8 @@ pub struct WorkerRow {
 pub enum WorkerState {
     /// The worker is working or idle.
     Running,
-    /// It has panicked in the last few minutes.
+    /// The worker has panicked in the last few minutes.
     Failing,
-    /// It has finished and will not run again.
+    /// The worker has finished and will not run again.
     Done,
 }

@@ -26,14 +26,14 @@ impl Inventory {
         for NodeEntry { name, reach, .. } in self.nodes.iter().filter(|node| config.node(&node.name).is_none()) {
             let at = reach.as_ref().map(|reach| format!(" at {reach}")).unwrap_or_default();
             lines.push(format!(
-                "node {name}{at} is only in the cluster: write it into the file"
+                "node {name}{at} is missing from the cluster file: add it there"
             ));
         }
         lines
     }
 
-    /// Returns the cluster file without removed nodes, and with the nodes and shelves that it lacks. The added ones have no
-    /// paths, so the result can only be used for calling nodes.
+    /// Returns the cluster file without removed nodes, and with the nodes and shelves that the file lacks. The added nodes and
+    /// shelves have no paths, so the result can only be used for calling nodes.
     #[must_use]
     pub fn complete_config(&self, config: &ClusterConfig) -> ClusterConfig {
         let mut config = config.clone();
@@ -79,16 +79,16 @@ impl NodeEntry {
             };
             let mut configured = ShelfEntry::of(shelf.id, dir);
             if self.reach.is_none() {
-                // A bootstrap plan has no weights. The node registers them together with its address.
+                // A bootstrap plan has no weights. The node registers its weights together with its address.
                 configured.weight = shelf.weight;
             }
             if configured != *shelf {
-                lines.push(format!("shelf {place} has {} in the cluster, and {} in the file: holdfast shelf add {place} takes that over", shelf.describe_attributes(), configured.describe_attributes()));
+                lines.push(format!("shelf {place} has {} in the cluster, and {} in the file: holdfast shelf add {place} applies the file's values", shelf.describe_attributes(), configured.describe_attributes()));
             }
         }
         for shelf in self.shelves_missing_from(config) {
             lines.push(format!(
-                "shelf {name}/{} is only in the cluster: write it into the file",
+                "shelf {name}/{} is missing from the cluster file: add it there",
                 shelf.name
             ));
         }
@@ -124,7 +124,7 @@ impl NodeEntry {
 }
 
 impl ShelfEntry {
-    /// Formats its weight and labels.
+    /// Formats the shelf's weight and labels.
     #[must_use]
     pub fn describe_attributes(&self) -> String {
         let labels = [

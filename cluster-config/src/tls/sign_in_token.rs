@@ -1,8 +1,8 @@
 //! A sign-in token: a signed, time-limited token that lets an administrator's browser view the state of the cluster.
 //!
 //! The tool signs the expiry time with the administrator's key. Any node can verify the token against the CA without storing
-//! anything, so it works on a node that has just started, and without a quorum. It is the base64 of: the expiry (seconds since
-//! 1970, 8 bytes), the length of the signature (1 byte), the signature, and the certificate.
+//! anything, so sign-in works on a node that has just started, and without a quorum. The token is the base64 of: the expiry
+//! (seconds since 1970, 8 bytes), the length of the signature (1 byte), the signature, and the certificate.
 //!
 //! Invariant: a token opens only read-only pages. It cannot change anything, and does not reveal the key.
 
@@ -28,7 +28,8 @@ fn signed_part(end_s: u64) -> Vec<u8> {
 }
 
 impl Credentials {
-    /// Creates a sign-in token that expires at `end_s`, in seconds since 1970. It needs no escaping in links and cookies.
+    /// Creates a sign-in token that expires at `expiry_s`, in seconds since 1970. The token needs no escaping in links and
+    /// cookies.
     ///
     /// # Errors
     /// When the key is not a P-256 key.
@@ -51,7 +52,7 @@ impl Credentials {
 pub struct SignInToken {
     /// The name in the certificate.
     pub administrator: String,
-    /// Seconds until it expires.
+    /// Seconds until the token expires.
     pub left_s: u64,
 }
 
@@ -62,7 +63,7 @@ impl SignInTokenVerifier {
     /// Creates a verifier for the CA that these credentials trust.
     ///
     /// # Errors
-    /// When they trust none.
+    /// When the credentials trust no CA.
     pub fn new(own: &Credentials) -> Result<Self, TlsError> {
         client_verifier(own, WHAT).map(Self)
     }

@@ -1,10 +1,10 @@
 //! Verifies a node's certificate chain: the CA signed the first certificate, and each key signed the next.
 //!
-//! Invariant: validity dates are checked only for an admission that the cluster has not seen. Neither long downtime nor a wrong
-//! clock can therefore partition nodes that know each other.
+//! Invariant: validity dates are checked only for an admission (a CA-issued node certificate) that the cluster has not seen yet.
+//! Neither long downtime nor a wrong clock can therefore partition nodes that know each other.
 //!
-//! A superseded key passes here, so that the node can report to its holder why it is rejected. [`KnownKeys::accepts`] is called
-//! after each handshake.
+//! A superseded key passes this check, so that the node can tell the key's holder why the key is rejected. [`KnownKeys::accepts`]
+//! is called after each handshake.
 
 use std::slice::from_ref;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use rustls::{CertificateError, DigitallySignedStruct, DistinguishedName, Error, 
 
 use crate::keys::{KnownKeys, Lineage};
 
-/// Verifies a lineage, and delegates everything else to the CA's verifier.
+/// Verifies a node's chain of renewed keys (its lineage), and delegates everything else to the CA's verifier.
 #[derive(Debug)]
 pub(super) struct Verifier<V: ?Sized> {
     pub(super) known_keys: KnownKeys,
@@ -25,7 +25,7 @@ pub(super) struct Verifier<V: ?Sized> {
 }
 
 impl<V: ?Sized> Verifier<V> {
-    /// `by_authority` verifies the CA-issued certificate at a given time. It runs first, because an unauthenticated client can
+    /// `verify_with_ca` verifies the CA-issued certificate at a given time. It runs first, because an unauthenticated client can
     /// send a long lineage.
     fn verify<T>(
         &self,
@@ -48,7 +48,7 @@ impl<V: ?Sized> Verifier<V> {
     }
 }
 
-/// The methods that both directions delegate to the CA's verifier.
+/// The methods that the client and server verifiers both delegate to the CA's verifier.
 macro_rules! signatures_as_usual {
     () => {
         fn verify_tls12_signature(

@@ -61,7 +61,7 @@ fn binding(report: &mut Report<'_>, table: &AcmeTable) -> Option<AccountBinding>
 }
 
 fn contact(report: &mut Report<'_>, text: &Spanned<String>) -> Option<String> {
-    // It becomes part of a mailto URL.
+    // The address becomes part of a mailto URL.
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"@.+-_".contains(&byte);
     let address = Address::new(text.get_ref()).ok().map(|address| address.to_string());
     let address = address.filter(|address| address.bytes().all(is_plain));

@@ -72,7 +72,7 @@ fn own_hosts(service: &ServiceConfig) -> Vec<String> {
     let mut hosts = Vec::from_iter(of_role.chain(&service.names).map(Domain::to_string));
     hosts.extend(service.zone.as_ref().map(crate::dns::mx_name));
     hosts.retain(|host| host.contains('.'));
-    // The order of the file must not change the id of the policy.
+    // The order of names in the cluster file must not affect the policy id.
     hosts.sort();
     hosts.dedup();
     hosts

@@ -200,7 +200,7 @@ fn base_port(table: &NodeTable) -> u16 {
     table.base_port.as_ref().map_or(0, |port| *port.get_ref())
 }
 
-/// `None` when there is no list.
+/// Validates a list of bind addresses. Returns `None` if the list is absent.
 fn addresses(report: &mut Report<'_>, key: &str, list: Option<&Spanned<Vec<Spanned<String>>>>) -> Option<Vec<IpAddr>> {
     let list = list?;
     let advice = "write local addresses, as [\"192.0.2.1\"], [\"0.0.0.0\", \"::\"] for all";

@@ -27,7 +27,7 @@ pub(super) fn zone(report: &mut Report<'_>, table: &ServiceTable) -> Option<Doma
     Some(zone)
 }
 
-/// A list of addresses that clients connect to.
+/// Validates a list of addresses that clients connect to.
 pub(super) fn addresses(
     report: &mut Report<'_>,
     key: &str,
@@ -55,7 +55,7 @@ pub(super) fn addresses(
     addresses
 }
 
-/// Checks a node against the service. Without a zone, the node has no listener for the DNS.
+/// Checks a node against the service settings. Removes the node's DNS listener if the service has no zone.
 pub(super) fn check(report: &mut Report<'_>, service: &ServiceConfig, table: &NodeTable, node: &mut NodeConfig) {
     let key = |rest: &str| format!("node {}: {rest}", table.name.get_ref());
     match &service.zone {

@@ -1,6 +1,7 @@
 //! Parses the text of a cluster file into tables. Reports syntax errors, unknown and missing keys, and values of the wrong type.
 //!
-//! serde stops at the first invalid key. To find the others, this module removes that key and deserializes the rest again.
+//! serde stops at the first invalid key. To find further invalid keys, this module removes that key and deserializes the
+//! remaining document again.
 
 use std::ops::Range;
 
@@ -20,7 +21,8 @@ type Span = Range<usize>;
 pub(super) fn read(report: &mut Report<'_>) -> Option<ClusterFile> {
     let parsed = DeTable::parse(report.text);
     let mut root = parsed.inspect_err(|error| report_syntax_error(report, error)).ok()?;
-    // Tables that an entry was removed from. A key missing from them was misspelled or invalid, and has been reported.
+    // Spans of the tables from which an entry was removed. A key missing from such a table was misspelled or invalid, and has
+    // already been reported.
     let mut reduced = Vec::new();
     for _ in 0..WRONG_KEYS_MAX {
         let error = match ClusterFile::deserialize(Deserializer::from(root.clone())) {

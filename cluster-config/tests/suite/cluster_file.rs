@@ -587,7 +587,7 @@ fn all_problems_are_reported_in_file_order() {
         .replace("/srv/sun1", "/srv/sun0")
         .replace("2525", "0");
     let lines: Vec<Option<usize>> = problems(&text).iter().map(|problem| problem.line).collect();
-    // The host is wrong, so its node is not compared with others; the rest still is.
+    // The host is invalid, so its node is not compared with other nodes. The other problems are still reported.
     assert_eq!(lines, [Some(2), Some(9), Some(30)]);
     let shown = parse(&text).unwrap_err().to_string();
     assert_eq!(shown.lines().count(), 4);

@@ -1,4 +1,4 @@
-//! The table `[mta_sts]`: the policy that it gives, and the names that certificates then need.
+//! Tests of the table `[mta_sts]`: the resulting policy, and the names that certificates must then cover.
 
 use cluster_config::ServiceConfig;
 use mail_model::Domain;

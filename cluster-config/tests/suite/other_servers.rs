@@ -1,4 +1,4 @@
-//! The tables of the cluster file that name other servers: a CA, an issuer of tokens, smarthosts and filters.
+//! Tests of the cluster file tables that name other servers: a CA, a token issuer, smarthosts and filters.
 
 use cluster_config::ClusterConfig;
 use cluster_config::sending::Signatures;

@@ -19,7 +19,7 @@ use tokio::time::{sleep, timeout};
 use super::setup::{Setup, node_socket};
 use crate::limits::{FOUND_EVERY, PEERS_WITHIN};
 
-/// The version of a cluster that this program bootstraps (DESIGN D21).
+/// The version of a cluster that this release bootstraps (DESIGN D21).
 const CLUSTER_VERSION: u32 = 1;
 /// The key derivation context for QUIC stateless resets.
 const RESET_KEY_CONTEXT: &str = "holdfast 2026-11 quic stateless reset";
@@ -41,7 +41,7 @@ pub(crate) fn replicator(setup: &Setup) -> NodeReplicator {
     replicator
 }
 
-/// Opens the port to the other nodes, and keeps their addresses up to date. `None` on a cluster of one node.
+/// Opens the port to the other nodes, and keeps their addresses up to date. Returns `None` on a cluster of one node.
 pub(crate) async fn connect(
     setup: &Arc<Setup>,
     replicator: &NodeReplicator,
@@ -97,8 +97,8 @@ pub(crate) fn start_maintenance(
     workers.start(Bootstrapper(setup.clone(), directory.clone()));
 }
 
-/// Registers nodes, shelves and groups in a new directory. Every node does this, because it is idempotent and the node that
-/// bootstrapped the system group may be gone.
+/// Registers nodes, shelves and groups in a new directory. Every node does this, because the command is idempotent and the node
+/// that bootstrapped the system group may be gone.
 struct Bootstrapper(Arc<Setup>, Directory);
 
 impl Worker for Bootstrapper {
@@ -117,8 +117,8 @@ impl Worker for Bootstrapper {
                 Err(error) => Err(error.into()),
             };
             match outcome {
-                Ok(()) => return tracing::info!("the directory is founded"),
-                Err(error) => tracing::debug!(%error, "the directory is not founded yet"),
+                Ok(()) => return tracing::info!("the directory is bootstrapped"),
+                Err(error) => tracing::debug!(%error, "the directory is not bootstrapped yet"),
             }
             sleep(FOUND_EVERY).await;
         }

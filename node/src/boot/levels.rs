@@ -1,4 +1,4 @@
-//! Checks that this version supports the levels of the stored data. An older version exits before it changes anything.
+//! Checks that this release supports the levels of the stored data. An older release exits before it changes anything.
 
 use anyhow::bail;
 use futures::future::join_all;
@@ -10,16 +10,16 @@ use tokio::time::timeout;
 use super::setup::Setup;
 use crate::limits::SHELVES_SAY_WITHIN;
 
-/// Reads which levels the shelves may hold.
+/// Checks that this release supports every level that the shelves may hold.
 ///
 /// # Errors
-/// A shelf may hold a level that this version does not support. The error names the release that does.
+/// If a shelf may hold a level that this release does not support. The error names the release that supports it.
 pub(super) async fn ensure_shelf_levels_supported(setup: &Setup) -> anyhow::Result<()> {
     let read = setup.shelves().into_iter().map(|shelf| async move {
         let (name, dir) = (shelf.config.name, shelf.config.dir);
         let label = ShelfLabel::new(&name, 0);
         let reading = spawn_blocking(move || read_level(&label, &dir));
-        // Other shelf errors are left to the shelf's own worker.
+        // Other shelf errors are left to the shelf's supervisor.
         let mark = timeout(SHELVES_SAY_WITHIN, reading).await.ok()?.ok()?.ok()?;
         (mark.level > setup.supported_level).then_some((name, mark))
     });
@@ -33,7 +33,7 @@ pub(super) async fn ensure_shelf_levels_supported(setup: &Setup) -> anyhow::Resu
     Ok(())
 }
 
-/// The error message for an unsupported level, with the release that supports it.
+/// Returns the error message for an unsupported level, which names the release that supports it.
 pub(super) fn unsupported_level_message(what: &str, mark: &LevelMark, knows: Level) -> String {
     let version = env!("CARGO_PKG_VERSION");
     format!("{what} is at {mark}: this is holdfast {version}, which knows levels up to {knows}")

@@ -1,8 +1,10 @@
 //! `--init-shelves`: creates this node's shelves and their initial replicas, once.
 //!
 //! Invariants
-//! - It never creates shelves for a node that already had them: an empty directory then means an unmounted disk.
-//! - A used shelf is never treated as new: replicas with the ids that the other shelves would get may have voted.
+//! - This command never creates shelves for a node that already had shelves, because an empty directory then means an unmounted
+//!   disk.
+//! - If any shelf has been used, no shelf is created. The replicas that the new shelves would get have fixed ids, and replicas
+//!   with those ids may already have voted.
 //! - Nothing is overwritten. An earlier attempt that was interrupted between two shelves is completed.
 
 use std::fs::{self, DirBuilder};
@@ -18,7 +20,7 @@ use super::setup::Setup;
 use super::state_dir::StateDir;
 use super::wiring::VIEWS_DIR;
 
-/// Makes all shelves of the node. Blocks.
+/// Creates all shelves of the node. Blocks.
 pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
     let state = StateDir::lock(&setup.node.state_dir)?;
     if state.has_shelves() {
@@ -28,15 +30,16 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
             setup.node.name
         );
     }
-    // Each shelf in use has a copy of the plan.
+    // Every shelf that has been in use holds a copy of the bootstrap plan.
     if let Some(used) = setup.node.shelves.iter().find(|dir| dir.path.join(PLAN_FILE).exists()) {
         bail!(
-            "{} has a shelf that node {} has used: holdfast node restore brings back a node that lost the rest",
+            "{} has a shelf that node {} has used: holdfast node restore brings back a node that lost its state directory",
             used.path.display(),
             setup.node.name
         );
     }
-    // Views of an earlier cluster would be mistaken for this one's, because ids start over.
+    // Remove the cached mailbox views. Views of an earlier cluster would be mistaken for views of this cluster, because ids start
+    // over.
     match fs::remove_dir_all(setup.node.state_dir.join(VIEWS_DIR)) {
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(error).context("remove old views"),
         _ => {}
@@ -46,7 +49,7 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
     for dir in &setup.node.shelves {
         create_shelf(setup, dir, &pool).with_context(|| failed(dir))?;
     }
-    // A shelf also stores its marks on the other shelves, so all must exist before the first is opened.
+    // A shelf also stores its high-water marks on the other shelves, so all shelves must exist before the first is opened.
     let (mut shelves, mut stores) = (Vec::new(), Vec::new());
     for dir in &setup.node.shelves {
         let shelf = open(setup, dir, &pool).with_context(|| failed(dir))?;
@@ -73,11 +76,11 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
     state.mark_shelves_created()
 }
 
-/// The identity of a shelf according to the plan.
+/// Returns the identity of a shelf according to the bootstrap plan.
 fn identity(setup: &Setup, dir: &ShelfDir) -> anyhow::Result<ShelfIdentity> {
     let Some(planned) = setup.shelf(dir.name.as_str()) else {
         bail!(
-            "the cluster does not have this shelf: take it out of the file until the node runs, then use holdfast shelf add"
+            "the cluster does not have this shelf: remove it from the cluster file until the node runs, then use holdfast shelf add"
         );
     };
     Ok(ShelfIdentity {
@@ -93,7 +96,7 @@ fn create_shelf(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Res
     if !dir.path.exists() {
         DirBuilder::new().recursive(true).mode(0o700).create(&dir.path)?;
     }
-    // Only this node's plan has the id, so a shelf with that id is left from an earlier attempt.
+    // Only this node's plan contains the shelf id, so an existing shelf with that id is left over from an earlier attempt.
     let label = ShelfLabel::new(dir.name.as_str(), 0);
     match shelf::read_identity(&label, &dir.path) {
         Ok(found) if found == identity => tracing::info!(shelf = %dir.name, "resuming an earlier attempt"),

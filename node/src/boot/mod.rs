@@ -1,11 +1,11 @@
-//! Startup and shutdown of a node, each in order in one function.
+//! Startup and shutdown of a node. Each is one function that performs its steps in order.
 //!
 //! Invariants
 //! - Ports are bound before shelves are opened, so that a mistake is reported at once. No client is accepted before all lower
 //!   layers are ready.
 //! - At shutdown, sessions end before groups, and groups before shelves. The process exits in time even if something hangs.
 //!
-//! Must not know: protocols, what commands of groups mean.
+//! Must not know: protocols, and the meaning of the groups' commands.
 
 mod groups;
 mod levels;
@@ -80,7 +80,7 @@ pub fn make_shelves(file: &Path, name: &str) -> anyhow::Result<()> {
 pub enum ExitReason {
     /// A stop was requested.
     Stop,
-    /// A restart was requested, with the version that is installed by then.
+    /// A restart was requested. The node restarts with whichever release is installed by then.
     Restart,
 }
 
@@ -105,27 +105,27 @@ pub enum Removed {
          directory and shelves, and run holdfast node add"
     )]
     Confirmed(String),
-    /// Only a peer reports it, and that peer may be compromised.
+    /// Only a peer reports the removal, and that peer may be compromised.
     #[error(
         "node {name} was removed from the cluster, says node {peer}, and no other node answers it. Its data is not \
          deleted. If no administrator has removed, replaced or refused {name}, start it again"
     )]
     ReportedByPeer {
-        /// This node.
+        /// The name of this node.
         name: String,
-        /// That peer.
+        /// The name of the reporting peer.
         peer: String,
     },
-    /// A peer knows a later key of this node.
+    /// A peer knows a newer key of this node.
     #[error(
         "the key of node {name} no longer counts, says node {peer}, and no other node answers it. This state directory is \
          an old copy, or the node has got a new certificate. Its data is not deleted. If no other machine runs as {name}, \
          {remedy}"
     )]
     FormerKey {
-        /// This node.
+        /// The name of this node.
         name: String,
-        /// That peer.
+        /// The name of the reporting peer.
         peer: String,
         /// How to get a valid key.
         remedy: String,
@@ -149,13 +149,13 @@ impl Removed {
     }
 }
 
-/// Runs node `name` until SIGTERM, SIGINT or an administrator's restart request. It supports levels up to `knows`, and treats its
-/// key as older by `key_ahead`.
+/// Runs node `name` until SIGTERM, SIGINT or an administrator's restart request. The node supports levels up to
+/// `max_supported_level`, and treats its key as older by `key_age_offset`.
 ///
 /// # Errors
-/// If the node cannot start, is [`Removed`], or encounters a level that it does not support.
+/// If the node cannot start, has been removed ([`RemovedError`]), or encounters a level that it does not support.
 pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> anyhow::Result<ExitReason> {
-    // Install this first: without a handler, SIGHUP terminates the process.
+    // Install the SIGHUP handler first: without a handler, SIGHUP terminates the process.
     let hangup = signal(SignalKind::hangup())?;
     let setup = Arc::new(Setup::load(file, name, knows)?);
     let mut state = StateDir::lock(&setup.node.state_dir)?;
@@ -190,7 +190,7 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     let replicator = groups::replicator(&setup);
     // Retain all logs until the backup worker has read how far the groups are archived.
     replicator.hold_all_logs();
-    // Before its replicas run, a node asks the others what they saw from them.
+    // Connect first: before its replicas run, a node asks the other nodes which writes they have seen from those replicas.
     let transport = groups::connect(&setup, &replicator, &supervisor).await?;
     let shelves = start_shelves(&setup, &pool, &replicator, &journal).await?;
 
@@ -300,7 +300,8 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     ending
 }
 
-/// Starts managing the shelves, and waits a while for them to come into use. A node without any serves data from the other nodes.
+/// Starts managing the shelves, and waits a limited time for them to come into use. A node without a usable shelf serves data
+/// from the other nodes.
 async fn start_shelves(
     setup: &Setup,
     pool: &SharedPool,
@@ -327,7 +328,7 @@ async fn start_shelves(
     setup.shelves().into_iter().for_each(|shelf| managed.add(shelf));
     shelves::await_first_open(&managed, SHELVES_AWAITED).await;
     let is_alone = setup.machines.current().nodes.len() == 1;
-    // After a transient read error, the next attempt to open succeeds.
+    // Wait once more before giving up: after a transient read error, the next attempt to open a shelf succeeds.
     if is_alone
         && managed.iter().all(|shelf| shelf.is_out_of_use())
         && !shelves::wait_for_any_in_use(&managed, SHELVES_AWAITED).await

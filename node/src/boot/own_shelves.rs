@@ -1,6 +1,6 @@
-//! Stops a node that runs on another node's machine, for example after `holdfast node restore` with a wrong name.
+//! Stops a node that is started on another node's machine, for example after `holdfast node restore` with a wrong name.
 //!
-//! Invariant: this runs before any port is opened, because peers that have seen the new key lock out the real node.
+//! Invariant: this check runs before any port is opened, because peers that have seen the new key lock out the real node.
 
 use anyhow::bail;
 use futures::StreamExt;
@@ -15,7 +15,7 @@ use crate::limits::SHELVES_SAY_WITHIN;
 /// Reads the identities of the shelves. Missing or unreadable shelves are ignored.
 ///
 /// # Errors
-/// When a shelf belongs to another node, and none to this one.
+/// When some shelf belongs to another node, and no shelf belongs to this node.
 pub(super) async fn ensure_not_foreign(setup: &Setup) -> anyhow::Result<()> {
     let read = setup.node.shelves.iter().map(|shelf| async move {
         let (label, dir) = (ShelfLabel::new(shelf.name.as_str(), 0), shelf.path.clone());

@@ -1,6 +1,7 @@
-//! Records in the journal which other nodes stop answering, and the state of this node's clock.
+//! Records in the journal which other nodes stop responding, and the state of this node's clock.
 //!
-//! Invariant: only a lasting state causes an event, so one late answer causes none. Leader failover does not wait for this.
+//! Invariant: only a lasting state causes an event, so a single late response causes no event. Leader failover does not wait for
+//! this worker.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

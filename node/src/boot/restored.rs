@@ -1,7 +1,7 @@
 //! The part of `--init-shelves` for a cluster that is bootstrapped from a backup: it seeds this node's initial replicas.
 //!
-//! Invariant: the shelves count as created only after this, so no such replica ever starts empty. A retry skips complete
-//! replicas.
+//! Invariant: the shelves count as created only after seeding, so no replica of a restored cluster ever starts empty. A retry
+//! skips replicas that are already complete.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -15,10 +15,10 @@ use shelf::ReplicaStore;
 use super::groups::bootstrap_command;
 use super::setup::Setup;
 
-/// Where the rows of one group are replayed, in the state directory.
+/// The subdirectory of the state directory in which the rows of one group are replayed.
 const SCRATCH_DIR: &str = "restoring";
 
-/// Fills the replicas, and then deletes the keys to the backup. Blocks.
+/// Seeds the replicas, and then deletes the file with the keys to the backup. Blocks.
 pub(super) fn seed_replicas(
     setup: &Setup,
     restored: &RestorePlan,

@@ -1,4 +1,4 @@
-//! What a node is started with: the cluster file, its own part of it, the bootstrap plan and the inventory.
+//! The inputs that a node starts with: the cluster file, the node's section of that file, the bootstrap plan and the inventory.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -25,7 +25,7 @@ pub(crate) struct Setup {
     pub(crate) config: ClusterConfig,
     pub(crate) node: NodeConfig,
     pub(crate) plan: BootstrapPlan,
-    /// This node in the inventory, at the start.
+    /// This node's entry in the inventory, as read at startup.
     inventory_entry: NodeEntry,
     pub(crate) credentials: tls::Credentials,
     /// The key that the node presents instead of the certificate in `credentials`.
@@ -36,7 +36,7 @@ pub(crate) struct Setup {
 }
 
 impl Setup {
-    /// Reads everything that node `name` needs to start, for a binary that supports levels up to `knows`.
+    /// Reads everything that node `name` needs to start, for a binary that supports levels up to `max_supported_level`.
     pub(crate) fn load(file: &Path, name: &str, knows: Level) -> anyhow::Result<Self> {
         let config = ClusterConfig::load(file)?;
         let Some(node) = config.node(name).cloned() else {
@@ -47,7 +47,7 @@ impl Setup {
             .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;
         let inventory = Inventory::load_or(&node.state_dir, &plan)?;
         for line in plan.differences(&config) {
-            tracing::warn!("the cluster file differs from the founding plan, which takes precedence: {line}");
+            tracing::warn!("the cluster file differs from the bootstrap plan, which takes precedence: {line}");
         }
         let credentials = tls::Credentials::load(&node.node_certificate(), &node.authority())
             .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;
@@ -83,25 +83,26 @@ impl Setup {
         })
     }
 
-    /// This node.
+    /// Returns the id of this node.
     pub(crate) fn id(&self) -> NodeId {
         self.inventory_entry.id
     }
 
-    /// A shelf of this node in the inventory.
+    /// Returns the inventory entry of a shelf of this node.
     pub(crate) fn shelf(&self, name: &str) -> Option<&ShelfEntry> {
         self.inventory_entry.shelf(name)
     }
 
-    /// How a shelf of this node is to be opened.
+    /// Returns the settings for opening a shelf of this node.
     pub(crate) fn shelf_config(&self, dir: &ShelfDir) -> ShelfConfig {
         self.machines.shelf_config(&self.node, dir)
     }
 
-    /// The files of the state directory that each shelf keeps a copy of. `holdfast node restore` rebuilds a lost one from them.
+    /// Returns the files of the state directory that each shelf keeps a copy of. `holdfast node restore` rebuilds a lost state
+    /// directory from these copies.
     ///
     /// # Errors
-    /// When one cannot be read.
+    /// When a file cannot be read.
     pub(crate) fn copies(&self) -> anyhow::Result<Copies> {
         let copy = |name| {
             let path = self.node.state_dir.join(name);
@@ -111,7 +112,7 @@ impl Setup {
         [PLAN_FILE, tls::AUTHORITY_FILE].into_iter().map(copy).collect()
     }
 
-    /// The shelves to manage: those in both the inventory and the cluster file.
+    /// Returns the shelves to manage: those that are in both the inventory and the cluster file.
     pub(crate) fn shelves(&self) -> Vec<ShelfSpec> {
         let to_spec = |dir: &ShelfDir| {
             Some(ShelfSpec {
@@ -122,7 +123,7 @@ impl Setup {
         self.node.shelves.iter().filter_map(to_spec).collect()
     }
 
-    /// The initial replicas of a shelf.
+    /// Returns the initial replicas of a shelf.
     pub(crate) fn replicas_on(&self, shelf: ShelfId) -> impl Iterator<Item = (ReplicaId, GroupId)> {
         self.plan.groups.iter().flat_map(move |group| {
             let here = group.replicas.iter().filter(move |replica| replica.shelf == shelf);
@@ -130,7 +131,7 @@ impl Setup {
         })
     }
 
-    /// The groups in the form that `replication` expects.
+    /// Returns the groups in the form that `replication` expects.
     pub(crate) fn groups(&self) -> Vec<GroupPlan> {
         let of_role = |group: &cluster_config::BootstrapGroup, role| {
             let replicas = group.replicas.iter().filter(|replica| replica.role == role);
@@ -150,34 +151,34 @@ impl Setup {
     }
 }
 
-/// Advice for a bootstrap file in the state directory that this process, running as `user`, cannot read. It never suggests
-/// bootstrapping again, which would create a second cluster.
+/// Returns advice for a bootstrap file in the state directory that this process, running as `user`, cannot read. The advice never
+/// suggests bootstrapping again, which would create a second cluster.
 fn advice(kind: Option<io::ErrorKind>, node: &NodeConfig, user: &str) -> String {
     let (name, dir) = (&node.name, node.state_dir.display());
     match kind {
         Some(io::ErrorKind::NotFound) => format!(
-            "; copy into {dir} what the founding made for {name}, which is in bundles/{name} on the machine where the \
+            "; copy into {dir} the files that the bootstrap created for {name}, which is in bundles/{name} on the machine where the \
              cluster was founded (step 6 of the quickstart); if it is lost, holdfast node restore {name} makes it anew; \
              a new node gets it from holdfast node add {name}"
         ),
         Some(io::ErrorKind::PermissionDenied) => {
             format!(
-                "; this node runs as {user}, who has to own all that is in its state directory: chown -R {user}: {dir}"
+                "; this node runs as {user}, who must own every file in the state directory: chown -R {user}: {dir}"
             )
         }
         _ => String::new(),
     }
 }
 
-/// The user that this process runs as.
+/// Returns the name of the user that this process runs as.
 fn user() -> String {
     let id = Uid::effective();
     let user = User::from_uid(id).ok().flatten();
     user.map_or_else(|| id.to_string(), |user| user.name)
 }
 
-/// The bind address of the node transport, which uses one socket for incoming and outgoing traffic. With several addresses it
-/// binds the dual-stack wildcard, or the IPv4 wildcard if all of them are IPv4.
+/// Returns the bind address of the node transport, which uses one socket for incoming and outgoing traffic. With several
+/// configured addresses, this is the dual-stack wildcard, or the IPv4 wildcard if all of them are IPv4.
 pub(crate) fn node_socket(at: &ListenerBinding) -> SocketAddr {
     let address = match at.bind.as_slice() {
         [only] => *only,

@@ -3,7 +3,7 @@
 //!
 //! Invariants
 //! - The process that holds a [`StateDir`] is the only process of this node.
-//! - The marker is durable before the first start. From then on, a missing shelf is lost, never new.
+//! - The marker is durable before the first start. From then on, a missing shelf is treated as lost, never as new.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::Write;
@@ -17,7 +17,7 @@ use nix::fcntl::{Flock, FlockArg};
 
 const MODE: u32 = 0o600;
 
-/// A state directory in use by this process, until dropped.
+/// A state directory that this process has locked. Dropping it releases the lock.
 pub(crate) struct StateDir {
     dir: PathBuf,
     wrote_pid: bool,
@@ -56,12 +56,12 @@ impl StateDir {
         self.wrote_pid = true;
         if let Err(error) = fs::write(&path, format!("{}\n", std::process::id())) {
             tracing::warn!(path = %path.display(), %error, "failed to write the pid file, continuing without it");
-            // No pid file is better than a stale or partial one.
+            // A missing pid file is better than a stale or partial one.
             let _ = fs::remove_file(&path);
         }
     }
 
-    /// Whether the shelves of this node were made.
+    /// Whether the shelves of this node were created.
     pub(crate) fn has_shelves(&self) -> bool {
         self.dir.join(SHELVES_CREATED_FILE).exists()
     }

@@ -30,7 +30,7 @@ use super::setup::Setup;
 use crate::listener::MailServers;
 use crate::status::NodeStatus;
 
-/// Where a node keeps views of large mailboxes, in its state directory.
+/// The subdirectory of the state directory in which a node stores the cached views of large mailboxes.
 pub(super) const VIEWS_DIR: &str = "views";
 
 /// The state that several services share. Only `boot` holds all of it.

@@ -1,4 +1,4 @@
-//! Starts the background work of a node that serves.
+//! Starts the background workers of a running node.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -39,7 +39,8 @@ use crate::disk_watch::DiskWatch;
 use crate::metrics::Metrics;
 use crate::status::NodeStatus;
 
-/// Starts the workers. Returns those that have to end before the node shuts down; the others end with the process.
+/// Starts the workers. Returns the handles of the workers that must end before the node shuts down; the other workers end with
+/// the process.
 pub(super) fn start(
     wiring: &Wiring,
     status: &Arc<NodeStatus>,
@@ -185,7 +186,8 @@ pub(super) fn start(
     started
 }
 
-/// Starts the workers for outbound mail, if it is configured. Returns those that must end before the node shuts down. Blocks.
+/// Starts the workers for outbound mail, if outbound mail is configured. Returns the handles of the workers that must end before
+/// the node shuts down. Blocks.
 pub(super) fn start_sending(
     delivery: &DeliveryContext,
     status: &Arc<NodeStatus>,

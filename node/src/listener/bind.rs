@@ -92,7 +92,8 @@ fn socket(address: SocketAddr) -> io::Result<TcpSocket> {
         // `::` means IPv6 only; IPv4 needs 0.0.0.0.
         setsockopt(&socket, sockopt::Ipv6V6Only, &true)?;
     }
-    // Connections inherit these options. Without keepalive, a vanished client would keep its resources, such as a maildrop.
+    // Connections inherit these options. Without keepalive, a vanished client would keep holding its resources, such as a
+    // maildrop lock.
     setsockopt(&socket, sockopt::KeepAlive, &true)?;
     setsockopt(&socket, sockopt::TcpKeepIdle, &seconds(KEEPALIVE_AFTER))?;
     setsockopt(&socket, sockopt::TcpKeepInterval, &seconds(KEEPALIVE_EVERY))?;

@@ -22,7 +22,7 @@ use super::{MailServers, MailTls};
 
 const NETWORK_NOT_ALLOWED_REPLY: &str = "421 4.7.0 this service is not for your network\r\n";
 
-/// What all ports for mail share.
+/// The state that all mail ports share.
 pub(crate) struct MailPorts {
     pub(crate) context: Arc<SessionContext>,
     pub(crate) servers: Arc<MailServers>,
@@ -34,13 +34,13 @@ pub(crate) struct MailPorts {
 /// One mail port.
 #[derive(Clone, Copy)]
 struct Port {
-    /// Its name in logs and metrics.
+    /// The name of the port in logs and metrics.
     name: &'static str,
     service: MailService,
 }
 
 impl Port {
-    /// Rejects a connection, with the reason unless the port uses implicit TLS.
+    /// Rejects a connection. Sends `line` as the reason, unless the port uses implicit TLS.
     fn reject_with(self, stream: Stream, line: &str) {
         stream.reject_with(if self.service.is_secure { "" } else { line });
     }
@@ -93,7 +93,8 @@ impl MailPorts {
         }
     }
 
-    /// Handles a connection from a load balancer. After the PROXY header, it counts as the client's.
+    /// Handles a connection from a load balancer. After the PROXY header, the connection is counted for the client that the
+    /// header names.
     async fn proxied(self: Arc<Self>, port: Port, mut stream: Stream, balancer: Peer, ticket: Ticket) {
         let found = match &mut stream {
             Stream::Tcp(stream) => proxy::read_client_address(stream, balancer.ip()).await,
@@ -135,8 +136,8 @@ impl MailPorts {
                 Connection::plain(ticket.guard(stream), peer, Some(self.tls.0.clone()))
             }
             Stream::Tcp(stream) => {
-                // Handshakes need no permit. The expensive part runs in one step on the thread that reads the ClientHello. The
-                // rest is waiting for the client, which must not block other clients.
+                // Handshakes need no permit. The CPU-intensive part runs in one step on the thread that reads the ClientHello.
+                // The remainder of a handshake is waiting for the client, which must not block other clients.
                 let stream = ticket.guard(stream);
                 let secured = timeout(HANDSHAKE_WITHIN, Connection::secure(stream, peer, self.tls.0.clone()));
                 match secured.await {
@@ -180,7 +181,7 @@ mod tests {
 
     use super::*;
 
-    /// Delivers a message to an existing recipient, and is refused for another.
+    /// A script that delivers a message to an existing recipient, and expects a refusal for an unknown one.
     const DELIVER: &str = r#"
 import smtplib, sys
 with smtplib.LMTP(sys.argv[1]) as client:
@@ -188,14 +189,14 @@ with smtplib.LMTP(sys.argv[1]) as client:
     refused = client.sendmail("ann@example.org", ["user1@demo.test", "nobody@demo.test"], message)
     assert list(refused) == ["nobody@demo.test"] and refused["nobody@demo.test"][0] == 550, refused
 "#;
-    /// Expects a greeting over TLS.
+    /// A script that expects a greeting over TLS.
     const EXPECT_GREETING: &str = r#"
 import socket, ssl, sys
 context = ssl._create_unverified_context()
 with context.wrap_socket(socket.create_connection(("127.0.0.1", int(sys.argv[1])))) as client:
     assert client.recv(4) == b"* OK"
 "#;
-    /// A balancer on 127.0.0.1 in front of the ports for SMTP, LMTP, IMAP and IMAP over TLS.
+    /// A script that acts as a load balancer on 127.0.0.1 in front of the ports for SMTP, LMTP, IMAP and IMAP over TLS.
     const BALANCE: &str = r#"
 import imaplib, smtplib, socket, ssl, struct, sys
 SMTP_PORT, LMTP_PORT, IMAP_PORT, IMAPS_PORT = map(int, sys.argv[1:])
@@ -259,7 +260,7 @@ with connect(SMTP_PORT, named(CLIENT), own="127.0.0.2") as connection:
     lines = connection.makefile("rb")
     assert lines.readline().startswith(b"220 ") and lines.readline().startswith(b"500 ")
 "#;
-    /// Fills three connection slots, and keeps connecting.
+    /// A script that fills three connection slots, and keeps connecting.
     const DISPLACE: &str = r#"
 import socket, ssl, sys
 IMAP_PORT, IMAPS_PORT = map(int, sys.argv[1:])
@@ -322,7 +323,7 @@ for one in [user] + newcomers:
         numbers
     }
 
-    /// Runs a script to its end.
+    /// Runs a Python script to completion.
     async fn python(script: &str, arguments: &[String]) {
         let mut python = Command::new("python3");
         python.args(["-c", script]).args(arguments).kill_on_drop(true);

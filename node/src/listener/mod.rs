@@ -1,7 +1,8 @@
 //! The ports of a node and their incoming connections. Ports are bound at startup, and listen once their services are ready.
 //!
 //! Invariants
-//! - Only the service behind a port makes it listen. A port that is in use causes a clear error before anything else starts.
+//! - A port starts listening only when its service is ready. A port that is in use causes a clear error before anything else
+//!   starts.
 //! - Connections are limited in total, per network and per account. Handshakes have a timeout. The accept loop never spins.
 //! - A stopping node accepts no more connections.
 //!
@@ -123,7 +124,7 @@ impl Listeners {
                 (Listener::Dns, _) if let Some(server) = &name_server => {
                     drop(tokio::spawn(server.clone().run_tcp(dns_admission.clone(), acceptor)));
                 }
-                // Nothing else is carried by TCP.
+                // No other listener uses TCP.
                 _ => {}
             }
         }

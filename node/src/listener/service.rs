@@ -39,7 +39,7 @@ impl MailService {
         Self { protocol, is_secure }
     }
 
-    /// The service of a mail listener, or `None` for other listeners.
+    /// Returns the service of a mail listener, or `None` for other listeners.
     pub(crate) fn of(listener: Listener) -> Option<Self> {
         Some(match listener {
             Listener::Smtp => Self::plaintext(Protocol::Smtp(Profile::Smtp)),
@@ -60,7 +60,7 @@ impl MailService {
         self.protocol == Protocol::Smtp(Profile::Lmtp)
     }
 
-    /// The plaintext reply when the connection limit is reached.
+    /// Returns the plaintext reply for when the connection limit is reached.
     pub(crate) fn busy_reply(self) -> &'static str {
         match self.protocol {
             Protocol::Smtp(_) => "421 4.3.2 too many connections, try again later\r\n",
@@ -69,7 +69,7 @@ impl MailService {
         }
     }
 
-    /// The plaintext reply to a load balancer that sends no valid PROXY header.
+    /// Returns the plaintext reply to a load balancer that sends no valid PROXY header.
     pub(crate) fn missing_header_reply(self) -> &'static str {
         match self.protocol {
             Protocol::Smtp(_) => "421 4.7.0 this network has to send a PROXY header of version 2\r\n",
@@ -78,7 +78,7 @@ impl MailService {
         }
     }
 
-    /// Runs one session to its end.
+    /// Runs one session until it ends.
     pub(crate) async fn serve(self, connection: Connection, servers: &MailServers) {
         match self.protocol {
             Protocol::Smtp(profile) => Box::pin(smtp_server::serve(connection, servers.smtp.clone(), profile)).await,

@@ -11,7 +11,7 @@ use tokio::net::TcpStream;
 use web::WebServer;
 use web::limits::{WEB_CONNECTION_EVERY, WEB_CONNECTIONS_MAX, WEB_CONNECTIONS_PER_CLIENT_MAX};
 
-/// What both ports share.
+/// The state that the HTTP and HTTPS ports share.
 pub(super) struct WebPorts {
     pub(super) server: WebServer,
     pub(super) admission: Admission,
@@ -54,7 +54,7 @@ fn count(counter: &'static str, listener: Listener) {
     metrics::counter!(counter, "listener" => listener.name()).increment(1);
 }
 
-/// The connection limits of the web ports.
+/// Returns the connection limits of the web ports.
 pub(super) fn admission_limits(config: &ClusterConfig) -> AdmissionLimits {
     AdmissionLimits {
         client_interval: WEB_CONNECTION_EVERY,

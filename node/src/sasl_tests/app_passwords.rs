@@ -1,4 +1,4 @@
-//! App passwords in mail clients.
+//! Tests of app passwords in mail clients.
 
 use cluster_directory::{AddAppPassword, Read, RemoveAppPasswords};
 use node_testing::{PASSWORD, TestServices, node_with_scram};

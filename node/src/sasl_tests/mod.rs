@@ -1,4 +1,4 @@
-//! The same exchanges over IMAP, POP3 and submission.
+//! Tests that run the same SASL exchanges over IMAP, POP3 and submission.
 
 mod app_passwords;
 mod scram;
@@ -25,13 +25,13 @@ const SCRAM_PLUS: &str = "SCRAM-SHA-256-PLUS";
 const PROTOCOLS: [Protocol; 3] = [Protocol::Imap, Protocol::Pop3, Protocol::Smtp];
 
 impl Protocol {
-    /// Picks this protocol's text out of three.
+    /// Selects this protocol's text from the texts for IMAP, POP3 and SMTP.
     fn pick(self, texts: [&str; 3]) -> &str {
         texts[self as usize]
     }
 }
 
-/// A test client. Its methods return `OK`, or `+` and a decoded challenge, or the rejection line.
+/// A test client. Its methods return `OK`, or `+` followed by a decoded challenge, or the rejection line.
 struct SaslClient {
     protocol: Protocol,
     client: Client,
@@ -61,7 +61,7 @@ impl SaslClient {
         Self { protocol, client }
     }
 
-    /// Returns `tls-exporter` and the server's certificate, too.
+    /// Starts TLS. Also returns the `tls-exporter` value and the server's certificate.
     async fn start_tls(mut self, tls: &TestTls) -> (Self, [u8; 32], Vec<u8>) {
         let protocol = self.protocol;
         self.client.ask(protocol.pick(["a STARTTLS", "STLS", "STARTTLS"])).await;
@@ -69,7 +69,7 @@ impl SaslClient {
         (Self { protocol, client }, exporter, certificate)
     }
 
-    /// The mechanisms among the capabilities.
+    /// Returns the SASL mechanisms that the server lists among its capabilities.
     async fn offered(&mut self) -> String {
         let mut line = self
             .client
@@ -117,7 +117,7 @@ impl SaslClient {
         self.scram_with("n,,", &[], name, password).await
     }
 
-    /// A whole exchange. `binding` is what the client sees of the channel.
+    /// Runs a complete SCRAM exchange. `binding` is the channel binding data as the client sees it.
     async fn scram_with(&mut self, header: &str, binding: &[u8], name: &str, password: &str) -> String {
         match self.prove(header, binding, name, password).await {
             Ok(()) => self.respond("").await,
@@ -154,12 +154,12 @@ impl SaslClient {
         Ok(())
     }
 
-    /// POP3 releases the maildrop before it replies.
+    /// Ends the session and waits for the reply. POP3 releases the maildrop before it replies.
     async fn quit(mut self) {
         self.client.ask(self.protocol.pick(["a LOGOUT", "QUIT", "QUIT"])).await;
     }
 
-    /// The permanent login failure reply with this text.
+    /// Returns the permanent login failure reply with this text.
     fn denial(&self, text: &str) -> String {
         let code = ["a NO [AUTHENTICATIONFAILED]", "-ERR [AUTH]", "535 5.7.8"];
         format!("{} {text}", self.protocol.pick(code))
@@ -175,9 +175,9 @@ fn sign(key: &[u8], message: &str) -> Vec<u8> {
 
 async fn record(services: &TestServices, name: &str) -> LoginRecord {
     let record = services.directory.login_record(name, Read::Fresh).await;
-    record.expect("it answers").expect("an account")
+    record.expect("the directory responds").expect("an account")
 }
 
 async fn change(services: &TestServices, command: impl Into<DirectoryCommand>) {
-    services.directory.change(command).await.expect("taken");
+    services.directory.change(command).await.expect("the change is accepted");
 }

@@ -1,4 +1,4 @@
-//! SCRAM-SHA-256 and its variant with channel binding.
+//! Tests of SCRAM-SHA-256 and its variant with channel binding.
 
 use std::sync::Arc;
 

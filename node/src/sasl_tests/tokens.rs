@@ -1,4 +1,4 @@
-//! OAUTHBEARER and XOAUTH2. The tests of `auth::issuer` say which tokens are valid.
+//! Tests of OAUTHBEARER and XOAUTH2. The tests of `auth::issuer` cover which tokens are valid.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ const ISSUER: &str = "https://id.demo.test";
 const ERROR: &str = r#"+{"status":"invalid_token"}"#;
 const INVALID: &str = "the token is not valid";
 
-/// A node that finds the issuer's keys in a file.
+/// Starts a node that reads the issuer's keys from a file.
 async fn node_that_trusts(signer: &Signer) -> (TestNode, tempfile::NamedTempFile) {
     let (mut node, file) = (node_with_accounts(2).await, tempfile::NamedTempFile::new().unwrap());
     std::fs::write(&file, json!({ "keys": [signer.jwk()] }).to_string()).unwrap();
@@ -35,7 +35,7 @@ async fn node_that_trusts(signer: &Signer) -> (TestNode, tempfile::NamedTempFile
     (node, file)
 }
 
-/// A token of 20 KiB, as for somebody in many groups.
+/// Returns a token of 20 KiB, as a user who is in many groups would have.
 fn token(signer: &Signer, email: &str) -> String {
     let mut claims = Signer::claims(ISSUER, email);
     claims["groups"] = "x".repeat(15 << 10).into();

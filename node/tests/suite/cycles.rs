@@ -1,4 +1,5 @@
-//! No service has an import cycle among its top-level modules. Types that a crate's `lib.rs` defines belong to no module.
+//! Checks that no service has an import cycle among its top-level modules. Types that a crate's `lib.rs` defines belong to no
+//! module.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +18,7 @@ fn use_paths(text: &str) -> impl Iterator<Item = String> {
     declarations.filter_map(|rest| Some(rest.split_once(';')?.0.split_whitespace().collect()))
 }
 
-/// The first segment of each branch: `a` and `c` for `{a::b,c}`.
+/// Returns the first segment of each branch: `a` and `c` for `{a::b,c}`.
 fn first_segments(path: &str) -> impl Iterator<Item = &str> {
     let branches = match path.strip_prefix('{') {
         Some(list) => list.trim_end_matches('}'),
@@ -26,7 +27,7 @@ fn first_segments(path: &str) -> impl Iterator<Item = &str> {
     branches.split(',').filter_map(|branch| branch.split("::").next())
 }
 
-/// `files` has the text of each file by its path below `src`.
+/// Collects the imports between top-level modules. `files` maps each path below `src` to the text of the file.
 fn imports(files: &BTreeMap<String, String>) -> Imports {
     let mut exported_from = BTreeMap::new();
     for path in use_paths(&files["lib.rs"]) {

@@ -213,7 +213,7 @@ impl Cluster {
     }
 }
 
-/// Message `number`, of a size that depends on it: one piece, or several.
+/// Returns message `number`. Depending on the number, the message has one piece or several.
 fn message(number: usize) -> Vec<u8> {
     let lines = if number % 10 == 9 { 30_000 } else { 20 + number };
     let mut text = format!("From: a@demo.test\r\nSubject: number {number}\r\nMessage-ID: <{number}@demo.test>\r\n\r\n");
@@ -252,7 +252,7 @@ async fn deliver(node: &Node, account: &Account, number: usize) {
     answers.into_iter().next().expect("one answer").expect("delivered");
 }
 
-/// Every message of the INBOX as another node shows it.
+/// Returns every message of the INBOX, as read through `node`.
 async fn read_all(node: &Node, account: AccountId) -> Vec<Vec<u8>> {
     let account = node.store.account(account, MAIL);
     let view = account

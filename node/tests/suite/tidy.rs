@@ -109,7 +109,7 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ),
 ];
 
-/// Dependencies that are reserved for certain crates, with those crates.
+/// Dependencies that only certain crates may use, each with the list of those crates.
 const RESERVED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("openraft", &["replication"]),
     ("openraft-rt-sim", &["replication", "chaos-tests"]),
@@ -120,7 +120,8 @@ const RESERVED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("smtp-proto", &["smtp-wire"]),
 ];
 
-/// Modules, each with what its sources must not name outside of tests. `replication/src/lib.rs` draws the modules of that crate.
+/// Modules, each with the names that its sources must not mention outside of tests. `replication/src/lib.rs` has a diagram of the
+/// modules of that crate.
 const MODULE_RESTRICTIONS: &[(&str, &[&str])] = &[
     ("node/src/", &["crate::boot"]),
     (
@@ -214,7 +215,7 @@ const BANNED: &[&str] = &[
     "milter",
 ];
 
-/// Lines of a file above its unit tests.
+/// The maximum number of lines of a file above its unit tests.
 const PRODUCTION_LINES_MAX: usize = 800;
 /// The size limit of ARCHITECTURE.md: two screens of 130 columns and 50 lines.
 const MAP_COLUMNS: usize = 130;
@@ -238,7 +239,7 @@ fn cargo(arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// A crate of ours, with what it depends on outside its tests.
+/// A workspace crate, with its dependencies outside of tests.
 struct Member {
     name: String,
     uses: BTreeSet<String>,
@@ -260,7 +261,7 @@ fn members() -> Vec<Member> {
     metadata["packages"].as_array().unwrap().iter().map(member).collect()
 }
 
-/// (name, version, licence) of everything that is built here, tests and build scripts included.
+/// Returns (name, version, licence) of every package that is built, including those for tests and build scripts.
 fn built() -> BTreeSet<(String, String, String)> {
     let tree = [
         "tree",
@@ -356,7 +357,7 @@ fn service_dependencies_follow_the_layering() {
     let mut findings = Vec::new();
     for member in members.iter().filter(|member| is_service(&member.name)) {
         let listed = SERVICE_DEPENDENCIES.iter().find(|(name, _)| *name == member.name);
-        let (_, may) = listed.unwrap_or_else(|| panic!("SERVICE_ARROWS lacks {}", member.name));
+        let (_, may) = listed.unwrap_or_else(|| panic!("SERVICE_DEPENDENCIES lacks {}", member.name));
         let named = member
             .uses
             .iter()
@@ -536,14 +537,14 @@ fn no_duplicate_versions_or_banned_dependencies() {
     assert_no_findings("dependencies", findings);
 }
 
-/// The public constants of a `limits.rs`, and those that its table lists.
+/// Returns the public constants of a `limits.rs`, and the constants that its table lists.
 fn limits_of(text: &str) -> (BTreeSet<&str>, BTreeSet<&str>) {
     let declared = text.lines().filter(|line| line.starts_with("pub"));
     let declared = declared.filter_map(|line| Some(line.split_once("const ")?.1.split_once(':')?.0));
     let table = text.rsplit_once("limits_table!(").map_or("", |(_, table)| table);
     let (_, names) = table.split_once(':').unwrap_or_default();
     let (names, _) = names.split_once(");").unwrap_or_default();
-    // The name of the part may have a colon of its own.
+    // The title of the table may itself contain a colon.
     let names = names.rsplit_once(':').map_or(names, |(_, names)| names);
     let named = names.split(',').map(str::trim).filter(|name| !name.is_empty());
     (declared.filter(|name| !name.contains(' ')).collect(), named.collect())
@@ -633,7 +634,7 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
     ("node/services/net/src/proxy.rs", &["HEAD_BYTES"]),
 ];
 
-/// Constants that are limits by their type or name, above the tests of a file.
+/// Returns the constants above the tests of a file that are limits by their type or name.
 fn stray_limits(text: &str) -> BTreeSet<&str> {
     let (production, _) = text.split_once("#[cfg(test)]\nmod tests").unwrap_or((text, ""));
     let constants = production
@@ -710,7 +711,7 @@ fn no_source_file_exceeds_the_line_limit() {
     );
 }
 
-/// Needles that this file must not contain in one piece, since it is searched too.
+/// Joins search strings from two halves. This file is searched too, so it must not contain them in one piece.
 fn needles(halves: &[(&str, &str)]) -> Vec<String> {
     halves.iter().map(|(front, back)| format!("{front}{back}")).collect()
 }
@@ -750,12 +751,12 @@ fn no_file_names_a_machine_of_ours_or_a_registry() {
         ("pypi", ".org"),
         ("npmjs", ".com"),
     ]);
-    // Cargo writes there where each package is from.
+    // Skip `Cargo.lock`, in which Cargo records the source of each package.
     let written = texts().filter(|(path, _)| !path.ends_with("Cargo.lock"));
     assert_no_findings("places that only one machine has", lines_with(written, &places));
 }
 
-/// The points that a text names, as in "DESIGN P1, D2".
+/// Returns the design points that a text cites, as in "DESIGN P1, D2".
 fn points_in(text: &str) -> impl Iterator<Item = &str> {
     let is_point = |word: &&str| {
         let number = word.strip_prefix(['P', 'D', 'M']);
@@ -787,7 +788,7 @@ fn every_cited_incident_can_be_looked_up() {
     let page = &pages()["docs/developer/testing.md"];
     let mut findings = Vec::new();
     for (path, text) in texts() {
-        // An incident's id can also be the name of a type, so the words around it decide.
+        // An incident's id can also be the name of a type, so only ids after `fn` or `incident` count.
         let text = text.to_lowercase();
         let cited = text.split("fn i").skip(1).chain(text.split("incident i").skip(1));
         let numbers = cited.filter_map(|rest| rest.get(..2)?.parse::<u8>().ok());
@@ -817,9 +818,9 @@ fn links_in(page: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
     })
 }
 
-/// The headings of a page, as links name them.
+/// Returns the anchors of a page's headings.
 fn headings_of(page: &str) -> BTreeSet<String> {
-    // In a block of code a line with # is a comment.
+    // In a code block, a line that starts with `#` is a comment and not a heading.
     let mut is_code = false;
     let titles = page.lines().filter(|line| {
         let is_fence = line.trim_start().starts_with("```");
@@ -836,7 +837,7 @@ fn headings_of(page: &str) -> BTreeSet<String> {
     titles.map(name).collect()
 }
 
-/// The path that `link` means on the page `from`.
+/// Resolves `link` relative to the page `from`.
 fn resolve_link(from: &str, link: &str) -> String {
     if link.is_empty() {
         return from.to_owned();

@@ -12,7 +12,7 @@ use membership::limits::STALLED_AFTER;
 use node::boot::ExitReason;
 use node::limits::{STOP_WITHIN, descriptors_wanted};
 
-/// Where the unit puts the programs, in these tests.
+/// The directory in which the unit expects the programs, in these tests.
 const BINDIR: &str = "/usr/local/bin";
 /// The highest exposure, out of 10, that `systemd-analyze security` may report; it rates below 2 as OK. A node needs the network
 /// and a low port.
@@ -22,14 +22,14 @@ fn packaging() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("packaging")
 }
 
-/// The unit as it is installed.
+/// Returns the text of the unit as it is installed.
 fn unit_text() -> String {
     let text = fs::read_to_string(packaging().join("holdfast-node@.service")).expect("the unit file is there");
     text.replace("@BINDIR@", BINDIR)
         .replace("@DOCDIR@", "/usr/local/share/doc/holdfast")
 }
 
-/// Keys and their values, in the order of the file.
+/// Returns the keys of the unit, each with its values in the order of the file.
 fn unit() -> BTreeMap<String, Vec<String>> {
     let mut unit: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for line in unit_text().lines().filter(|line| !line.starts_with('#')) {
@@ -47,7 +47,7 @@ fn one(key: &str) -> String {
     values[0].clone()
 }
 
-/// A span as systemd writes it: seconds, or with a unit.
+/// Returns the time span of `key` in seconds. systemd writes a span as plain seconds or with a unit.
 fn seconds(key: &str) -> u64 {
     let text = one(key);
     let (number, factor) = match text.strip_suffix("min") {
@@ -75,7 +75,7 @@ fn program_accepts_the_units_command_line() {
     let missing = dir.path().join("cluster.toml");
     let output = run_unit_command(&missing);
     let said = String::from_utf8_lossy(&output.stderr);
-    // It gets as far as the file; a wrong option would end it with 2 before that.
+    // The program gets as far as reading the file; an invalid option would make it exit with status 2 before that.
     assert_eq!(output.status.code(), Some(1), "{said}");
     assert!(said.contains(&missing.display().to_string()), "{said}");
 }

@@ -13,7 +13,7 @@ pub struct Imap {
 /// A mailbox that was selected (RFC 3501 section 6.3.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Selected {
-    /// Messages in it.
+    /// The number of messages in the mailbox.
     pub exists: u32,
     /// See RFC 3501 section 2.3.1.1.
     pub uid_validity: u32,
@@ -24,20 +24,20 @@ pub struct Selected {
 /// Where a message was put (RFC 4315 section 3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Appended {
-    /// Of the mailbox.
+    /// The UIDVALIDITY of the destination mailbox.
     pub uid_validity: u32,
-    /// Of the message there.
+    /// The UID of the message in that mailbox.
     pub uid: u32,
 }
 
 /// What FETCH says of a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fetched {
-    /// Its unique id.
+    /// The message's UID.
     pub uid: u32,
-    /// Its flags, sorted.
+    /// The message's flags, sorted.
     pub flags: Vec<String>,
-    /// The section.
+    /// The fetched body section.
     pub octets: Vec<u8>,
 }
 
@@ -129,7 +129,7 @@ impl Imap {
     /// Sends any command, and returns the text of its untagged responses.
     ///
     /// # Errors
-    /// When it does not end with `OK`.
+    /// When the command does not end with `OK`.
     pub fn untagged(&mut self, command: &str) -> Result<String, ClientError> {
         let (responses, _) = self.command(command)?;
         Ok(responses.into_iter().map(|response| response.text + "\n").collect())

@@ -95,7 +95,7 @@ impl Pop3 {
         self.command(&format!("DELE {number}")).map(drop)
     }
 
-    /// Ends the session: what was marked is deleted once this is `Ok`.
+    /// Ends the session. The marked messages are deleted once this returns `Ok`.
     ///
     /// # Errors
     /// When the command fails.

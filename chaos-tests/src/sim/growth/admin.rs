@@ -1,6 +1,6 @@
 //! A simulated administrator that changes nodes and shelves with the directory commands that the product's tool uses.
 //!
-//! It is impatient: it retries a removal until the directory accepts it, and wipes the disks immediately.
+//! The administrator is impatient: it retries a removal until the directory accepts it, and wipes the disks immediately.
 
 use cluster_directory::{
     AddNode, AddShelf, AddedShelf, DrainNode, DrainShelf, NodeAddress, RemoveNode, RemoveShelf, ShelfAttributes,
@@ -20,13 +20,13 @@ pub(super) enum Step {
     AddNode(NodeId, Option<NodeId>),
     AddShelf(ReplicaPlace),
     Rebalance,
-    /// Waits until the rebalance is over and has brought a replica there.
+    /// Waits until the rebalance is over and has moved a replica to this node or shelf.
     AwaitShare(Part),
     Drain(Part),
     /// Lets the planner run for a while without a fault.
     LetPlannerRun,
     Remove(Part),
-    /// Destroys a part by accident.
+    /// Destroys a node or shelf by accident.
     Lose(Part),
     ReplaceShelf(ReplicaPlace),
 }
@@ -39,7 +39,7 @@ pub(super) enum Part {
 }
 
 impl Part {
-    /// Its replicas that are not retired.
+    /// Returns the target's replicas that are not retired.
     pub(super) fn replicas(self, rows: &Rows) -> impl Iterator<Item = &Assignment> {
         rows.live().filter(move |row| match self {
             Self::Node(node) => row.place.node == node,

@@ -1,5 +1,5 @@
 //! Adds, drains, removes and replaces nodes and shelves under load. In each change, a fault is injected after every command and
-//! once at each step of a move. The directory, the planner and the steps are the product's own. [`super::strength`] checks the
+//! once at each step of a move. The directory, the planner and the steps are the product's own. [`super::redundancy`] checks the
 //! groups.
 //!
 //! Invariant: an accident destroys a disk or machine only after all groups have recovered from the previous one.
@@ -49,18 +49,19 @@ const SHAPE: Shape = Shape {
     voters: 3,
 };
 
-/// What an administrator does. Each one needs at most one more machine, or one more disk.
+/// What an administrator does. Each change needs at most one more machine, or one more disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
     /// Adds a node, and balances onto it.
     AddNode,
     /// Adds a shelf, and balances onto it.
     AddShelf,
-    /// Drains and removes a node. It needs a fourth one.
+    /// Drains and removes a node. This needs a fourth node.
     RemoveNode,
     /// Drains and removes a shelf.
     RemoveShelf,
-    /// Drains a node before it adds the next one, and removes it then. Of three nodes, the drain has to wait.
+    /// Starts to drain a node, adds a new node, and then removes the drained one. With three nodes, the drain has to wait for the
+    /// new node.
     ExchangeNode,
     /// A machine is destroyed, and another one takes its place.
     ReplaceNode,
@@ -95,7 +96,7 @@ pub fn run(seed: u64) -> Result<Report, Violation> {
         ReplaceShelf,
     ];
     changes.shuffle(&mut StdRng::seed_from_u64(seed));
-    // Three nodes have none to spare.
+    // A cluster of three nodes cannot spare one, so add a node before removing one.
     let at = |change| changes.iter().position(|other| *other == change).unwrap_or_default();
     let (added, removed) = (at(AddNode), at(RemoveNode));
     if removed < added {
@@ -292,7 +293,7 @@ fn crash(world: &World, machine: &Machine) {
     }
 }
 
-/// The step at which a successor is.
+/// Returns the step of the move that a successor has reached.
 fn moment(world: &World, row: &Assignment, all: &[ReplicaStatus], leader: Option<&ReplicaStatus>) -> &'static str {
     let mut members = leader.iter().flat_map(|leader| &leader.members);
     let votes = members.find_map(|(replica, _, votes)| (*replica == row.replica).then_some(*votes));
@@ -311,7 +312,7 @@ fn moment(world: &World, row: &Assignment, all: &[ReplicaStatus], leader: Option
     }
 }
 
-/// The keys of a replica begin with its id.
+/// Whether the replica has stored any body on its disk. The keys of a replica begin with its id.
 fn has_bodies(world: &World, row: &Assignment) -> bool {
     let disks = world.machine(row.place.node).disks.iter();
     let mut keys = disks

@@ -32,13 +32,13 @@ const PER_SECOND: f64 = 50.0;
 const GUESSING_ADDRESSES: u8 = 2;
 /// See [`GUESSING_ADDRESSES`].
 const GUESSERS: u8 = 100;
-/// How long they guess.
+/// How long the guessers try passwords.
 const GUESSING_DURATION: Duration = Duration::from_secs(20);
 
 /// Raises the descriptor limit, so that this process can have a connection for each simulated client.
 fn raise_descriptors() {
     let wanted = u64::try_from(IDLE + 1_000).expect("a small number");
-    let (soft, hard) = getrlimit(Resource::RLIMIT_NOFILE).expect("it is known");
+    let (soft, hard) = getrlimit(Resource::RLIMIT_NOFILE).expect("the descriptor limit can be read");
     assert!(
         hard >= wanted,
         "this test needs {wanted} open files, {hard} are allowed: ulimit -n"
@@ -48,9 +48,9 @@ fn raise_descriptors() {
 
 /// Connects, and returns the greeting and the connection.
 fn greeted(address: Ipv4Addr, port: u16) -> (String, TcpStream) {
-    let stream = connect_from(address, port).expect("it listens");
+    let stream = connect_from(address, port).expect("the node listens");
     let mut reader = BufReader::with_capacity(512, &stream);
-    let line = line(&mut reader).expect("it says something");
+    let line = line(&mut reader).expect("the node sends a greeting");
     (line, stream)
 }
 
@@ -188,7 +188,7 @@ impl OverTls {
     /// Reads up to a line that begins with `start`.
     fn read_up_to(&mut self, start: &str) {
         loop {
-            let line = line(&mut self.said).expect("it passes on what it hears");
+            let line = line(&mut self.said).expect("openssl relays the server's output");
             if line.starts_with(start) {
                 return;
             }
@@ -265,12 +265,12 @@ fn guess(port: u16, from: Ipv4Addr, user: &str) -> String {
     let (line, mut stream) = greeted(from, port);
     assert!(line.starts_with("+OK"), "{line:?}");
     // A repeated password would not count as another failure.
-    let password = stream.local_addr().expect("it is connected");
+    let password = stream.local_addr().expect("the stream is connected");
     write!(stream, "USER {user}\r\nPASS {password}\r\n").expect("it is taken");
     let mut said = String::new();
     while said.matches('\n').count() < 2 {
         let mut octets = [0; 256];
-        let len = stream.read(&mut octets).expect("it answers");
+        let len = stream.read(&mut octets).expect("the node replies");
         assert!(len > 0, "it ends after {said:?}");
         said += &String::from_utf8_lossy(&octets[..len]);
     }

@@ -54,7 +54,7 @@ impl Rig {
     fn new() -> Self {
         let cluster = Cluster::start(THREE);
         let path = cluster.dir().join("cluster.toml");
-        let file = fs::read_to_string(&path).expect("it is there");
+        let file = fs::read_to_string(&path).expect("the cluster file exists");
         let usual = file.replace("shelf_full_percent = 99", "shelf_full_percent = 95");
         assert_ne!(usual, file);
         fs::write(&path, usual).expect("writes");
@@ -80,8 +80,8 @@ impl Rig {
     /// Fills a node's shelf to `percent`.
     fn fill(&self, node: u16, percent: u64) {
         let filler = self.filler(node);
-        let dir = filler.parent().expect("it is in a directory");
-        let room = nix::sys::statvfs::statvfs(dir).expect("it is mounted");
+        let dir = filler.parent().expect("the filler is in a directory");
+        let room = nix::sys::statvfs::statvfs(dir).expect("the file system is mounted");
         let (all, free) = (room.blocks(), room.blocks_free());
         let bytes = (free - all * (100 - percent) / 100) * room.fragment_size();
         let written = fs::write(&filler, vec![0; usize::try_from(bytes).expect("a few hundred MB")]);
@@ -151,7 +151,7 @@ fn full_system_disk_keeps_shelves_in_use_and_reports_refused_new_ones() {
 
     cluster.start_node(2);
     let table = "[[node.shelf]]\nname = 'new'\npath = 'new'\n";
-    let text = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    let text = fs::read_to_string(cluster.file()).expect("the demo wrote the cluster file");
     fs::write(cluster.file(), format!("{text}\n{table}")).expect("it can be written");
     let added = cluster.tool(&["shelf", "add", "n3/new", "--accept-risk"]);
     assert!(
@@ -191,7 +191,7 @@ fn completely_full_shelf_stops_and_resumes_when_space_is_freed() {
     rig.cluster.wait_for_leaders();
     let beside = BackgroundClient::start(&rig.cluster, 1);
     rig.fill(2, 100);
-    // The space reserved for its log is freed when it stops, and may be enough.
+    // The space reserved for the shelf's log is freed when the shelf stops, and may be enough for it to resume.
     rig.cluster.wait_for_shelf(2, 1, &["full", "suspect"]);
     beside.stop_and_assert_served();
     rig.empty(2);
@@ -212,7 +212,7 @@ fn full_shelves_reject_new_mail_but_allow_deletion() {
     rig.deliver_until("at first there is room", Result::is_ok);
     rig.deliver_until("and for two", Result::is_ok);
 
-    // One of three: the others are a majority.
+    // One full shelf of three does not matter: the other two are a majority.
     rig.fill(2, 96);
     rig.wait_until_full(2);
     BackgroundClient::start(&rig.cluster, 1).stop_and_assert_served();

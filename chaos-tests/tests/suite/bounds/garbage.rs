@@ -12,7 +12,7 @@ use super::support::{BackgroundClient, MAIL_PORTS, Memory, RawImap, SINGLE_NODE,
 const OVERHEAD_BYTES_MAX: u64 = 192 << 20;
 /// Length of an overlong command line.
 const LONG: usize = 10 << 20;
-/// Such lines in flight to one port. Buffering them would exceed the node's memory limit.
+/// Overlong lines in flight to one port. Buffering them would exceed the node's memory limit.
 const AT_ONCE: usize = 32;
 
 const _: () = assert!((AT_ONCE * LONG) as u64 > OVERHEAD_BYTES_MAX);
@@ -40,14 +40,14 @@ fn garbage_on_any_port_at_worst_closes_the_connection() {
                 _ => b"",
             };
             octets.splice(..0, start.iter().copied());
-            let mut stream = connect_from(bad, port).expect("it listens");
+            let mut stream = connect_from(bad, port).expect("the node listens");
             // The server may close the connection early.
             let _ = stream.write_all(&octets);
             drop(stream);
         }
     }
     udp(cluster.port(1, 900), &mut random);
-    // The first node still talks to the others: what it delivers needs a majority.
+    // The first node can still reach the others, since each of its deliveries needs a majority.
     beside.stop_and_assert_served();
     cluster.wait_until_fully_replicated();
     memory.assert_grew_less_than(OVERHEAD_BYTES_MAX);
@@ -77,7 +77,7 @@ fn ten_megabyte_command_line_is_rejected_without_buffering() {
     let beside = BackgroundClient::start(&cluster, 1);
     let memory = Memory::of(&cluster, 1);
     for (port, _) in MAIL_PORTS.into_iter().filter(|(_, is_secure)| !is_secure) {
-        let connect = |_| connect_from(Ipv4Addr::new(127, 0, 0, 2), cluster.port(1, port)).expect("it listens");
+        let connect = |_| connect_from(Ipv4Addr::new(127, 0, 0, 2), cluster.port(1, port)).expect("the node listens");
         let mut streams: Vec<_> = (0..AT_ONCE).map(connect).collect();
         let piece = [b'x'; 64 << 10];
         for _ in 0..LONG / piece.len() {
@@ -107,12 +107,12 @@ fn announced_but_unsent_literals_use_little_memory() {
     let memory = Memory::of(&cluster, 1);
     let mut waiting = Vec::new();
     for number in 0..200 {
-        let stream = connect_from(Ipv4Addr::new(127, 0, 0, 2), cluster.port(1, 143)).expect("it listens");
+        let stream = connect_from(Ipv4Addr::new(127, 0, 0, 2), cluster.port(1, 143)).expect("the node listens");
         let mut stream = BufReader::new(stream);
-        let greeting = line(&mut stream).expect("it greets");
+        let greeting = line(&mut stream).expect("the node sends a greeting");
         assert!(greeting.starts_with("* OK"), "number {number} is told {greeting:?}");
         stream.get_mut().write_all(b"a LOGIN {2048}\r\n").expect("it is taken");
-        let answer = line(&mut stream).expect("it answers");
+        let answer = line(&mut stream).expect("the node replies");
         assert!(answer.starts_with('+'), "{answer:?}");
         stream
             .get_mut()

@@ -26,12 +26,12 @@ fn deeply_nested_message_and_50_mb_header_are_handled_normally() {
         });
         taken.expect("it is taken");
     }
-    let mut reader = Imap::log_in(cluster.port(1, 143), "user1@demo.test", "demo").expect("lets in");
+    let mut reader = Imap::log_in(cluster.port(1, 143), "user1@demo.test", "demo").expect("login succeeds");
     assert_eq!(reader.select("INBOX").expect("is there").exists, 2);
     for (uid, sent) in [("1", &nested), ("2", &long)] {
-        let whole = reader.fetch(uid, "BODY.PEEK[]").expect("is there").remove(0).octets;
+        let whole = reader.fetch(uid, "BODY.PEEK[]").expect("the message exists").remove(0).octets;
         assert!(whole.ends_with(sent), "message {uid} is not what was sent");
-        let text = reader.fetch(uid, "BODY.PEEK[TEXT]").expect("is there").remove(0).octets;
+        let text = reader.fetch(uid, "BODY.PEEK[TEXT]").expect("the message exists").remove(0).octets;
         let body = sent.windows(4).position(|end| end == b"\r\n\r\n").expect("a body") + 4;
         assert!(text == sent[body..], "the text of message {uid} is not what was sent");
     }

@@ -40,7 +40,7 @@ fn mailboxes_and_names_over_the_limit_are_rejected_and_others_work() {
         created += ends.iter().filter(|end| end.starts_with("OK")).count();
         ends.into_iter().find(|end| !end.starts_with("OK"))
     });
-    let refusal = refusal.expect("not everything is taken");
+    let refusal = refusal.expect("some CREATE is rejected");
     assert!(refusal.starts_with("NO [LIMIT]"), "{refusal}");
     assert!(
         created <= MAILBOXES_MAX && created > MAILBOXES_MAX - 20,

@@ -52,7 +52,7 @@ impl Rig {
     /// Replaces one of the third node's files while `test` runs.
     fn with_file(&mut self, name: &str, contents: &[u8], test: impl FnOnce(&mut Self)) {
         let path = self.cluster.node_dir(3).join(name);
-        let right = fs::read(&path).expect("it was founded");
+        let right = fs::read(&path).expect("the bootstrap created the file");
         fs::write(&path, contents).expect("writes");
         test(self);
         fs::write(&path, right).expect("writes");
@@ -86,7 +86,7 @@ fn cluster_files(rig: &mut Rig) {
     rig.assert_start_fails("odd.toml", &["odd.toml:1", "docs/admin/cluster-file.md"]);
     fs::write(&odd, b"[cluster]\nname = \"\xff\"").expect("writes");
     rig.assert_start_fails("odd.toml", &["odd.toml"]);
-    let file = fs::read_to_string(rig.cluster.dir().join("cluster.toml")).expect("it is there");
+    let file = fs::read_to_string(rig.cluster.dir().join("cluster.toml")).expect("the cluster file exists");
     let (base, other) = (rig.cluster.port(3, 0), rig.cluster.port(2, 0));
     let clash = file.replace(&format!("base_port = {base}"), &format!("base_port = {other}"));
     fs::write(&odd, clash).expect("writes");

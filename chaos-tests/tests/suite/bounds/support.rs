@@ -63,7 +63,7 @@ pub(crate) struct RawImap {
 
 impl RawImap {
     pub(crate) fn log_in(cluster: &Cluster, node: u16, user: &str) -> Self {
-        let stream = connect_from(Ipv4Addr::LOCALHOST, cluster.port(node, 143)).expect("it listens");
+        let stream = connect_from(Ipv4Addr::LOCALHOST, cluster.port(node, 143)).expect("the node listens");
         let stream = BufReader::new(stream);
         let mut session = Self { stream };
         let greeting = session.line();
@@ -160,7 +160,7 @@ impl BackgroundClient {
 
     fn join(&mut self) {
         if let Some(thread) = self.thread.take() {
-            let outcome = thread.join().expect("it does not panic");
+            let outcome = thread.join().expect("the client thread does not panic");
             outcome.unwrap_or_else(|trouble| panic!("a well-behaved client was not served: {trouble}"));
         }
     }

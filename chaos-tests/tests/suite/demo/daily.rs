@@ -103,7 +103,7 @@ fn retry_and_remove(demo: &Cluster) {
         session.deliver(ANN, &[TEAM.to_owned()], message).remove(0).unwrap();
     }
     session.quit().unwrap();
-    // The queried replica may learn of them a moment later.
+    // The queried replica may learn of the queued messages a moment later.
     let [first, _] = retry_while_temporary(|_| true, || <[_; 2]>::try_from(demo.queued())).unwrap();
     let id = first["id"].as_str().unwrap();
     assert!(run(demo, &["queue", "retry"], 3).starts_with("2 still waiting"));

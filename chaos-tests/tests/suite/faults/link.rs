@@ -40,8 +40,8 @@ fn i06_corrupting_link_serves_no_bad_data_and_causes_no_rebuild() {
     rounds(FaultKind::LyingLink);
 }
 
-/// Makes a link faulty for `lasting` in a running cluster. The shelf behind it must be diagnosed correctly, keep its replicas,
-/// and lead again after it has been healthy for a while. Every message must be readable at every node throughout.
+/// Makes a link faulty for `duration` in a running cluster. The shelf behind the link must be diagnosed correctly, keep its
+/// replicas, and lead again after it has been healthy for a while. Every message must be readable at every node throughout.
 fn assert_survives_bad_link(fault: Fault, lasting: Duration) {
     if !may_mount() {
         return;
@@ -60,7 +60,7 @@ fn assert_survives_bad_link(fault: Fault, lasting: Duration) {
     let bad = cluster.shelf(2, 1).inject(fault);
     let (began, mut is_told) = (Instant::now(), false);
     while !is_told || began.elapsed() < lasting {
-        // A scrub reads data that no client reads. It is refused while the shelf is not in use.
+        // A scrub reads data that no client reads. The scrub is refused while the shelf is not in use.
         let _refused = cluster.tool(&["shelf", "scrub", "n2/shelf1"]);
         letters.deliver(&cluster, 2, 1);
         letters.assert_intact(&cluster);

@@ -1,4 +1,4 @@
-//! Disks that are lost or seem to be, with or without their machine. Tests what recovers automatically, and what after one
+//! Disks that are lost or seem to be, with or without their machine. Tests which cases recover automatically, and which need one
 //! command.
 
 use std::collections::BTreeMap;
@@ -71,7 +71,7 @@ fn restore(cluster: &mut Cluster, node: u16, new_shelves: &[&str]) {
     cluster.wait_until_up(node);
 }
 
-/// Runs the operator's tool, which must succeed exactly if `is_done`, and returns its output.
+/// Runs the operator's tool, which must succeed exactly if `should_succeed`, and returns its output.
 fn tool(cluster: &Cluster, arguments: &[&str], is_done: bool) -> String {
     let output = cluster.tool(arguments);
     let told = String::from_utf8([output.stdout, output.stderr].concat()).expect("it speaks UTF-8");
@@ -79,7 +79,7 @@ fn tool(cluster: &Cluster, arguments: &[&str], is_done: bool) -> String {
     told
 }
 
-/// Kills a node, checks that another one serves, and restarts the first. This shows that the other nodes have all data.
+/// Kills `node`, checks that `serving_node` serves, and restarts `node`. This shows that the other nodes have all data.
 fn assert_serves_without(node: u16, asked: u16, cluster: &mut Cluster, delivered: &mut u32) {
     cluster.kill(node);
     cluster.wait_for_leaders();
@@ -212,14 +212,14 @@ fn group_recover_restores_service_after_losing_two_of_three_nodes() {
     });
     let mut delivered = 0;
     (0..5).for_each(|_| assert_serves(&cluster, 3, &mut delivered));
-    // Every group has a quorum. Standard error may name one that is changing its leader.
+    // Every group has a quorum. Standard error may name a group that is changing its leader.
     let nothing = cluster.tool(&["group", "recover", "--accept-data-loss"]);
     assert!(nothing.status.success() && nothing.stdout.is_empty(), "{nothing:?}");
     cluster.kill_all(&[1, 2]);
     for node in [1, 2] {
         fs::remove_dir_all(cluster.node_dir(node)).expect("it can be removed");
     }
-    // The journal accepts no events now, but those that the last node knows are still shown.
+    // The journal accepts no events now, but the events that the last node knows are still shown.
     let is_reported = |events: &str| {
         events
             .lines()
@@ -289,7 +289,7 @@ fn given_up_nodes_follow_the_recovery_once_they_learn_of_it() {
     let mut delivered = 0;
     let mut cluster = recover_from_n3(&mut delivered);
     cluster.kill(3);
-    // As far as these two know, they are a cluster that has lost a machine.
+    // From the view of these two nodes, the cluster has merely lost one machine.
     for node in [1, 2] {
         cluster.start_node(node);
     }
@@ -334,7 +334,7 @@ fn single_shelf_without_acknowledgement_record_serves_its_data() {
     tool(&cluster, &["check"], true);
 }
 
-/// Returns the marks that a node's system disk holds for its shelves, by file name.
+/// Returns the high-water marks that a node's system disk holds for its shelves, by file name.
 fn marks(cluster: &Cluster, node: u16) -> BTreeMap<OsString, Vec<u8>> {
     let marks = fs::read_dir(cluster.node_dir(node).join("marks")).expect("it keeps marks");
     let marks = marks.map(|mark| mark.expect("listed"));
@@ -359,7 +359,7 @@ fn node_serves_remaining_data_after_all_disks_lose_synced_writes() {
     let lies: Vec<_> = (1..=3)
         .map(|shelf| cluster.shelf(1, shelf).inject(Fault::LyingSyncs))
         .collect();
-    // Wait until each disk has recorded its position on another one twice: the first mark may reflect an earlier state.
+    // Wait until each disk has recorded its high-water mark on another disk twice: the first mark may reflect an earlier state.
     let mut acknowledged = delivered;
     let (mut last, mut changes) = (marks(&cluster, 1), BTreeMap::new());
     while changes.len() < 3 || changes.values().any(|times| *times < 2) {

@@ -187,7 +187,7 @@ fn long_absent_replicas_are_rebuilt_on_the_nodes_other_shelf() {
     wait_for_copies(&cluster, "n2/shelf1", |copies| copies > 0);
     cluster.wait_until_fully_replicated();
     assert_eq!([1, 2, 3].map(|node| messages(&cluster, node)), [2; 3]);
-    // The old copies need no operator action.
+    // The old replicas need no operator action.
     let log = std::fs::read_to_string(cluster.node_dir(2).join("log")).expect("there is a log");
     let mut errors = log.lines().filter(|line| line.contains("ERROR"));
     assert_eq!(errors.find(|line| line.contains("is retired")), None);

@@ -15,9 +15,9 @@ const LENGTH_BIT: (usize, u8) = (5, 6);
 
 #[derive(Clone, Copy, Debug)]
 enum Fault {
-    /// The decisive read of the manifest has that bit flipped in its first record.
+    /// The manifest read that the database is opened from has `LENGTH_BIT` flipped in its first record.
     MisreadManifest,
-    /// The third listing, which is the decisive one, is empty.
+    /// The third directory listing, which the database is opened from, is empty.
     EmptyListing,
     /// The largest file with this text in its name is changed.
     Damage(&'static str, fn(&mut Vec<u8>)),
@@ -26,8 +26,8 @@ enum Fault {
     Missing(&'static str),
 }
 
-/// Each fault, with the causes of which the tool must name one. Which check fails first depends on recent flushes and
-/// compactions.
+/// Each fault with its possible causes. The tool must name one of the causes. Which check fails first depends on recent flushes
+/// and compactions.
 const FAULTS: &[(Fault, &[&str])] = &[
     (Fault::MisreadManifest, &["two reads of MANIFEST"]),
     (
@@ -76,7 +76,7 @@ fn largest(database: &Path, text: &str) -> PathBuf {
 fn inject(cluster: &Cluster, fault: Fault) {
     let mount = cluster.shelf(1, 1);
     let database = mount.files().join("db");
-    // An examination makes the two calls before it.
+    // The first two calls come from the examination of the shelf.
     let third = |call, path: &Path| TracedCall {
         call,
         path: path.strip_prefix(mount.files()).expect("below").to_owned(),
@@ -112,7 +112,7 @@ fn fault_while_opening_a_shelf_is_diagnosed_and_hidden_from_clients() {
     let rounds = FAULTS.iter().enumerate().map(|(round, fault)| (fault, round % 2 == 1));
     let others = rounds.clone().map(|(fault, is_cut)| (fault, !is_cut));
     let mut cluster = Cluster::start_on_mounts(THREE, 1);
-    // The status has the cause for as long as the shelf is suspect.
+    // The status shows the cause for as long as the shelf is suspect.
     let text = fs::read_to_string(cluster.file()).expect("read");
     fs::write(
         cluster.file(),
@@ -121,14 +121,15 @@ fn fault_while_opening_a_shelf_is_diagnosed_and_hidden_from_clients() {
     .expect("written");
     let mut letters = DeliveredMessages::default();
     for (&(fault, causes), is_cut) in rounds.chain(others).take(if is_whole { usize::MAX } else { IN_SUITE }) {
-        // The newest tables are then those of the last opening, and the log has more.
+        // The newest tables then date from the last time the database was opened, and the write-ahead log holds later writes.
         letters.deliver(&cluster, 1, 5);
         cluster.stop_node(1);
         cluster.start_node(1);
         cluster.wait_until_up(1);
         letters.deliver(&cluster, 1, 5);
         cluster.wait_until_fully_replicated();
-        // The other two can acknowledge mail alone. A comparison makes this node catch up, so its log has records to damage.
+        // The other two nodes can acknowledge mail alone. A replica comparison makes this node catch up, so its log has records
+        // to damage.
         assert!(cluster.tool(&["check"]).status.success(), "replicas differ");
         if is_cut {
             cluster.cut_power(&[1], Loss::Everything);

@@ -20,7 +20,7 @@ const SINGLE_NODE: Shape = Shape {
     groups: 3,
     accounts: 3,
 };
-/// When many files of a kind are corrupted: the number of files, and the maximum number of places in each.
+/// For tests that corrupt many files of a kind: the number of files, and the maximum number of flipped bits in each.
 const ROTTEN_FILES: usize = 4;
 const ROTTEN_BITS: u64 = 8;
 const IN_USE: &[&str] = &["suspect", "healthy"];
@@ -47,7 +47,7 @@ impl Rig {
         }
     }
 
-    /// Delivers at a node, and reads what was delivered so far there.
+    /// Delivers a message at a node, and reads all messages delivered so far at the same node.
     fn assert_serves(&mut self, node: u16) {
         assert_serves_with(&self.cluster, node, &mut self.delivered, &self.body);
     }
@@ -81,7 +81,7 @@ impl Rig {
         self.cluster.wait_for_events(&["--shelf", &shelf], wanted);
     }
 
-    /// Checks that a shelf that is back in use can vote: with another node down, no commit is possible without it.
+    /// Checks that a shelf that is back in use can vote: with another node down, no commit is possible without this shelf.
     fn assert_votes(&mut self, node: u16) {
         let (other, last) = (1 + node % 3, 1 + (node + 1) % 3);
         self.cluster.kill(other);
@@ -205,7 +205,7 @@ fn i08_restored_permissions_bring_a_shelf_back_without_a_restart() {
     }
     let mut rig = Rig::new();
     let before = replicas(&rig.cluster, 2);
-    // At the start of a node, and while it runs.
+    // Remove the permissions twice: while the node starts, and while it runs.
     rig.cluster.kill(2);
     let taken = rig.cluster.shelf(2, 1).inject(Fault::NoPermission);
     rig.cluster.start_node(2);
@@ -216,7 +216,7 @@ fn i08_restored_permissions_bring_a_shelf_back_without_a_restart() {
     rig.assert_serves(2);
     rig.cluster.shelf(2, 1).end(taken);
     rig.cluster.wait_for_shelf(2, 1, IN_USE);
-    // Its open files go on working, so no write fails.
+    // The shelf's open files keep working, so no write fails.
     let taken = rig.cluster.shelf(2, 1).inject(Fault::NoPermission);
     rig.cluster.wait_for_shelf(2, 1, &["link-down"]);
     let told = rig.cluster.tool_json(&["shelf", "explain", "n2/shelf1"]).to_string();
@@ -245,7 +245,7 @@ fn hung_disk_loses_leadership_and_is_reused_when_it_recovers() {
         calls: Calls::All,
         lasting: None,
     };
-    // A short hang: the shelf keeps its replicas, and others lead.
+    // A short hang: the shelf keeps its replicas, and other shelves take over leadership.
     let held = rig.cluster.shelf(node, 1).inject(hang);
     rig.assert_serves(node);
     rig.wait_for_leaders_elsewhere(node);
@@ -256,7 +256,7 @@ fn hung_disk_loses_leadership_and_is_reused_when_it_recovers() {
     rig.cluster.wait_for_shelf(node, 1, &["healthy"]);
     assert_eq!(replicas(&rig.cluster, node), before);
     rig.wait_for_events(node, &["shelf-suspect", "shelf-healthy"]);
-    // A long hang: waits for the shelf time out.
+    // A long hang: operations that wait for the shelf time out.
     let held = rig.cluster.shelf(node, 1).inject(hang);
     rig.assert_serves(node);
     rig.cluster.wait_for_shelf(node, 1, &["stalled"]);
@@ -320,7 +320,7 @@ fn heavily_corrupted_shelf_is_rebuilt_without_serving_bad_data() {
     let mut cluster = Cluster::start_on_mounts(THREE, SEED);
     cluster.wait_for_leaders();
     let mut letters = DeliveredMessages::default();
-    // Each start leaves files behind, with all that was written since the last one.
+    // Each start flushes everything written since the previous start into new files.
     for _ in 0..3 {
         letters.deliver(&cluster, 1, 20);
         cluster.kill(2);

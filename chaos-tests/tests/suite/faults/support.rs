@@ -1,4 +1,5 @@
-//! Helpers: a mount, child processes that use it because this process must not, and a client that checks that a cluster serves.
+//! Helpers: a mount, child processes that use the mount because this process must not, and a client that checks that a cluster
+//! serves.
 
 use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
@@ -22,8 +23,8 @@ pub(crate) const THREE: Shape = Shape {
     accounts: 3,
 };
 
-/// Delivers a message at a node, and checks there that it and the `delivered` earlier ones each exist once. The node may return
-/// temporary failures for a while, as it does on a busy machine. It may not drop the connection.
+/// Delivers a message at a node, and checks at that node that the new message and the `delivered` earlier ones each exist once.
+/// The node may return temporary failures for a while, as happens on a busy machine. The node must not drop the connection.
 pub(crate) fn assert_serves(cluster: &Cluster, node: u16, delivered: &mut u32) {
     assert_serves_with(cluster, node, delivered, "x");
 }
@@ -64,7 +65,7 @@ impl DeliveredMessages {
         )
     }
 
-    /// Delivers some more at a node.
+    /// Delivers `count` more messages at a node.
     pub(crate) fn deliver(&mut self, cluster: &Cluster, node: u16, count: u32) {
         for _ in 0..count {
             self.delivered += 1;
@@ -78,7 +79,7 @@ impl DeliveredMessages {
         }
     }
 
-    /// Reads all of them at every node.
+    /// Reads and verifies all messages at every node.
     pub(crate) fn assert_intact(&self, cluster: &Cluster) {
         for node in cluster.nodes() {
             let read = retry_while_temporary(ClientError::is_temporary, || {
@@ -215,7 +216,7 @@ impl User {
         self.must_perform(json!(["sync-directory", parent.unwrap_or(".")]));
     }
 
-    /// Kills it, as the harness kills nodes.
+    /// Kills the process, in the same way as the harness kills nodes.
     pub(crate) fn kill(mut self, mount: &Mount) {
         self.process.kill().expect("it runs");
         mount.fail_blocked_calls();
@@ -226,7 +227,7 @@ impl User {
 impl Drop for User {
     fn drop(&mut self) {
         let _ = self.process.kill();
-        // If the process hangs forever, dropping the mount releases it.
+        // If the process hangs forever, dropping the mount unblocks the process.
         let _ = self.process.try_wait();
     }
 }

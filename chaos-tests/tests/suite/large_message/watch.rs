@@ -23,11 +23,12 @@ const BUFFERS_FULL: i64 = 64 << 20;
 const SCRAPE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Silence after which a node counts as dead (`docs/developer/replication.md`).
 const DEAD_AFTER: Duration = Duration::from_millis(800);
-/// Leaders that have not moved for this long are stable while the cluster is healthy: nodes check every three seconds.
+/// Leaders that have not moved for this long count as stable while the cluster is healthy, because nodes check leader placement
+/// every three seconds.
 const LEADERS_STABLE_AFTER: Duration = Duration::from_secs(10);
 /// A silence this long can only be caused by a message, not by a busy machine.
 const STALL_THRESHOLD: Duration = Duration::from_secs(3);
-/// The metric for the silence.
+/// The metric for the time since another node was last heard from.
 const SILENCE: &str = "holdfast_node_silence_seconds";
 
 /// Highest values of one node, in bytes.
@@ -39,7 +40,7 @@ struct Peaks {
 
 #[derive(Clone, Default)]
 struct NodeSamples {
-    /// Before [`Watch::begin`] and since.
+    /// The peaks before and after the call of [`Watch::begin`].
     before: Peaks,
     since: Peaks,
     /// The buffer size at the last sample, and how often it dropped sharply.

@@ -24,9 +24,9 @@ use crate::pebble::Pebble;
 
 /// Set this environment variable to skip the test on a machine that cannot create namespaces.
 const SKIP_ENV: &str = "HOLDFAST_WITHOUT_NAMESPACES";
-/// In the cluster's own zone, so the CA checks it by DNS.
+/// A name in the cluster's own zone, which the CA therefore validates by DNS.
 const MAIL: &str = "mail.demo.test";
-/// Outside of it, so the CA checks it by HTTP.
+/// A name outside the cluster's zone, which the CA therefore validates by HTTP.
 const OLD: &str = "old.demo.test";
 const AUTOCONFIG: &str = "autoconfig.demo.test";
 const HOSTS: &str =
@@ -182,7 +182,7 @@ impl Fixture {
         site
     }
 
-    /// Adds the CA and a second name, and makes each node serve DNS where resolvers query it.
+    /// Adds the CA and a second name to the cluster file, and makes each node serve DNS at the address that resolvers query.
     fn configure(&self, file: &Path, binding: &str) {
         let mut text = fs::read_to_string(file).expect("the demo wrote it");
         for node in self.cluster.nodes() {
@@ -238,7 +238,7 @@ impl Fixture {
         retry_while_temporary(|_| true, look).expect(name)
     }
 
-    /// The private keys that a node has stored, once it has any.
+    /// Waits until a node has stored private keys, and returns them.
     fn keys_of(&self, node: u16) -> BTreeSet<String> {
         let file = self.cluster.node_dir(node).join("certificates.json");
         let text = retry_while_temporary(|_| true, || fs::read(&file)).expect("it stores them");

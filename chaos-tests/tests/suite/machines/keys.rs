@@ -53,7 +53,7 @@ fn single_node_renews_its_key_and_can_be_restored() {
     with_recovery_key(&cluster, &["node", "restore", "n1"]);
     cluster.start_node(1);
     cluster.wait_until_up(1);
-    // The shelf cannot prove that it has everything.
+    // The shelf cannot prove that it holds all acknowledged writes.
     until("it serves", || {
         let _ = cluster.tool(&["group", "recover", "--accept-data-loss"]);
         cluster.status().0["groups"][0]["leader"].is_string()
@@ -73,7 +73,7 @@ fn restore_under_wrong_name_is_harmless_and_nodes_wait_for_secrets() {
     restore_n3_on_the_machine_of_n2(&cluster);
     eventually(&cluster, "shelf show n3/shelf1", 0, "shelf1");
 
-    // Only n3 can decrypt the secrets now, and it is down.
+    // Only n3 can decrypt the secrets now, and n3 is down.
     cluster.stop_node(3);
     cluster.stop_node(1);
     lose_system_disk(&cluster, 1);
@@ -88,7 +88,7 @@ fn restore_under_wrong_name_is_harmless_and_nodes_wait_for_secrets() {
     eventually(&cluster, "backup run", 0, "");
 }
 
-/// Makes that mistake, and then deletes the files that the tool names.
+/// Restores n3 on the machine of n2 by mistake, and then deletes the files that the tool names.
 fn restore_n3_on_the_machine_of_n2(cluster: &Cluster) {
     // Real machines all have the same paths.
     let text = fs::read_to_string(cluster.file()).expect("the demo wrote it");
@@ -106,7 +106,7 @@ fn restore_n3_on_the_machine_of_n2(cluster: &Cluster) {
     check_output(&cluster.tool(&carried), 1, "node n3 still answers").unwrap();
     carried.push("--accept-risk");
     with_recovery_key(cluster, &carried);
-    // It has the same ports as the real n3, so it did not get as far as opening one.
+    // The misplaced node has the same ports as the real n3, so it must have exited before opening any port.
     let mut node = Command::new(directory().join("holdfast-node"));
     let ended = node.arg("--config").arg(&file).args(["--node", "n3"]).output();
     check_output(&ended.expect("it runs"), 1, "shelf1 belongs to node n2").unwrap();
@@ -119,7 +119,7 @@ fn restore_n3_on_the_machine_of_n2(cluster: &Cluster) {
     }
 }
 
-/// Removes the files in the state directory of a node, which also has its shelf.
+/// Removes the files in the state directory of a node. The shelf is in the same directory.
 fn lose_system_disk(cluster: &Cluster, node: u16) {
     for file in fs::read_dir(cluster.node_dir(node)).expect("it is there").flatten() {
         if file.path().is_file() {
@@ -152,7 +152,7 @@ fn renew_while_a_node_is_away(cluster: &mut Cluster) {
     wait_for_renewals(cluster, &[1, 1, 0]);
 }
 
-/// No directory is readable here, so only the inventories know the keys.
+/// The directory is unavailable in this state, so only the inventory files record the keys.
 fn former_key_is_rejected(cluster: &mut Cluster) {
     cluster.kill_all(&[1, 2, 3]);
     let (renewed, aside) = (cluster.node_dir(2).join(RENEWED), cluster.dir().join(RENEWED));
@@ -173,7 +173,7 @@ fn former_key_is_rejected(cluster: &mut Cluster) {
         "{log}"
     );
     fs::rename(aside, renewed).expect("it is on the same disk");
-    // By the real clock its key is from the future, so the node would renew it.
+    // By the real clock, the node's key was created in the future, so the node would renew the key.
     start_a_month_later(cluster, 1);
 }
 
@@ -251,7 +251,7 @@ fn connect(config: Arc<ClientConfig>, port: u16) -> StreamOwned<ClientConnection
     StreamOwned::new(connection.expect("it is set up"), socket)
 }
 
-/// Whether the admin port of n1 answers the holder of these files.
+/// Whether the admin port of n1 answers a client that presents these certificate files.
 fn is_answered(cluster: &Cluster, dir: &Path, name: &str) -> bool {
     let own = Credentials::load(&CertificateFiles::named(dir, name), &dir.join(tls::AUTHORITY_FILE));
     let config = tls::admin_client_config(&own.expect("they can be read")).expect("they fit");
@@ -263,7 +263,7 @@ fn is_answered(cluster: &Cluster, dir: &Path, name: &str) -> bool {
 struct MailClient(Arc<ClientConfig>);
 
 impl MailClient {
-    /// Waits until a session with one node resumes at the other, and returns the client that did so.
+    /// Waits until a TLS session with one node can be resumed at the other node, and returns the client that resumed it.
     #[track_caller]
     fn shared_by(cluster: &Cluster, first: u16, second: u16) -> Self {
         let mut roots = RootCertStore::empty();

@@ -39,7 +39,7 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
     expect(&cluster, "group resize --replicas 3", 1, "need 3 shelves");
     expect(&cluster, "node drain n1", 1, "it has the only replica");
     add_nodes(&mut cluster);
-    // Nothing can finish without n3, so the status does not change.
+    // No change can finish without n3, so the status does not change.
     cluster.kill(3);
     expect(&cluster, "group resize --replicas 3", 0, "voters of the directory: 3");
     eventually(&cluster, "status", 3, "resizing: 0 of 1 mail groups have 3 replicas");
@@ -69,7 +69,7 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
     cluster.wait_until_delivered();
     assert_eq!(reader.select("INBOX").expect("its session goes on").exists, taken);
 
-    // The first machine dies, and the groups shrink to what is left.
+    // The first machine dies, and the groups shrink to the remaining nodes.
     cluster.kill(1);
     eventually(&cluster, "group resize --replicas 1 --accept-risk", 0, "group: 1");
     until("each mail group has one replica", || {
@@ -83,7 +83,7 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
     }
 }
 
-/// Two nodes with two shelves each.
+/// Adds two nodes with two shelves each.
 fn add_nodes(cluster: &mut Cluster) {
     let mut text = fs::read_to_string(cluster.file()).expect("the demo wrote it");
     for n in [2, 3] {

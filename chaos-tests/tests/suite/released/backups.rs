@@ -1,5 +1,5 @@
-//! This program reads the backups that releases have written. Each file in `chaos-tests/released/backups` has an archive with bases
-//! and log, its key, and what `holdfast backup check` of that release said.
+//! Checks that this release reads the backups that earlier releases wrote. Each file in `chaos-tests/released/backups` has an
+//! archive with base snapshots and log, the archive's key, and the output of that release's `holdfast backup check`.
 
 use std::fs;
 use std::path::Path;

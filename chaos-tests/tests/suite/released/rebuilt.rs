@@ -53,14 +53,14 @@ fn queued(cluster: &Cluster, reason: &str) -> Vec<Value> {
     ids
 }
 
-/// Returns the UID.
+/// Appends a message, and returns its UID.
 fn append(cluster: &Cluster) -> u32 {
     let mut session = Imap::log_in(cluster.port(1, 143), "user1@demo.test", PASSWORD).expect("it lets in");
     let appended = session.append("INBOX", "", b"Subject: later\r\n\r\n", false);
     appended.expect("it is taken").uid
 }
 
-/// A node of the former cluster, until this is dropped.
+/// A running node of the former cluster. It is killed on drop.
 struct FormerNode(Child);
 
 impl Drop for FormerNode {

@@ -11,7 +11,7 @@ pub(super) struct Recorded {
     pub(super) recovery_key: String,
     /// Rows that the operator's tool printed, each with the command's arguments.
     pub(super) rows: Vec<(Vec<String>, Value)>,
-    /// Facts of `remember.py`.
+    /// The facts that `remember.py` collected.
     pub(super) facts: BTreeSet<String>,
 }
 

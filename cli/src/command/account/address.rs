@@ -24,7 +24,7 @@ pub(in crate::command) enum Address {
         /// The new address
         address: String,
     },
-    /// Remove an address from its account, unless it is the only one
+    /// Remove an address from its account, unless it is the account's only address
     #[command(after_help = "Example:\n  holdfast account address remove ann@example.org")]
     Remove {
         /// The address

@@ -40,7 +40,7 @@ pub(in crate::command) struct Forward {
 pub(in crate::command) struct AllowanceArgs {
     /// An address of the account
     address: Option<String>,
-    /// Recipients per hour; 0 holds all its mail to other sites
+    /// Recipients per hour; 0 holds all the account's mail to other sites
     #[arg(requires = "per_day")]
     per_hour: Option<u32>,
     /// Recipients per day
@@ -110,12 +110,12 @@ pub(super) fn set_allowance(global: &Global, client: &AdminClient, command: &All
     report_change(global, address, "allowance set", &text)
 }
 
-/// Where the mail of an account goes, if it is forwarded.
+/// Describes the forwarding targets of an account, if its mail is forwarded.
 pub(super) fn forwarding(row: &OutboundSettingsRow) -> Option<String> {
     (!row.forwarded_to.is_empty()).then(|| format_targets(&row.forwarded_to, row.keeps_copy))
 }
 
-/// The account's own rate limit, if it has one.
+/// Describes the account's rate limit override, if it has one.
 pub(super) fn allowance(row: &OutboundSettingsRow) -> Option<String> {
     row.allowance.map(format_allowance)
 }

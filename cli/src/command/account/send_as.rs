@@ -10,7 +10,7 @@ use crate::output::{self, Rows};
 
 /// Let an account send as other addresses, and see who lacks such a right
 ///
-/// An account needs no right for its own addresses, or for aliases that lead to it alone.
+/// An account needs no right for its own addresses, or for aliases whose only target is that account.
 #[derive(Subcommand)]
 #[command(
     after_help = "Examples:\n  holdfast account send-as add ann@example.org info@example.org\n  \
@@ -36,7 +36,7 @@ pub(in crate::command) enum SendAs {
 pub(in crate::command) struct Right {
     /// An address of the account
     account: String,
-    /// The address that it sends as, or @DOMAIN
+    /// The address that the account sends as, or @DOMAIN
     from: String,
 }
 

@@ -34,7 +34,7 @@ pub(in crate::command) struct LocationOptions {
     /// The id of the S3 access key [default: $AWS_ACCESS_KEY_ID]
     #[arg(long, value_name = "ID", requires = "s3_secret_file", help_heading = HEADING)]
     s3_key_id: Option<String>,
-    /// A file with its secret [default: the secret is $AWS_SECRET_ACCESS_KEY]
+    /// A file with the secret of the S3 access key [default: the secret is $AWS_SECRET_ACCESS_KEY]
     #[arg(long, value_name = "FILE", requires = "s3_key_id", help_heading = HEADING)]
     s3_secret_file: Option<PathBuf>,
     /// The S3 server, such as https://s3.example.org [default: $AWS_ENDPOINT_URL, else Amazon's]
@@ -60,7 +60,7 @@ impl LocationOptions {
         }
     }
 
-    /// Whether SSH options, and whether S3 options, were given.
+    /// Returns whether any SSH option was given, and whether any S3 option was given.
     fn given_kinds(&self) -> (bool, bool) {
         let for_s3 = self.s3_key_id.is_some() || self.s3_endpoint.is_some();
         let for_s3 = for_s3 || self.s3_region.is_some() || self.s3_ca.is_some();
@@ -179,7 +179,7 @@ fn private_key(saved: &str) -> anyhow::Result<String> {
     let key: String = lines.flat_map(|line| [line, "\n"]).collect();
     ensure!(
         key.starts_with("-----BEGIN") && key.contains("PRIVATE KEY-----"),
-        "it is not an OpenSSH private key; the private key is the file without .pub"
+        "the file is not an OpenSSH private key; the private key is the file without .pub"
     );
     let (begins, no_cipher) = OPENSSH_KEY;
     let has_passphrase = key
@@ -187,12 +187,12 @@ fn private_key(saved: &str) -> anyhow::Result<String> {
         .is_some_and(|(_, rest)| !rest.starts_with(no_cipher));
     ensure!(
         !has_passphrase && !key.contains("ENCRYPTED"),
-        "it has a passphrase, which nodes cannot enter: create a key without one"
+        "the key has a passphrase, which nodes cannot enter: create a key without one"
     );
     Ok(key)
 }
 
-/// The lines of `known` for a host. `ssh-keygen` also finds names that are hashed or patterns.
+/// Returns the lines of `known_hosts` for a host. `ssh-keygen` also finds names that are hashed or patterns.
 fn lines_for(name: &str, known: &str) -> std::io::Result<String> {
     let mut command = Command::new("ssh-keygen");
     command.args(["-q", "-F", name, "-f", "/dev/stdin"]);
@@ -238,8 +238,8 @@ impl KeyOption {
         }
     }
 
-    /// Returns the backup key of the archive with this label. May prompt on the terminal, so do not call it while progress is
-    /// shown.
+    /// Returns the backup key of the archive with this label. This method may prompt on the terminal, so do not call it while
+    /// progress is shown.
     pub(super) fn key(&self, global: &Global, label: &Label) -> anyhow::Result<BackupKey> {
         if let Some(Some(file)) = &self.key {
             return read_key_file(file, label);
@@ -311,13 +311,13 @@ fn read_key_file(file: &Path, label: &Label) -> anyhow::Result<BackupKey> {
     key.with_context(|| format!("use {}", file.display()))
 }
 
-/// Where the administrator keeps the backup key.
+/// The default path of the administrator's backup key file.
 pub(super) fn default_key_file(config: &ClusterConfig) -> PathBuf {
     config.admin_dir.join(KEY_FILE)
 }
 
-/// Writes the key to a new file that only its owner can read. Accepts an existing file with the same key, and never overwrites
-/// one.
+/// Writes the key to a new file that only its owner can read. Accepts an existing file with the same key, and never overwrites a
+/// file.
 pub(super) fn save_key(file: &Path, key: &BackupKey) -> anyhow::Result<()> {
     if !file.exists() {
         return Ok(bootstrap::save_secret(file, &format!("{key}\n"))?);

@@ -1,4 +1,5 @@
-//! Compares an archive with what the cluster reports to have written. This detects missing final files that have no receipts.
+//! Compares an archive with the log positions that the cluster reports as archived. This detects a loss of the newest files when
+//! their receipts are missing too.
 
 use backup_archive::place::Address;
 use backup_archive::{CheckReport, Fault, Flaw};
@@ -10,11 +11,12 @@ use crate::admin_client::AdminClient;
 use crate::command::Global;
 use crate::limits::STATUS_WITHIN;
 
-/// How far each group was archived before the archive was read.
+/// The archived log position of each group, fetched before the archive is read.
 pub(super) struct ArchivedPositions(Vec<BackupGroupRow>);
 
 impl ArchivedPositions {
-    /// Returns an empty list if the cluster does not answer, or writes to another location.
+    /// Fetches the positions from the cluster. Returns an empty list if the cluster does not answer, or writes to another
+    /// destination.
     pub(super) async fn fetch(global: &Global, place: &Address) -> Self {
         let ask = async {
             let client = AdminClient::new(global.cluster().ok()?).ok()?;
@@ -27,7 +29,7 @@ impl ArchivedPositions {
         Self(ask.await.unwrap_or_default())
     }
 
-    /// Adds a fault for each group whose archive ends too early, unless another fault or an open gap explains that.
+    /// Adds a fault for each group whose archived log ends too early, unless another fault or an open gap explains the early end.
     pub(super) fn compare(&self, checked: &mut CheckReport) {
         for row in &self.0 {
             let latest = checked.latest.get(&GroupId(row.group));

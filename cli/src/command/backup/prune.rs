@@ -32,7 +32,7 @@ Exit status: 0 done; 1 nothing was deleted; 3 some groups were not pruned.")]
 pub(in crate::command) struct Prune {
     /// The location of the archive
     place: Address,
-    /// Keep every point in time of this many days restorable
+    /// Keep every point in time within this many days restorable
     #[arg(long, value_name = "N")]
     keep_days: u32,
     /// Delete nothing, and show what would be deleted
@@ -101,8 +101,8 @@ async fn prune_all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<
         };
         match backup_archive::prune(&archive, *group, report.kept_from_ms, prune.dry_run).await {
             Ok(pruned) => report.add(pruned),
-            // A credential may allow deleting but not copying. Backups are deleted first, so they show whether anything was
-            // deleted.
+            // A credential may allow deleting but not copying. Backups are deleted first, so an unchanged oldest backup shows
+            // that nothing was deleted.
             Err(ArchiveError::Place(error))
                 if error.kind == PlaceErrorKind::Denied
                     && oldest.is_some()

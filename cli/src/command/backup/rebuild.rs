@@ -1,6 +1,6 @@
 //! `holdfast backup restore --cluster`: bootstraps a cluster like `holdfast init`, with the groups of a backup.
 //!
-//! The node binary reads the backup, because this tool cannot replay a log. It receives the keys on standard input.
+//! The node binary reads the backup, because this tool cannot replay a log. The node binary receives the keys on standard input.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -44,7 +44,7 @@ pub(in crate::command) struct RestoreSource<'a> {
     pub(in crate::command) place: &'a Address,
     pub(in crate::command) access: &'a LocationOptions,
     pub(in crate::command) key: &'a KeyOption,
-    /// Milliseconds since the Unix epoch; `None` for the latest state.
+    /// The restore point in milliseconds since the Unix epoch; `None` for the latest state.
     pub(in crate::command) at: Option<u64>,
     pub(in crate::command) accepts_gap: bool,
 }
@@ -52,7 +52,7 @@ pub(in crate::command) struct RestoreSource<'a> {
 /// A cluster that is ready to be bootstrapped.
 pub(in crate::command) struct PreparedRestore {
     pub(in crate::command) founding: PlannedCluster,
-    /// Whether its recovery key is new.
+    /// Whether the cluster's recovery key is newly generated.
     pub(in crate::command) is_key_new: bool,
     summary: Summary,
 }
@@ -76,7 +76,7 @@ pub(in crate::command) struct Summary {
 #[derive(Clone, Debug, Serialize)]
 struct GroupRow {
     group: u32,
-    /// Log time of its last entry, in milliseconds since the Unix epoch.
+    /// The timestamp of the group's last log entry, in milliseconds since the Unix epoch.
     time_ms: u64,
     is_in_gap: bool,
     ends_early: bool,
@@ -159,7 +159,7 @@ impl RestoreSource<'_> {
         let is_key_new = former_authority.is_none();
         let draft = ClusterDraft::new(config, places, recovery_key, SystemTime::now());
         let draft = draft.context("the cluster was not created")?;
-        // Report conflicting files before the slow survey.
+        // Report conflicting files before the slow scan of the backup.
         draft.plan_empty(None).context("the cluster was not created")?;
         let request = SurveyRequest {
             source,
@@ -175,14 +175,15 @@ impl RestoreSource<'_> {
             .find(|row| row.is_in_gap && !row.ends_early && !self.accepts_gap)
         {
             bail!(
-                "the backup of group {} has a gap after {}: choose another moment with --at, or take the last state before the \
+                "the backup of group {} has a gap after {}: choose another restore point with --at, or take the last state before the \
                  gap with --accept-gap",
                 row.group,
                 output::time(row.time_ms)
             );
         }
         summary.losses().for_each(|line| note(&output::escaped(&line)));
-        // Another copy of the archive may have what this one has lost. No copy has data that the former cluster had already lost.
+        // Another copy of the archive may have what this copy has lost. No copy has data that the former cluster had already
+        // lost.
         if !self.accepts_gap && survey.losses.iter().any(|loss| loss.ends_early || loss.has_lost_files) {
             return Err(IncompleteBackup(summary).into());
         }

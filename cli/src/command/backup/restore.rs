@@ -60,8 +60,8 @@ pub(in crate::command) struct Restore {
     /// The point in time: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30:05' [default: the latest archived state]
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
     at: Option<u64>,
-    /// If the time falls in a gap of the archive or after its end, use the last state before it. With --cluster, also continue
-    /// without messages that the archive has lost
+    /// If the time falls in a gap of the archive or after its end, use the last state before that time. With --cluster, also
+    /// continue without messages that the archive has lost
     #[arg(long)]
     accept_gap: bool,
     /// Only this folder and its subfolders, by its name at that time; repeatable
@@ -122,7 +122,7 @@ impl Restore {
         }
     }
 
-    /// Without options, the node uses its own credential for the location.
+    /// Builds the request that names the archive. Without location options, the node uses its own credential for the location.
     fn archive(&self) -> anyhow::Result<GetLabel> {
         let credential = match self.options.credential(&self.place) {
             Err(_) if !self.options.is_given() => None,
@@ -220,7 +220,7 @@ async fn find_node_for_archive<'c>(
     Err(CallError::AllNodesFailed(errors).into())
 }
 
-/// Collects the reports of a job in `all` until the job ends.
+/// Accumulates the reports of a job in `combined` until the job ends.
 async fn follow(
     (client, node): (&AdminClient, &NodeConfig),
     job: u64,
@@ -246,7 +246,7 @@ async fn follow(
     Ok(())
 }
 
-/// Describes how to request the same state again. A relative time such as `2h`, or no time, would select a later one.
+/// Describes how to request the same state again. A relative time such as `2h`, or no time, would select a later state.
 fn retry_command(restore: &Restore, all: &RestoreReport) -> String {
     let states = all.accounts.iter().filter_map(|account| account.state_ms);
     let at = restore.at.or(states.max()).map(moment::format_exact);
@@ -283,7 +283,7 @@ fn show(global: &Global, restore: &Restore, all: &RestoreReport) -> anyhow::Resu
     }
     if !restore.in_place && !restore.dry_run && !global.quiet {
         let days = counted(restore.keep_days.into(), "day");
-        note(&format!("the restored folders expire in {days}; renaming one keeps it"));
+        note(&format!("the restored folders expire in {days}; rename a folder to keep it"));
         if !restore.show {
             let again = retry_command(restore, all);
             note(&format!(
@@ -326,7 +326,7 @@ fn print_account_summary(global: &Global, restore: &Restore, account: &RestoredA
     if let Some(needed) = account.needed_bytes.filter(|_| restore.dry_run).map(output::bytes) {
         let free_space = account.room_bytes.map(output::bytes);
         let free_space = free_space.map_or_else(String::new, |free_space| {
-            format!(", and the fullest has room for {free_space}")
+            format!(", and the fullest shelf has room for {free_space}")
         });
         output::line(&format!(
             "that needs up to {needed} on each shelf of its group{free_space}"

@@ -1,4 +1,4 @@
-//! `holdfast backup run`: asks the nodes to write a base of every group, and waits for them.
+//! `holdfast backup run`: asks the nodes to write a base snapshot of every group, and waits for the snapshots.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -62,9 +62,9 @@ struct Outcome {
     run_ms: u64,
     is_complete: bool,
     groups: usize,
-    /// The groups that have no verified base of this run yet.
+    /// The groups that have no verified base snapshot from this run yet.
     lacking: Vec<u32>,
-    /// The groups whose base lacks bodies.
+    /// The groups whose base snapshot lacks message bodies.
     missing: Vec<MissingRow>,
     added_bytes: u64,
     errors: BTreeSet<String>,
@@ -130,11 +130,11 @@ async fn wait(client: &AdminClient, progress: &Progress, outcome: &mut Outcome) 
         };
         let is_written = |row: &BackupGroupRow| row.base.is_some_and(|base| base.run_ms >= outcome.run_ms);
         if report.groups.iter().all(is_written) {
-            // The node that has answered may be unable to read the bases back.
+            // The node that answered may be unable to read the base snapshots back.
             report = collect_reports(client).await.unwrap_or(report);
         }
         if report.place.as_ref() != Some(&outcome.place) {
-            bail!("it was stopped, or its location was changed");
+            bail!("the backup was stopped, or its location was changed");
         }
         if outcome.update(&report) {
             last_progress_at = Instant::now();

@@ -1,8 +1,8 @@
 //! `holdfast backup run --to`: sets the location of the cluster's backup.
 //!
 //! Invariants
-//! - The backup key is durable on this machine before an archive is sealed to it. No node sees it.
-//! - The cluster keeps its former location until every node that answers has found the same archive at the new one.
+//! - The backup key is durable on this machine before an archive is encrypted with it. No node sees the key.
+//! - The cluster keeps its former location until every node that answers has found the same archive at the new location.
 
 use std::io::{IsTerminal, stderr, stdin};
 use std::path::Path;
@@ -23,7 +23,8 @@ use crate::command::{Global, note};
 use crate::limits::ANSWER_WITHIN;
 use crate::output;
 
-/// Returns the start time of the new run. `former` is the cluster's current location.
+/// Sets the backup destination, and returns the start time of the new run. `current_destination` is the cluster's current
+/// location.
 pub(super) fn set_up(
     global: &Global,
     client: &AdminClient,
@@ -75,7 +76,7 @@ pub(super) fn set_up(
     let run_ms = global.block_on(client.call_any(&call))??;
     for error in unreachable {
         note(&format!(
-            "{error}; once it is back, holdfast backup status says if it cannot write"
+            "{error}; once the node is back, holdfast backup status shows whether it can write"
         ));
     }
     Ok(run_ms)
@@ -131,7 +132,7 @@ fn backup_key(file: &Path, place: &str, archive: Option<&ArchiveRow>) -> anyhow:
     let shown = file.display();
     ensure!(
         archive.is_none_or(|archive| archive.is_ours),
-        "{place} has the archive of another cluster: choose an empty place"
+        "{place} has the archive of another cluster: choose an empty location"
     );
     let advice = "name the file of its key with --key; holdfast backup key PLACE makes that file from the recovery key";
     if !file.exists() {

@@ -1,4 +1,5 @@
-//! `holdfast backup status`: the state of the backup as the nodes report it. They read back the latest bases, but no packs.
+//! `holdfast backup status`: the state of the backup as the nodes report it. The nodes read back the latest base snapshots, but
+//! no packs.
 
 use std::process::ExitCode;
 
@@ -50,8 +51,8 @@ pub(in crate::command) fn warn_backup_retains_mail(global: &Global, client: &Adm
     }
 }
 
-/// Merges the reports of all nodes. Only nodes with a replica of a group know its log lag. A base counts as verified if any node
-/// has read it back.
+/// Merges the reports of all nodes. Only nodes with a replica of a group know that group's log lag. A base snapshot counts as
+/// verified if any node has read it back.
 pub(super) async fn collect_reports(client: &AdminClient) -> Result<BackupReport, CallError> {
     let answers = client.call_all(&GetBackup {}, STATUS_WITHIN).await;
     let mut reports = answers.into_iter().filter_map(|(_, answer)| answer.ok());

@@ -9,7 +9,7 @@ use crate::admin_client::AdminClient;
 use crate::command::{Cli, Global, account, alias, domain, runtime};
 use crate::limits::STATUS_WITHIN;
 
-/// A placeholder for the next word, to find the argument that clap assigns it to. No real argument contains a NUL.
+/// A placeholder for the next word, used to find the argument that clap assigns that word to. No real argument contains a NUL.
 const NEXT: &str = "\0";
 
 enum Kind {

@@ -54,7 +54,8 @@ fn check(global: &Global) -> anyhow::Result<()> {
     } else {
         "differs from the cluster"
     };
-    // The file's groups and replicas apply only at bootstrap. Its default for replicas even changes with the number of shelves.
+    // The file's group and replica counts apply only at bootstrap. The default replica count even changes with the number of
+    // shelves.
     let (groups, safety) = if has_changed {
         ("holdfast status shows its groups and replicas".to_owned(), Vec::new())
     } else {
@@ -173,10 +174,11 @@ fn differences(config: &ClusterConfig) -> anyhow::Result<(Vec<String>, bool)> {
     let plan = BootstrapPlan::load(dir)?;
     let differences = plan.differences(config).into_iter();
     let mut lines: Vec<String> = differences
-        .map(|line| format!("differs from the founding plan: {line}"))
+        .map(|line| format!("differs from the bootstrap plan: {line}"))
         .collect();
     let mut inventory = Inventory::load_or(dir, &plan)?;
-    // That node may have been offline or removed. Other users may not be allowed to read the administrator's directory.
+    // The node whose inventory was read may have been offline or removed, so merge the other inventories. Other users may not be
+    // allowed to read the administrator's directory.
     for dir in dirs.chain([&config.admin_dir]) {
         if let Ok(other) = Inventory::load_or(dir, &plan) {
             inventory = other.merged(&inventory);

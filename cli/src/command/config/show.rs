@@ -1,7 +1,7 @@
 //! `holdfast config show`: every effective setting with its source, and every limit of every component.
 //!
 //! Invariants
-//! - Limits come from the program that enforces them: a running node, or the node binary beside this one. This tool knows only
+//! - Limits come from the binary that enforces them: a running node, or the node binary next to this tool. This tool knows only
 //!   its own limits.
 //! - The command reports any node whose settings differ from the file.
 
@@ -32,7 +32,7 @@ that answers runs with values that differ from the file, a warning goes to stand
 
 In a pipe, each line is `setting`, key, value, origin or `limit`, part, name, value, unit, what it protects.")]
 pub(in crate::command) struct Show {
-    /// Only settings and limits whose name contains this
+    /// Only settings and limits whose name contains this text
     word: Option<String>,
     /// Show the settings that this node is running with
     #[arg(long, value_name = "NAME")]
@@ -41,10 +41,10 @@ pub(in crate::command) struct Show {
 
 #[derive(Serialize)]
 struct ConfigReport {
-    /// The cluster file, or the node that was asked.
+    /// The source of the settings: the cluster file, or the node that was queried.
     of: String,
     settings: Vec<Setting>,
-    /// The source of the limits, apart from this tool's own.
+    /// The source of all limits except those of this tool.
     limits_from: Option<String>,
     limits: Vec<LimitRow>,
     /// Settings in which running nodes differ from the file.
@@ -150,7 +150,7 @@ fn fetch_node_settings(global: &Global, config: &ClusterConfig) -> anyhow::Resul
     Ok(answers.into_iter().filter_map(|(_, answer)| answer.ok()).collect())
 }
 
-/// Settings that are not compared: paths may differ between machines, and bootstrap generates those that were not set.
+/// Settings that are not compared: paths may differ between machines, and bootstrap generates the paths that were not set.
 const MACHINE_LOCAL_KEYS: [&str; 6] = ["admin_dir", "state_dir", "path", "lmtp_socket", "certificate", "key"];
 
 fn differences(file: &[Setting], node: &NodeSettings) -> Vec<Difference> {

@@ -56,7 +56,7 @@ pub(super) fn run(global: &Global, resize: &Resize) -> anyhow::Result<ExitCode> 
         .iter()
         .filter_map(|(what, number)| Some(format!("{what}: {}\n", (*number)?)));
     let text =
-        lines.collect::<String>() + "the cluster works towards that by itself; holdfast status shows what is left";
+        lines.collect::<String>() + "the cluster applies the change automatically; holdfast status shows what is left";
     global.report_done(&text, &goal)?;
     Ok(ExitCode::SUCCESS)
 }

@@ -54,13 +54,14 @@ pub(in crate::command) fn non_empty_text(text: &str) -> Result<String, &'static 
 struct Selection {
     #[command(flatten)]
     which: FilterArgs,
-    /// Include deleted drafts; mail clients delete one each time they save a new version
+    /// Include deleted drafts; mail clients delete a draft each time they save a new version
     #[arg(long)]
     drafts: bool,
     /// Include messages that have a copy in another folder
     #[arg(long)]
     copies: bool,
-    /// Put the mail into this folder instead of the one that --folder names; without --folder, all folders go below it
+    /// Put the mail into this folder instead of the folder that --folder names; without --folder, all folders are created below
+    /// this folder
     #[arg(long, value_name = "NAME", value_parser = non_empty_text)]
     to: Option<String>,
 }

@@ -1,5 +1,5 @@
-//! `holdfast node add` and `replace`. The new node's files are written before it is registered with the cluster, so a repeated
-//! command finds the same id.
+//! `holdfast node add` and `replace`. The new node's files are written before the node is registered with the cluster, so a
+//! repeated command finds the same id.
 
 use std::path::{Path, PathBuf};
 
@@ -17,13 +17,13 @@ use crate::command::machines::{call_other_nodes, update_inventory};
 
 #[derive(Args)]
 pub(in crate::command) struct Add {
-    /// Its name in the cluster file
+    /// The node's name in the cluster file
     #[arg(value_name = "NODE")]
     node: String,
     /// The node is on this machine: write its files into its state directory
     #[arg(long)]
     here: bool,
-    /// Where to write the files to copy to its machine [default: bundles/NODE, beside the cluster file]
+    /// Where to write the files to copy to the node's machine [default: bundles/NODE, beside the cluster file]
     #[arg(long, value_name = "DIR", conflicts_with = "here")]
     out: Option<PathBuf>,
 }
@@ -32,7 +32,7 @@ pub(in crate::command) struct Add {
 pub(in crate::command) struct Replace {
     #[command(flatten)]
     new: Add,
-    /// Replace it even though it is running; redundancy is reduced until its replicas are rebuilt
+    /// Replace the node even though it is running; redundancy is reduced until its replicas are rebuilt
     #[arg(long)]
     accept_risk: bool,
 }
@@ -42,7 +42,7 @@ pub(in crate::command) struct Replace {
 struct Joined<'a> {
     node: &'a str,
     id: String,
-    /// The location of its files; absent if they were moved away earlier.
+    /// The location of the node's files; absent if they were moved away earlier.
     state_dir: Option<String>,
     /// Human-readable next steps.
     next: String,

@@ -13,23 +13,23 @@ use crate::limits::ANSWER_WITHIN;
 
 #[derive(Args)]
 pub(in crate::command) struct Drain {
-    /// Its name
+    /// The name of the node
     #[arg(value_name = "NODE")]
     node: String,
-    /// Cancel the drain, and let all its shelves accept replicas again
+    /// Cancel the drain, and let all the node's shelves accept replicas again
     #[arg(long)]
     cancel: bool,
-    /// Drain it even if that reduces the cluster's fault tolerance
+    /// Drain the node even if that reduces the cluster's fault tolerance
     #[arg(long, conflicts_with = "cancel")]
     accept_risk: bool,
 }
 
 #[derive(Args)]
 pub(in crate::command) struct Remove {
-    /// Its name
+    /// The name of the node
     #[arg(value_name = "NODE")]
     node: String,
-    /// Abandon the replicas that it still holds; redundancy is reduced until they are rebuilt
+    /// Abandon the replicas that the node still holds; redundancy is reduced until they are rebuilt
     #[arg(long)]
     accept_risk: bool,
 }

@@ -1,4 +1,4 @@
-//! `holdfast node restart`: a rolling restart into the installed program, without interrupting service.
+//! `holdfast node restart`: a rolling restart into the installed release, without interrupting service.
 
 use std::collections::BTreeSet;
 use std::process::ExitCode;
@@ -37,7 +37,7 @@ pub(in crate::command) struct Restart {
 #[derive(Serialize)]
 struct Restarted {
     node: String,
-    /// The version that it now runs.
+    /// The version that the node now runs.
     version: String,
     /// Seconds until the cluster was healthy again.
     took_s: u64,
@@ -128,7 +128,7 @@ fn describe_untouched_nodes(nodes: &[&str]) -> String {
     }
 }
 
-/// Waits until the cluster can spare the node, restarts it, and waits until the cluster is healthy again.
+/// Waits until the node is safe to stop, restarts it, and waits until the cluster is healthy again.
 async fn restart_one(
     client: &AdminClient,
     progress: &Progress,
@@ -142,7 +142,7 @@ async fn restart_one(
     let began = Instant::now();
     progress.set_message(format!("restarting {name}"));
     match client.call(node, &RestartNode {}).await {
-        // It may have stopped before it could answer.
+        // The node may have stopped before it could answer.
         Err(error) if !error.is_uncertain() => return Err(RestartAborted::before_restart(error.into())),
         Ok(_) | Err(_) => {}
     }
@@ -175,7 +175,7 @@ async fn restart_one(
     }
 }
 
-/// Waits until the cluster can spare the node. Returns its current process id.
+/// Waits until the cluster can tolerate the loss of the node. Returns the node's current process id.
 async fn wait_until_sparable(
     client: &AdminClient,
     progress: &Progress,
@@ -194,7 +194,7 @@ async fn wait_until_sparable(
     }
 }
 
-/// Reports once each probation that delays the restart. A probation may outlast this command's timeout.
+/// Reports each shelf probation that delays the restart, once. A probation may outlast this command's timeout.
 fn note_probations(cluster: &ClusterStatus, progress: &Progress, reported: &mut BTreeSet<String>) {
     for line in shelf::probations(cluster) {
         if reported.insert(line.clone()) {
@@ -203,7 +203,7 @@ fn note_probations(cluster: &ClusterStatus, progress: &Progress, reported: &mut 
     }
 }
 
-/// Returns the node's process id if the cluster can spare it, or `None` if waiting may help.
+/// Returns the node's process id if the node is safe to stop, or `None` if waiting may help.
 fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration, accept_risk: bool) -> anyhow::Result<Option<u32>> {
     let running = |node: &&NodeStatus| node.version.is_some();
     ensure!(
@@ -218,7 +218,7 @@ fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration, accept_risk:
         .and_then(|node| node.pid);
     match pid.filter(|_| cluster.can_stop_node(name) || accept_risk && cluster.is_healthy()) {
         Some(pid) => Ok(Some(pid)),
-        // Waiting would not change that.
+        // The cluster is already healthy, so waiting would not help.
         None if cluster.is_healthy() => bail!(
             "{name} was not restarted: some groups have no majority without it, so their accounts would have to wait. To \
              restart it anyway, add --accept-risk"
@@ -231,7 +231,7 @@ fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration, accept_risk:
 /// The state of a node that was asked to restart.
 #[derive(Debug, PartialEq, Eq)]
 enum RestartState {
-    /// It does not answer, or the old process does.
+    /// The node does not answer, or the old process still answers.
     NotBack,
     /// A new process answers, but the cluster is not healthy yet.
     Settling,

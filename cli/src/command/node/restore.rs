@@ -19,7 +19,7 @@ use crate::command::ca::{AuthorityData, unknown_node_message};
 
 #[derive(Args)]
 pub(in crate::command) struct Restore {
-    /// Its name in the cluster file
+    /// The node's name in the cluster file
     #[arg(value_name = "NODE")]
     node: String,
     /// A shelf whose disk was also lost (repeatable); a new shelf is created in its empty directory
@@ -32,7 +32,7 @@ pub(in crate::command) struct Restore {
     /// else any node that answers]
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
-    /// Restore it even though it still answers: the running node is locked out when the restored one starts
+    /// Restore the node even though it still answers: the running node is locked out when the restored node starts
     #[arg(long)]
     accept_risk: bool,
 }
@@ -41,7 +41,7 @@ pub(in crate::command) struct Restore {
 #[derive(Serialize)]
 struct Restored {
     node: String,
-    /// Its new state directory.
+    /// The node's new state directory.
     state_dir: String,
     /// Human-readable next steps.
     next: String,

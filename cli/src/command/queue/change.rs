@@ -25,7 +25,7 @@ pub(super) fn run(
         truncated_groups: listed_in_part,
         ..
     } = global.block_on(fetch(client, filter, false))??;
-    // Skip groups without matching mail: one without a majority would fail, although it has nothing to do.
+    // Skip groups without matching mail: a group without a majority would fail the call, although it has nothing to do.
     let groups = rows.iter().map(|row| row.group).chain(listed_in_part).collect();
     let (all, failed) = global.block_on(apply_to_groups(client, groups, action, filter, redirect))??;
     let is_unchanged = failed.is_none() && all == QueueChanged::default();

@@ -13,11 +13,11 @@ use crate::output::{self, Cell, Rows};
 
 /// The queued mail that a filter selects.
 pub(super) struct Listing {
-    /// Oldest first.
+    /// The selected deliveries, oldest first.
     pub(super) rows: Vec<QueueRow>,
     /// The groups that may have more queued mail.
     pub(super) truncated_groups: Vec<u32>,
-    /// The number of all undeliverable messages, selected or not.
+    /// The total number of undeliverable messages, including those that the filter does not select.
     undeliverable: u64,
 }
 
@@ -102,7 +102,7 @@ pub(super) fn show(global: &Global, client: &AdminClient, filter: &QueueFilter) 
     Ok(ExitCode::SUCCESS)
 }
 
-/// Without `all`, fetches only one page per group.
+/// Fetches the queued mail that `filter` selects. Without `all`, fetches only one page per group.
 pub(super) async fn fetch(client: &AdminClient, filter: &QueueFilter, all: bool) -> anyhow::Result<Listing> {
     let (mut rows, mut listed_in_part, mut undeliverable) = (Vec::new(), Vec::new(), 0);
     for group in check::mail_groups(client).await? {

@@ -49,7 +49,7 @@ pub(super) fn run(
     Ok(failed.unwrap_or(ExitCode::SUCCESS))
 }
 
-/// The sums of all groups, the largest first.
+/// Fetches the queue totals of all groups, the largest first.
 async fn count(
     client: &AdminClient,
     filter: &QueueFilter,

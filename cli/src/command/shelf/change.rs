@@ -13,7 +13,7 @@ use crate::command::{Changed, Global, note};
 pub(in crate::command) struct Remove {
     #[command(flatten)]
     which: ShelfArg,
-    /// Abandon the replicas that it still holds; redundancy is reduced until they are rebuilt
+    /// Abandon the replicas that the shelf still holds; redundancy is reduced until they are rebuilt
     #[arg(long)]
     accept_risk: bool,
 }
@@ -41,7 +41,7 @@ pub(super) fn add(global: &Global, mut client: AdminClient, which: &ShelfArg, ac
     let traits = entry
         .with_context(|| format!("{what} was removed meanwhile"))?
         .describe_attributes();
-    // The cluster may already know the shelf, on a disk that is gone.
+    // The shelf may already be registered in the cluster, on a disk that no longer exists.
     if super::fetch_report(global, &client, which).is_ok_and(|report| report.row.state != ShelfState::Healthy) {
         note(&format!(
             "warning: {what} is not healthy: holdfast shelf explain {what} says what to do"

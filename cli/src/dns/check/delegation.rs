@@ -69,8 +69,8 @@ async fn check_delegation(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Out
     if left_out.is_empty() {
         return Ok(comma_list(servers));
     }
-    // Only nodes that reach a majority answer. If more than half of the nodes have NS records, every majority includes one of
-    // them.
+    // A node answers only if it reaches a majority of the nodes. If more than half of the nodes have NS records, every majority
+    // includes a node with an NS record.
     let verdict = if 2 * left_out.len() < nodes.len() {
         Verdict::Note
     } else {
@@ -88,7 +88,7 @@ async fn referral(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Result<Answ
     {
         parent_zone = parent;
         let answer = checker.resolve(parent_zone, RecordType::NS).await?;
-        // The answer for an alias is about another name.
+        // If the name is an alias, the NS records in the answer belong to another name.
         if !answer.iter().any(|data| matches!(data, Data::Cname(_))) {
             servers = answer;
         }

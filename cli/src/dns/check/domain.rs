@@ -66,7 +66,7 @@ async fn srv(checker: &Checker<'_, impl Dns>, name: &str, listener: Listener) ->
         let why = format!("mail clients that look for {service} this way do not find it");
         return match records.iter().any(|data| matches!(data, Data::Srv { .. })) {
             _ if ports.is_empty() => Ok("not offered".to_owned()),
-            // The firewall may close that port.
+            // The site may deliberately not offer the service, because its firewall closes that port.
             true => Err(Verdict::Note.problem("the record says that it is not offered", why)),
             false => Err(Verdict::Wrong.problem("there is no SRV record", why)),
         };

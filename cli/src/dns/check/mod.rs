@@ -27,7 +27,7 @@ use crate::limits::DNS_DOMAINS_AT_ONCE;
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Verdict {
     Ok,
-    /// It works, with a limitation that the administrator should know about.
+    /// The record works, with a limitation that the administrator should know about.
     Note,
     /// The DNS gave no answer.
     Unknown,
@@ -43,7 +43,7 @@ pub(crate) struct Finding {
     pub(crate) verdict: Verdict,
     /// What was found in the DNS.
     pub(crate) found: String,
-    /// Why that matters; empty if all is well.
+    /// The consequence of the problem; empty if the record is correct.
     pub(crate) why: String,
 }
 
@@ -147,7 +147,7 @@ impl<D: Dns> Checker<'_, D> {
         Ok(Host { addresses, alias_of })
     }
 
-    /// Resolves a host that must point only to the cluster. `why` describes the consequence if it does not.
+    /// Resolves a host that must point only to the cluster. `impact` describes the consequence if the host points elsewhere.
     async fn resolve_cluster_host(&self, name: &str, why: &str) -> Result<Host, Problem> {
         let (host, service) = (self.host(name).await?, &self.site.service);
         if host.addresses.is_empty() {

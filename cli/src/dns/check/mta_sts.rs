@@ -33,7 +33,7 @@ async fn record(checker: &Checker<'_, impl Dns>, policy: &Policy, name: &str) ->
     records.retain(|record| record.split(';').next().map(str::trim_end) == Some("v=STSv1"));
     match &records[..] {
         [] => Err(Verdict::Wrong.problem("there is no MTA-STS record", NO_POLICY_IMPACT)),
-        // The zone appends the day.
+        // The built-in DNS zone appends the day to the policy id, so compare only the prefix.
         [record] if tag(record, "id").is_some_and(|id| id.starts_with(&policy.id())) => Ok(record.clone()),
         [_] => Err(Verdict::Wrong.problem(
             format!("the record does not have id={}", policy.id()),
@@ -46,7 +46,8 @@ async fn record(checker: &Checker<'_, impl Dns>, policy: &Policy, name: &str) ->
 async fn check_mx_hosts(checker: &Checker<'_, impl Dns>, policy: &Policy, domain: &Domain) -> Outcome {
     let hosts = checker.mx_hosts(domain.as_str()).await?;
     let (site, own) = (checker.site, checker.site.service.mx_host());
-    // A relay has its own certificate. Ours covers the default MX host as soon as the policy lists it.
+    // A relay has its own certificate. The cluster's certificate covers the default MX host as soon as the policy lists that
+    // host.
     let certified = [site.service.certificate_names(), site.relays.clone()].concat();
     let is_certified = |host: &String| *host == own || certified.iter().any(|name| name.as_str() == host);
     let uncertified = comma_list(hosts.iter().filter(|host| !is_certified(host)));
@@ -60,10 +61,10 @@ async fn check_mx_hosts(checker: &Checker<'_, impl Dns>, policy: &Policy, domain
         Mode::Enforce => (Verdict::Wrong, "other servers do not deliver there"),
     };
     if !uncertified.is_empty() {
-        // With a zone, further names of the service are aliases, which an MX record must not name.
+        // If the cluster serves a DNS zone, additional service names are CNAME aliases, and an MX record must not name an alias.
         let advice = match site.service.zone {
             Some(_) => format!("put {own} into the MX record"),
-            None => format!("put {own} into the MX record, or add the host to names of [service]"),
+            None => format!("put {own} into the MX record, or add the host to the setting names in [service]"),
         };
         return Err(verdict.problem(
             format!("the MX host {uncertified} is not among the names for the certificate"),

@@ -150,7 +150,7 @@ async fn dkim(checker: &Checker<'_, impl Dns>, sending: &Sending, domain: &Domai
     Ok(found.to_owned())
 }
 
-/// Checks the applicable DMARC record: that of the domain, or of its nearest parent.
+/// Checks the applicable DMARC record: the record of the domain, or of its nearest parent.
 async fn dmarc(checker: &Checker<'_, impl Dns>, domain: &Domain) -> Outcome {
     let why = "large providers demand a DMARC policy, if only p=none";
     for candidate in with_parents(domain.as_str()) {
@@ -167,7 +167,7 @@ async fn dmarc(checker: &Checker<'_, impl Dns>, domain: &Domain) -> Outcome {
     Err(Verdict::Wrong.problem("there is no DMARC record", why))
 }
 
-/// Whether DKIM and SPF align with the From domain, as DMARC requires. `keys` are the findings for its selectors.
+/// Checks whether DKIM and SPF align with the From domain, as DMARC requires. `keys` are the findings for the domain's selectors.
 fn alignment(
     checker: &Checker<'_, impl Dns>,
     sending: &Sending,

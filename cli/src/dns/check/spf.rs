@@ -17,7 +17,7 @@ const UNRELATED_ADDRESS: IpAddr = IpAddr::V4(Ipv4Addr::new(203, 0, 113, 254));
 pub(super) enum Decision {
     NoRecord,
     Allowed,
-    /// Contains the matching term, if there is one.
+    /// The client is not allowed. Contains the matching term, if there is one.
     NotAllowed(Option<String>),
 }
 

@@ -1,4 +1,4 @@
-//! The base file, which lists the pieces of one state of a group. It has a head and no body.
+//! The base snapshot file, which lists the pieces of one state of a group. It has a head and no body.
 //!
 //! | piece | bytes | sealed |
 //! |---|---|---|
@@ -34,30 +34,31 @@ pub(crate) struct Head {
     /// The level of the state.
     #[n(0)]
     pub(crate) level: LevelMark,
-    /// All groups that the cluster had.
+    /// All groups that the cluster had when the base snapshot was written.
     #[n(1)]
     pub(crate) groups: Vec<GroupId>,
-    /// The cluster could not archive the log that leads to this state.
+    /// Whether the cluster failed to archive the log that leads to this state.
     #[n(2)]
     pub(crate) ends_gap: bool,
-    /// The names of its pieces of rows, in order.
+    /// The names of the base snapshot's row pieces, in order.
     #[cbor(n(3), with = "minicbor::bytes")]
     pub(crate) rows: Vec<u8>,
-    /// The names of its lists, in order.
+    /// The names of the base snapshot's blob lists, in order.
     #[cbor(n(4), with = "minicbor::bytes")]
     pub(crate) lists: Vec<u8>,
-    /// The packs that held its pieces when it was written. The next base verifies only a subset of these.
+    /// The packs that held the pieces when the base snapshot was written. The next base snapshot verifies only a subset of these
+    /// packs.
     #[n(5)]
     pub(crate) packs: Vec<String>,
-    /// Absent in release 0.11.0. A base that has it gets a receipt.
+    /// Absent in release 0.11.0. A base snapshot with this field gets a receipt (a marker file that records that it was written).
     #[n(6)]
     pub(crate) audit: Option<Audit>,
 }
 
-/// Verification results that the writer of a base records.
+/// Verification results that the writer of a base snapshot records.
 #[derive(Clone, Copy, Encode, Decode)]
 pub(crate) struct Audit {
-    /// The previous base's `run_number` plus one. It selected the subset of packs that was verified.
+    /// The previous base snapshot's `run_number` plus one. This number selected the subset of packs that was verified.
     #[n(0)]
     pub(crate) run_number: u64,
     /// Number of blobs of which no replica had an intact copy.
@@ -66,7 +67,7 @@ pub(crate) struct Audit {
 }
 
 impl Head {
-    /// Reads the file of a base. With a key it checks that a node wrote it.
+    /// Reads the head of a base snapshot file. With a key, also verifies that a node wrote the file.
     pub(crate) async fn read(archive: &Archive, file: &str, key: Option<&SealingKey>) -> Result<Self, ArchiveError> {
         let (front, _) = Front::read_whole(archive.place(), file).await?;
         key.map(|key| front.expect_tag(key)).transpose()?;
@@ -74,16 +75,16 @@ impl Head {
     }
 }
 
-/// A base with its lists read.
+/// A base snapshot whose blob lists have been read.
 pub(crate) struct Base {
     file: String,
     pub(crate) head: Head,
-    /// Ascending.
+    /// The blobs, in ascending index order.
     pub(crate) blobs: Vec<Blob>,
 }
 
 impl Base {
-    /// Reads a base. With a key it checks that a node wrote it.
+    /// Reads a base snapshot. With a key, also verifies that a node wrote the file.
     pub(crate) async fn read(
         archive: &Archive,
         catalog: &Catalog,
@@ -107,7 +108,7 @@ impl Base {
         Ok(base)
     }
 
-    /// The names of all its pieces.
+    /// The names of all pieces of this base snapshot.
     pub(crate) fn pieces(&self) -> impl Iterator<Item = PieceName> {
         let blobs = self.blobs.iter().map(|(_, name)| *name);
         let own = [&self.head.rows, &self.head.lists].map(|names| PieceName::parse_all(names));
@@ -115,18 +116,18 @@ impl Base {
         all.filter(|name| *name != PieceName::NONE)
     }
 
-    /// The piece of a blob, if the state refers to it.
+    /// The piece that holds a blob, if the state refers to that blob.
     pub(crate) fn blob(&self, index: LogIndex) -> Option<PieceName> {
         let at = self.blobs.binary_search_by_key(&index, |(index, _)| *index).ok()?;
         Some(self.blobs[at].1)
     }
 
-    /// Checks that some pack has each piece of its rows.
+    /// Checks that every row piece is in some pack.
     pub(crate) fn expect_rows(&self, catalog: &Catalog) -> Result<(), ArchiveError> {
         self.expect_pieces(&PieceName::parse_all(&self.head.rows), catalog)
     }
 
-    /// Checks that the catalog has `pieces`. The fault counts all missing pieces of the base.
+    /// Checks that the catalog has `pieces`. The error counts all missing pieces of the base snapshot.
     fn expect_pieces(&self, pieces: &[PieceName], catalog: &Catalog) -> Result<(), ArchiveError> {
         match pieces.iter().all(|name| catalog.has(*name)) {
             true => Ok(()),
@@ -134,7 +135,7 @@ impl Base {
         }
     }
 
-    /// Checks that some pack has each of its pieces.
+    /// Checks that every piece of this base snapshot is in some pack.
     pub(crate) fn expect_complete(&self, catalog: &Catalog) -> Result<(), ArchiveError> {
         let pieces = self.pieces().filter(|name| !catalog.has(*name)).count() as u64;
         if pieces == 0 {
@@ -152,7 +153,8 @@ pub(crate) fn count_lost(blobs: &[Blob]) -> u64 {
     blobs.iter().filter(|(_, name)| *name == PieceName::NONE).count() as u64
 }
 
-/// Splits blobs, in ascending order, into lists. The indexes decide where a list ends, so a change affects only one list.
+/// Splits blobs, in ascending order, into lists. List boundaries depend only on the blob indexes, so a change affects only one
+/// list.
 pub(crate) fn encode_lists(blobs: &[Blob]) -> impl Iterator<Item = Vec<u8>> {
     let ends_list = |(index, _): &Blob| (index.0.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> 32) % LIST_PIECE_BLOBS == 0;
     let lists = blobs.split_inclusive(ends_list);

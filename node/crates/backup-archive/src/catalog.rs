@@ -18,7 +18,7 @@ use crate::pack::{self, Envelopes, Opener, Slot};
 /// The parsed head of a pack.
 pub(crate) struct Pack {
     pub(crate) name: PackName,
-    /// The length of its file.
+    /// The size of the pack file.
     pub(crate) bytes: u64,
     pub(crate) envelopes: Arc<Envelopes>,
     pub(crate) pieces: Vec<(PieceName, Slot)>,
@@ -31,7 +31,7 @@ pub(crate) struct Catalog {
     packs: Vec<Pack>,
     /// For each piece, the latest pack that holds it and its position in that pack.
     pieces: HashMap<PieceName, (usize, usize)>,
-    /// The other copies of the few pieces that have some, oldest first.
+    /// The older copies of the few pieces that are stored more than once, oldest first.
     older: HashMap<PieceName, Vec<(usize, usize)>>,
 }
 
@@ -57,8 +57,8 @@ impl Catalog {
 
     /// Reads the heads of all packs. Skips packs that are truncated or have a damaged head.
     ///
-    /// `prune` may move pieces concurrently. It writes a pack before it deletes one, so a second listing finds any that the first
-    /// missed.
+    /// `prune` may move pieces concurrently. It writes the new pack before it deletes an old one, so a second listing finds any
+    /// pack that the first listing missed.
     pub(crate) async fn load(archive: &Archive, group: GroupId) -> Result<Self, ArchiveError> {
         let read = |(name, bytes): (PackName, u64)| async move {
             let front = Front::read(archive.place(), &name.file(group), bytes).await;

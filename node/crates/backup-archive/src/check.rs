@@ -1,8 +1,9 @@
 //! Reads every byte of an archive and reports faults. Without the key, it verifies that all files are intact and that every base
-//! has its pieces. With the key, it also decrypts everything.
+//! snapshot has its pieces. With the key, it also decrypts everything.
 //!
-//! Receipts reveal missing bases and segments, and these reveal missing receipts. Files of release 0.11.0 have no receipts: only
-//! the cluster knows whether the last of those files are missing.
+//! A receipt is a marker file written after each base snapshot and segment. Receipts therefore reveal missing base snapshots and
+//! segments, and vice versa. Files of release 0.11.0 have no receipts: only the cluster knows whether the latest of those files
+//! are missing.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::time::Duration;
@@ -39,14 +40,16 @@ pub struct CheckReport {
     pub gaps: Vec<(GroupId, Gap)>,
     /// The latest state of each group that can be restored from intact files.
     pub latest: BTreeMap<GroupId, LogPosition>,
-    /// Blobs in the latest bases of which no replica had an intact copy at backup time. `faults` names the bases.
+    /// Blobs in the latest base snapshots of which no replica had an intact copy at backup time. `faults` names those base
+    /// snapshots.
     pub lost_blobs: u64,
 }
 
 /// Verifies every file of an archive. Calls `progress` with the size of each file that it has read.
 ///
 /// # Errors
-/// If the place cannot be read, the key is wrong, or a newer release wrote a file. Faults are returned in the result.
+/// If the backup destination cannot be read, the key is wrong, or a newer release wrote a file. Faults are returned in the
+/// result.
 pub async fn check(
     archive: &Archive,
     key: Option<&BackupKey>,
@@ -83,7 +86,7 @@ struct Check<'c> {
     key: Option<&'c BackupKey>,
     progress: &'c (dyn Fn(u64) + Sync),
     report: CheckReport,
-    /// The groups that some base names.
+    /// The groups that some base snapshot lists.
     expected: BTreeSet<GroupId>,
 }
 
@@ -100,7 +103,7 @@ impl Check<'_> {
     }
 
     async fn group(&mut self, group: GroupId) -> Result<(), ArchiveError> {
-        // In the reverse order of writing: a node may be adding files.
+        // List in the reverse order of writing, since a node may be adding files concurrently.
         let receipt_files = self.archive.files::<Receipt>(group).await?;
         let bases = self.archive.files::<LogPosition>(group).await?;
         let segments = self.archive.files::<SegmentName>(group).await?;
@@ -164,7 +167,7 @@ impl Check<'_> {
         Ok(bases)
     }
 
-    /// Lists again to find receipts that the first listing lacked. A node may have been about to write them.
+    /// Lists the receipts again to find those that the first listing lacked. A node may have been about to write them.
     async fn expect_receipts(&mut self, group: GroupId, mut missing: Vec<Receipt>) -> Result<(), ArchiveError> {
         for pause in [Duration::ZERO, RECEIPT_TIMEOUT] {
             if !missing.is_empty() {
@@ -216,14 +219,14 @@ impl Check<'_> {
     }
 }
 
-/// A summary of the bases of a group.
+/// A summary of the base snapshots of a group.
 #[derive(Default)]
 struct Bases {
-    /// The bases that have all their pieces.
+    /// The base snapshots that have all their pieces.
     complete: Vec<LogPosition>,
-    /// The bases that end a gap caused by the cluster itself.
+    /// The base snapshots that end a gap caused by the cluster itself.
     gap_ends: Vec<LogPosition>,
-    /// The receipts that the bases should have.
+    /// The receipts that the base snapshots should have.
     receipts: Vec<Receipt>,
 }
 
@@ -284,14 +287,15 @@ fn find_missing(group: GroupId, listed: &History, receipts: &[Receipt], gap_ends
     let flaws = flaws.chain(stalled.map(|latest| Flaw::EndsEarly(latest.entry.index.0)));
     let mut faults = Vec::from_iter(flaws.map(|flaw| flaw.in_file(&SegmentName::folder(group))));
 
-    // `prune` deletes the log together with the bases. So if the log begins before the oldest base, an older base is lost.
+    // `prune` deletes the log together with the base snapshots. So if the log begins before the oldest base snapshot, an older
+    // base snapshot has been lost.
     let starts = listed.segments().iter().map(|segment| segment.after);
     let oldest = starts.chain(listed.bases().first().map(|base| base.entry)).min();
     let is_in_hole = |receipt: &Receipt| {
         let has_end = |(first, last): &(u64, u64)| (first..=last).contains(&&receipt.entry().index.0);
         matches!(receipt, Receipt::Segment(_)) && holes.iter().any(has_end)
     };
-    // The `prune` of release 0.11.0 leaves receipts.
+    // In release 0.11.0, `prune` does not delete receipts.
     let is_pruned = |receipt: &Receipt| match receipt {
         Receipt::Segment(_) => listed.bases().first().is_some_and(|base| receipt.is_before(base.entry)),
         Receipt::Base(_) | Receipt::Stall(_) => oldest.is_some_and(|oldest| receipt.is_before(oldest)),

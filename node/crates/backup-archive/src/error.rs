@@ -8,19 +8,19 @@ use crate::place::{PlaceError, PlaceErrorKind};
 /// The error of an archive operation.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ArchiveError {
-    /// An operation on the place failed. A retry may succeed.
+    /// An operation on the backup destination failed. A retry may succeed.
     #[error(transparent)]
     Place(#[from] PlaceError),
     /// A file is missing, damaged or incomplete.
     #[error(transparent)]
     Fault(#[from] Fault),
-    /// The place has no label.
-    #[error("there is no archive in this place")]
+    /// The backup destination has no label.
+    #[error("there is no archive at this destination")]
     NoArchive,
-    /// A new archive needs an empty place.
-    #[error("this place is not empty")]
+    /// A new archive needs an empty backup destination.
+    #[error("this destination is not empty")]
     NotEmpty,
-    /// The key is not the one that the label names.
+    /// The given key differs from the key that the label names.
     #[error("the archive is sealed to the backup key {needs}, but the given key is {has}")]
     OtherKey {
         /// The key that the label names.
@@ -31,21 +31,21 @@ pub enum ArchiveError {
     /// A file is intact, but has a newer format.
     #[error("{0} was written by a newer release")]
     Newer(String),
-    /// A base is of a level that this program does not know.
+    /// A base snapshot has a level that this release does not know.
     #[error("the backup is of {0}")]
     NewerLevel(LevelMark),
-    /// A group has no base from before the wanted moment.
+    /// A group has no base snapshot from before the requested restore point.
     #[error("the archive has no backup of group {group} from that time")]
     TooEarly {
         /// The group.
         group: GroupId,
-        /// Log time of its oldest base, in milliseconds since 1970, if it has one.
+        /// The log timestamp of the group's oldest base snapshot, in milliseconds since 1970, if there is one.
         oldest_ms: Option<u64>,
     },
-    /// Files disappeared while they were being read. This does not show what the archive contains.
-    #[error("files of the archive went away while they were read: is its disk still mounted, or was that time pruned?")]
+    /// Files disappeared while they were being read. The error says nothing about what the archive contains.
+    #[error("files of the archive disappeared while they were being read: is its disk still mounted, or was that time pruned?")]
     Gone,
-    /// The name that a new base needs is taken by another base of the same state.
+    /// Another base snapshot of the same state already has the name that the new one needs.
     #[error("{0} exists with other contents")]
     NameTaken(String),
     /// A library call failed, or a task ended early.
@@ -57,7 +57,7 @@ pub enum ArchiveError {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{file} {flaw}")]
 pub struct Fault {
-    /// The file's name in the place, or its folder if the name of a missing file is unknown.
+    /// The file's name in the backup destination, or its folder if the name of a missing file is unknown.
     pub file: String,
     /// What is wrong.
     pub flaw: Flaw,
@@ -78,26 +78,27 @@ pub enum Flaw {
     /// The checksums are valid, but the authentication tag shows that no node wrote the file.
     #[error("was not written with this backup key")]
     Forged,
-    /// A base needs pieces that no intact pack holds.
+    /// A base snapshot needs pieces that no intact pack holds.
     #[error("lacks {pieces} of its pieces{}", describe_missing_packs(packs))]
     LacksPieces {
-        /// How many, at least.
+        /// A lower bound on the number of missing pieces.
         pieces: u64,
-        /// The packs that the base was written with and that are missing or damaged. `prune` may have replaced some of them.
+        /// The packs that the base snapshot was written with and that are missing or damaged. `prune` may have replaced some of
+        /// them.
         packs: Vec<String>,
     },
     /// The log has a gap that the cluster did not cause.
     #[error("lacks the entries {first} to {last}")]
     LacksEntries {
-        /// The index of the first one.
+        /// The index of the first missing entry.
         first: u64,
-        /// The index of the last one.
+        /// The index of the last missing entry.
         last: u64,
     },
     /// The log ends before entries that the cluster has failed to archive.
     #[error("ends early: the cluster failed to archive the entries after {0}")]
     EndsEarly(u64),
-    /// The latest base lacks this many pieces of message bodies, which the cluster had lost.
+    /// The latest base snapshot lacks this many pieces of message bodies, which the cluster had lost.
     #[error("lacks pieces of message bodies that no replica had whole: {0}")]
     LacksBodies(u64),
 }
@@ -111,7 +112,7 @@ fn describe_missing_packs(packs: &[String]) -> String {
 }
 
 impl Flaw {
-    /// The error of a file that has this flaw.
+    /// Returns the error for a file that has this kind of fault.
     pub(crate) fn into_error(self, file: &str) -> ArchiveError {
         self.in_file(file).into()
     }

@@ -1,4 +1,4 @@
-//! The format of every file: a front (header) that can be read and checked without a key, and a body.
+//! The format of every file: a header that can be read and verified without a key, and a body.
 //!
 //! | bytes | field |
 //! |---|---|
@@ -56,7 +56,7 @@ pub(crate) fn encode(
     Ok(bytes.into())
 }
 
-/// Adds a file to a place. Returns false if its name is taken.
+/// Adds a file to a backup destination. Returns false if the name already exists.
 pub(crate) async fn create(place: &dyn Place, file: &str, bytes: Bytes) -> Result<bool, ArchiveError> {
     match place.create(file, bytes).await {
         Ok(()) => Ok(true),
@@ -65,8 +65,8 @@ pub(crate) async fn create(place: &dyn Place, file: &str, bytes: Bytes) -> Resul
     }
 }
 
-/// Writes a file to a place, and returns the number of bytes added. A name determines the contents, so an existing file is
-/// accepted if it is intact and has the tag of `key`.
+/// Writes a file to a backup destination, and returns the number of bytes added. A file's name determines its contents, so an
+/// existing file is accepted if it is intact and has the tag of `key`.
 pub(crate) async fn put(
     place: &dyn Place,
     file: &str,
@@ -87,7 +87,7 @@ fn hash_with_name(file: &str, bytes: &[u8]) -> blake3::Hash {
     hasher.update(file.as_bytes()).update(&[0]).update(bytes).finalize()
 }
 
-/// The verified front (header) of a file.
+/// The verified header of a file.
 pub(crate) struct Front {
     file: String,
     bytes: Bytes,
@@ -95,7 +95,7 @@ pub(crate) struct Front {
 }
 
 impl Front {
-    /// Reads only the front. `file_len` is the file's size from a listing.
+    /// Reads only the header. `file_len` is the file's size from a listing.
     pub(crate) async fn read(place: &dyn Place, file: &str, file_len: u64) -> Result<Self, ArchiveError> {
         let read = |len: usize| async move {
             let bytes = place.read(file, Some(0..file_len.min(len as u64))).await;
@@ -110,7 +110,7 @@ impl Front {
         Self::parse(file, &read(front_len).await?, file_len)
     }
 
-    /// Reads and checks a whole file. Returns its front and its body.
+    /// Reads and verifies a whole file. Returns its header and its body.
     pub(crate) async fn read_whole(place: &dyn Place, file: &str) -> Result<(Self, Bytes), ArchiveError> {
         let bytes = place
             .read(file, None)
@@ -149,7 +149,7 @@ impl Front {
         self.bytes.len() - (3 - number) * HASH_BYTES
     }
 
-    /// Returns one of the three hashes at the end of the front.
+    /// Returns one of the three hashes at the end of the header.
     fn hash(&self, number: usize) -> &[u8] {
         &self.bytes[self.hash_offset(number)..][..HASH_BYTES]
     }
@@ -180,7 +180,7 @@ impl Front {
     }
 }
 
-/// Returns the lengths of front and body, and checks that they add up to `file_len`.
+/// Returns the lengths of header and body, and checks that they add up to `file_len`.
 fn lengths(file: &str, start: &[u8], file_len: u64) -> Result<(usize, usize), ArchiveError> {
     let Some((fields, checksum)) = start.get(..HEAD_OFFSET).map(|start| start.split_at(LENGTHS_END)) else {
         return Err(Flaw::CutOff(start.len() as u64).into_error(file));

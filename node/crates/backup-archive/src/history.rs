@@ -1,11 +1,11 @@
-//! Computes which states of a group can be restored from its bases and segments. No I/O.
+//! Computes which states of a group can be restored from its base snapshots and log segments. No I/O.
 //!
 //! Files are chained by full entry ids, never by indexes alone. So segments may overlap, for example if two nodes wrote
 //! concurrently. The log may also fork, for example if a group was recovered from a replica that lacked archived entries.
 //!
 //! Invariants
-//! - The state at a moment is the greatest entry whose log time is not later and that is reachable from a base before that
-//!   moment.
+//! - The state at a given time is that of the greatest entry whose log timestamp is not later and that is reachable from a base
+//!   snapshot taken before that time.
 //! - If later files exist (or receipts show that they existed) and none continues from that entry, the route reports a gap.
 
 use mail_model::{EntryId, LogIndex, LogPosition};
@@ -13,12 +13,12 @@ use mail_model::{EntryId, LogIndex, LogPosition};
 use crate::names::SegmentName;
 use crate::receipt::Receipt;
 
-/// The bases and segments of one group.
+/// The base snapshots and log segments of one group.
 #[derive(Clone, Debug, Default)]
 pub struct History {
     bases: Vec<LogPosition>,
     segments: Vec<SegmentName>,
-    /// The last entry of any file that was written, whether it is still there or not.
+    /// The last entry of any file that was written, whether or not that file still exists.
     last_written: Option<EntryId>,
     /// The last entry after which the cluster has failed to archive the log.
     stalled_after: Option<EntryId>,
@@ -27,20 +27,20 @@ pub struct History {
 /// A period for which the archive does not have the state of a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Gap {
-    /// The last state before it.
+    /// The last state before the gap.
     pub after: LogPosition,
-    /// Log time of the next known state, in milliseconds since 1970. `None` until a new base is complete.
+    /// The log timestamp of the next known state, in milliseconds since 1970. `None` until a new base snapshot is complete.
     pub until_ms: Option<u64>,
 }
 
-/// The steps to restore a state: a base, and entries to apply to it.
+/// The steps to restore a state: a base snapshot, and log entries to apply to it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Route {
-    /// The base to start from.
+    /// The base snapshot to start from.
     pub base: LogPosition,
-    /// In the order of the log. The last step may have entries from after the wanted moment.
+    /// The steps, in log order. The last step may contain entries from after the requested restore point.
     pub steps: Vec<Step>,
-    /// The gap in which the wanted moment lies. Then the route leads to the last state before it.
+    /// The gap in which the requested restore point lies, if any. The route then leads to the last state before the gap.
     pub gap: Option<Gap>,
 }
 
@@ -56,17 +56,17 @@ impl Route {
 pub struct Step {
     /// The segment. Its first entries may already be applied.
     pub segment: SegmentName,
-    /// The last of its entries that is on the route.
+    /// The index of the segment's last entry that is on the route.
     pub upto: LogIndex,
 }
 
-/// A segment that is reachable from a base.
+/// A segment that is reachable from a base snapshot.
 struct ReachableSegment {
     segment: SegmentName,
-    /// The entry after which it is applied.
+    /// The entry after which the segment is applied.
     from: EntryId,
     base: LogPosition,
-    /// Index of the earlier reachable segment that contains that entry; `None` if the base contains it.
+    /// Index of the earlier reachable segment that contains the entry `from`; `None` if the base snapshot contains it.
     before: Option<usize>,
 }
 
@@ -111,7 +111,7 @@ impl History {
         self.last_written
     }
 
-    /// The bases, ascending.
+    /// The base snapshots, in ascending order.
     #[must_use]
     pub fn bases(&self) -> &[LogPosition] {
         &self.bases
@@ -123,7 +123,7 @@ impl History {
         &self.segments
     }
 
-    /// Excludes a damaged or incomplete base.
+    /// Excludes a damaged or incomplete base snapshot.
     pub(crate) fn forget_base(&mut self, base: LogPosition) {
         self.bases.retain(|other| *other != base);
         self.last_written = self.last_written.max(Some(base.entry));
@@ -145,7 +145,7 @@ impl History {
         last.max(self.bases.last().copied())
     }
 
-    /// Returns the route to the state at a moment, in milliseconds since 1970. `None` if no base is that old.
+    /// Returns the route to the state at `moment_ms`, in milliseconds since 1970. `None` if no base snapshot is that old.
     #[must_use]
     pub fn at(&self, moment_ms: u64) -> Option<Route> {
         let latest_base = *self.bases.iter().rfind(|base| base.time_ms <= moment_ms)?;
@@ -166,7 +166,7 @@ impl History {
         Some(Route { base, steps, gap })
     }
 
-    /// All gaps after the oldest base, ascending.
+    /// All gaps after the oldest base snapshot, in ascending order.
     #[must_use]
     pub fn gaps(&self) -> Vec<Gap> {
         let reached = self.reachable_segments(u64::MAX);
@@ -178,22 +178,22 @@ impl History {
         gaps.collect()
     }
 
-    /// Whether the files prove that the history of `entry` goes through the latest base.
+    /// Whether the files prove that the history of `entry` goes through the latest base snapshot.
     pub(crate) fn descends_from_latest_base(&self, entry: EntryId) -> bool {
         let Some(latest) = self.bases.last() else { return false };
         let descends = |reached: &ReachableSegment| reached.base == *latest && reached.leads_to(entry);
         latest.entry == entry || self.reachable_segments(u64::MAX).iter().any(descends)
     }
 
-    /// The oldest base that is needed to restore any state from this moment on.
+    /// The oldest base snapshot that is needed to restore any state from `moment_ms` onwards.
     pub(crate) fn oldest_needed(&self, moment_ms: u64) -> Option<LogPosition> {
         let reached = self.reachable_segments(u64::MAX);
         let later = reached.iter().filter(|one| one.segment.last.time_ms > moment_ms);
         later.map(|one| one.base).chain([self.at(moment_ms)?.base]).min()
     }
 
-    /// Returns the segments that are reachable using only bases and entries up to a moment, ascending. Each is paired with the
-    /// latest base that reaches it.
+    /// Returns the segments that are reachable using only base snapshots and entries up to `moment_ms`, in ascending order. Each
+    /// segment is paired with the latest base snapshot that reaches it.
     fn reachable_segments(&self, moment_ms: u64) -> Vec<ReachableSegment> {
         let mut reached: Vec<ReachableSegment> = Vec::new();
         for &segment in self.segments.iter().filter(|segment| segment.first_ms <= moment_ms) {
@@ -217,7 +217,7 @@ impl History {
         reached
     }
 
-    /// The gap after a state, if later files were written and none follows it.
+    /// The gap after a state, if later files were written and none of them continues from that state.
     fn gap_after(&self, end: LogPosition, reached: &[ReachableSegment]) -> Option<Gap> {
         let segments = &self.segments[self.segments.partition_point(|one| one.last.entry <= end.entry)..];
         let bases = &self.bases[self.bases.partition_point(|base| base.entry <= end.entry)..];
@@ -225,7 +225,7 @@ impl History {
         if is_last || segments.iter().any(|one| one.follows(end.entry)) {
             return None;
         }
-        // After a recovery the log may go on from an earlier entry.
+        // After a recovery the log may continue from an earlier entry.
         let forks = reached.iter().filter(|one| one.segment.last.entry > end.entry);
         let forks = forks.map(|one| one.segment.first_ms.max(one.base.time_ms));
         Some(Gap {
@@ -262,7 +262,7 @@ mod tests {
         }
     }
 
-    /// The index of the base, and that of the last entry of each step.
+    /// The index of the base snapshot, followed by the index of the last entry of each step.
     fn route_indexes(history: &History, moment_ms: u64) -> Vec<u64> {
         let route = history.at(moment_ms).unwrap();
         let steps = route.steps.iter().map(|step| step.upto.0);

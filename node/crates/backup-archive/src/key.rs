@@ -4,8 +4,9 @@
 //! has its own random AES-256-GCM key, and stores it sealed with HPKE (RFC 9180, X25519).
 //!
 //! Invariants
-//! - The place sees no key. So it can neither detect whether a known message is stored, nor forge a file that a reader accepts.
-//! - The key of a file seals each name once, so the name is the nonce.
+//! - The backup destination sees no key. So it can neither detect whether a known message is stored, nor forge a file that a
+//!   reader accepts.
+//! - A file's key seals each piece name only once, so the name serves as the nonce.
 
 use std::fmt;
 use std::str::FromStr;
@@ -39,7 +40,7 @@ pub enum InvalidBackupKey {
     /// The text lacks the prefix of a backup key.
     #[error("a backup key must begin with {TEXT_PREFIX}")]
     MissingPrefix,
-    /// The prefix is right, but the rest is invalid.
+    /// The prefix is correct, but the text after it is invalid.
     #[error("the backup key is cut off or mistyped")]
     Damaged,
 }
@@ -77,7 +78,8 @@ impl BackupKey {
         seal(DH_KEM_P256_HKDF_SHA256_AES_256, public, &cluster.0, &self.0)
     }
 
-    /// Opens what [`BackupKey::seal_to_authority`] made, with the key of the CA in PKCS #8. `None` for any other key.
+    /// Decrypts the output of [`BackupKey::seal_to_authority`] with the CA's private key in PKCS #8. Returns `None` for any other
+    /// key.
     #[must_use]
     pub fn open_by_authority(cluster: ClusterId, private: &[u8], sealed: &[u8]) -> Option<Self> {
         let private = PrivateKey::from_private_key_der(&ECDH_P256, private).ok()?;
@@ -144,7 +146,7 @@ impl FromStr for BackupKey {
     }
 }
 
-/// The key that writes to an archive. It is a secret of the cluster.
+/// The key that nodes use to write to an archive. It is a cluster secret.
 #[derive(Clone, PartialEq, Eq)]
 pub struct SealingKey {
     public: [u8; 32],
@@ -177,7 +179,7 @@ impl SealingKey {
         PieceName::from_hash(&self.hash(0, plain))
     }
 
-    /// Proves that a node wrote the file that has this hash.
+    /// Computes the tag that proves that a node wrote the file with this hash.
     pub(crate) fn tag_of(&self, hash: &blake3::Hash) -> blake3::Hash {
         self.hash(1, hash.as_bytes())
     }
@@ -233,7 +235,7 @@ impl FileKey {
         Some(Self(LessSafeKey::new(UnboundKey::new(&AES_256_GCM, key).ok()?)))
     }
 
-    /// Appends `plain` to `to`, sealed under its name.
+    /// Encrypts `plaintext`, with `name` as nonce and associated data, and appends it to `output`.
     pub(crate) fn seal(&self, name: PieceName, plain: &[u8], to: &mut Vec<u8>) -> Result<(), ArchiveError> {
         let start = to.len();
         to.extend_from_slice(plain);
@@ -242,7 +244,7 @@ impl FileKey {
         Ok(())
     }
 
-    /// The plain bytes, if these were sealed with this key and name.
+    /// Returns the plaintext, if `sealed` was encrypted with this key and name.
     pub(crate) fn open(&self, name: PieceName, sealed: &[u8]) -> Option<Vec<u8>> {
         let mut bytes = sealed.to_vec();
         let plain = self.0.open_in_place(nonce(name), Aad::from(name.0), &mut bytes).ok()?;

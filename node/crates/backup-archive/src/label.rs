@@ -18,13 +18,13 @@ use crate::receipt::Receipt;
 /// Identifies the cluster of an archive, and holds the data that the recovery key needs to open it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Label {
-    /// The cluster that writes it.
+    /// The cluster that writes the archive.
     #[n(0)]
     pub cluster: ClusterId,
-    /// The backup key.
+    /// The fingerprint of the backup key.
     #[n(1)]
     pub key: KeyId,
-    /// That key, from [`crate::BackupKey::seal_to_authority`].
+    /// The backup key, encrypted by [`crate::BackupKey::seal_to_authority`].
     #[cbor(n(2), with = "minicbor::bytes")]
     pub sealed_key: Vec<u8>,
     /// The key of the cluster's CA, sealed under the recovery key, in base 64.
@@ -35,13 +35,13 @@ pub struct Label {
 /// The space that a group uses in an archive.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Usage {
-    /// Bytes of bases and their packs.
+    /// Bytes of base snapshots and their packs.
     pub base_bytes: u64,
     /// Bytes of segments.
     pub log_bytes: u64,
 }
 
-/// A place that has a label. Cheap to clone.
+/// A backup destination that contains an archive label. Cheap to clone.
 #[derive(Clone)]
 pub struct Archive {
     place: Arc<dyn Place>,
@@ -49,13 +49,13 @@ pub struct Archive {
 }
 
 impl Archive {
-    /// Creates an archive in an empty place. A repeated call only writes a missing copy of the label.
+    /// Creates an archive in an empty backup destination. A repeated call only writes a missing copy of the label.
     ///
     /// # Errors
-    /// [`ArchiveError::NotEmpty`], or an error of the place.
+    /// [`ArchiveError::NotEmpty`], or an error from the destination.
     pub async fn create(place: Arc<dyn Place>, label: Label) -> Result<Self, ArchiveError> {
         let listing = place.list("").await?;
-        // An empty file system has such a folder.
+        // A newly created file system has a `lost+found` folder.
         let is_empty = listing.files.is_empty() && listing.folders.iter().all(|folder| folder == "lost+found");
         let is_repeated = match Self::open(place.clone()).await {
             Ok(found) => *found.label == label,
@@ -78,7 +78,7 @@ impl Archive {
     /// Reads the label. Either of its two copies is enough.
     ///
     /// # Errors
-    /// [`ArchiveError::NoArchive`], a fault if no copy is intact, or an error of the place.
+    /// [`ArchiveError::NoArchive`], a fault if no copy is intact, or an error from the destination.
     pub async fn open(place: Arc<dyn Place>) -> Result<Self, ArchiveError> {
         let mut error = ArchiveError::NoArchive;
         for file in LABELS {
@@ -96,15 +96,15 @@ impl Archive {
         Err(error)
     }
 
-    /// Tests whether the place overwrites existing files, like an S3 server that ignores conditional writes. The test writes the
-    /// label again.
+    /// Tests whether the destination overwrites existing files, like an S3 server that ignores conditional writes. The test
+    /// writes the label again.
     ///
     /// # Errors
-    /// If the place fails.
+    /// If the destination returns an error.
     pub async fn replaces_files(&self) -> Result<bool, ArchiveError> {
         let file = LABELS[0];
         let bytes = frame::encode(file, &*self.label, &[], None)?;
-        // The first write may find no file.
+        // Write twice, because the file may not exist before the first write.
         Ok(frame::create(self.place(), file, bytes.clone()).await? && frame::create(self.place(), file, bytes).await?)
     }
 
@@ -117,7 +117,7 @@ impl Archive {
     /// The groups that have a folder, ascending.
     ///
     /// # Errors
-    /// If the place fails.
+    /// If the destination returns an error.
     pub async fn groups(&self) -> Result<Vec<GroupId>, ArchiveError> {
         let folders = self.place.list(GROUPS).await?.folders;
         let mut groups: Vec<_> = folders.iter().flat_map(|name| name.parse().map(GroupId)).collect();
@@ -126,10 +126,11 @@ impl Archive {
         Ok(groups)
     }
 
-    /// Like `groups`, plus the groups that the cluster had at the latest base of its directory. Those may have no file yet.
+    /// Like `groups`, plus the groups listed in the latest base snapshot of the cluster's directory. Those groups may have no
+    /// file yet.
     ///
     /// # Errors
-    /// If the place fails.
+    /// If the destination returns an error.
     pub async fn groups_of_cluster(&self) -> Result<Vec<GroupId>, ArchiveError> {
         let mut groups = BTreeSet::from_iter(self.groups().await?);
         groups.insert(GroupId::SYSTEM);
@@ -143,14 +144,14 @@ impl Archive {
     /// Builds a group's history from the names of its files.
     ///
     /// # Errors
-    /// If the place fails.
+    /// If the destination returns an error.
     pub async fn history(&self, group: GroupId) -> Result<History, ArchiveError> {
         Ok(self.history_and_receipts(group).await?.0)
     }
 
     /// Like `history`, and also returns the receipts, ascending.
     pub(crate) async fn history_and_receipts(&self, group: GroupId) -> Result<(History, Vec<Receipt>), ArchiveError> {
-        // In the reverse order of writing: a node may be adding files.
+        // List in the reverse order of writing, since a node may be adding files concurrently.
         let receipts = Vec::from_iter(self.files(group).await?.into_iter().map(|(name, _)| name));
         let bases = self.files::<LogPosition>(group).await?.into_iter();
         let segments = self.files::<SegmentName>(group).await?.into_iter();
@@ -162,7 +163,7 @@ impl Archive {
     /// The sizes of a group's files.
     ///
     /// # Errors
-    /// If the place fails.
+    /// If the destination returns an error.
     pub async fn usage(&self, group: GroupId) -> Result<Usage, ArchiveError> {
         fn sum<N>(files: &[(N, u64)]) -> u64 {
             files.iter().map(|(_, bytes)| bytes).sum()
@@ -179,7 +180,7 @@ impl Archive {
         Ok(files.map(|(name, file)| (name, file.bytes)).collect())
     }
 
-    /// Like `files`, with all metadata that the place returns.
+    /// Like `files`, with all metadata that the destination returns.
     pub(crate) async fn files_with_metadata<N: FileName>(
         &self,
         group: GroupId,

@@ -1,20 +1,21 @@
-//! Writes, reads, checks and prunes backups (DESIGN D31). They are files in a *place*: a local directory, a directory over SSH,
-//! or an S3 bucket. `docs/developer/backup.md` has the layout and the reasons.
+//! Writes, reads, checks and prunes backups (DESIGN D31). Backups are files in a *destination*: a local directory, a directory
+//! over SSH, or an S3 bucket. `docs/developer/backup.md` describes the layout and the rationale.
 //!
-//! For each group an archive has *bases*, which are whole states, and *segments* of the log between and after them. The bytes of
-//! bases are *pieces* in *packs*, so that bases share them.
+//! For each group an archive has *base snapshots*, which are complete states, and *segments* of the log between and after them.
+//! The data of base snapshots is stored as *pieces* in *packs*, so that snapshots can share pieces.
 //!
 //! | who | has | can |
 //! |---|---|---|
-//! | [`Archive`] | a [`Place`] | list, [`check`], and [`prune`] if the place lets it delete |
+//! | [`Archive`] | a [`Place`] | list, [`check`], and [`prune`] if the destination permits deletion |
 //! | [`Writer`] | the [`SealingKey`], too | add files |
 //! | [`Reader`] | the [`BackupKey`] | read mail |
 //!
 //! Invariants
-//! - A file appears whole or not at all, and never changes.
-//! - No reader returns other bytes than were written.
-//! - A base is written after all its pieces, and a *receipt* after each base and segment.
-//! - A writer verifies every existing file before it relies on it.
+//! - A file is created atomically, and never changes.
+//! - A reader returns only the bytes that were written.
+//! - A base snapshot is written after all its pieces. A *receipt* (a marker file) is written after each base snapshot and
+//!   segment.
+//! - A writer verifies every existing file before relying on it.
 //!
 //! Must not know: what rows, entries and blobs mean; consensus; shelves.
 

@@ -6,19 +6,21 @@ use std::time::Duration;
 pub const PACK_BYTES: usize = 16 << 20;
 /// Bytes of entries and bodies at which a segment of the archived log is closed.
 pub const SEGMENT_BYTES: usize = 16 << 20;
-/// Maximum size of an archive file, also after decompression. The base of a group with a terabyte of rows stays below it.
+/// Maximum size of an archive file, also after decompression. The base snapshot file of a group with a terabyte of rows stays
+/// below this size.
 pub const ARCHIVE_FILE_BYTES_MAX: usize = 1 << 30;
 
-/// Average bytes of rows in one piece of a base. If a row changes, the next base rewrites its piece.
+/// Average bytes of rows in one piece of a base snapshot. If a row changes, the next base snapshot rewrites the piece with that
+/// row.
 pub(crate) const ROWS_PIECE_BYTES: u32 = 32 << 10;
 /// Size at which a piece of rows always ends, in bytes.
 pub(crate) const ROWS_PIECE_BYTES_MAX: usize = 1 << 20;
-/// Blobs that one piece of a base lists, on average.
+/// Average number of blobs that one list piece of a base snapshot contains.
 pub(crate) const LIST_PIECE_BLOBS: u64 = 256;
 /// Maximum number of blobs that one piece lists.
 pub(crate) const LIST_PIECE_BLOBS_MAX: usize = 4_096;
 
-/// Files of an archive that are read at once.
+/// Maximum number of archive files that are read concurrently.
 pub(crate) const ARCHIVE_READS_AT_ONCE: usize = 8;
 /// Pieces of rows that a restore reads in one step.
 pub(crate) const ROWS_PIECES_AT_ONCE: usize = 128;
@@ -31,26 +33,28 @@ pub(crate) const READ_ALONG_BYTES_MAX: u64 = 256 << 10;
 pub const VERIFY_RUNS: u64 = 7;
 /// If the packs of a group total at most this many bytes, each run verifies all of them.
 pub(crate) const VERIFY_ALL_BYTES: u64 = 64 << 20;
-/// Packs that one base verifies at once.
+/// Maximum number of packs that the writer of a base snapshot verifies concurrently.
 pub(crate) const VERIFY_PACKS_AT_ONCE: usize = 2;
-/// Receipts that one base adds for earlier files that have none.
+/// Maximum number of receipts that the writer of a base snapshot adds for earlier files that have none.
 pub(crate) const RECEIPTS_ADDED_MAX: usize = 1_000;
 /// How long a check waits for a receipt that a node may be about to write.
 pub(crate) const RECEIPT_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Maximum length of the address of a place, in bytes.
+/// Maximum length of the address of a backup destination, in bytes.
 pub(crate) const PLACE_ADDRESS_BYTES_MAX: usize = 1_024;
-/// Maximum length of a file name in a place, in bytes. Names of segments and their receipts are the longest, at up to 200.
+/// Maximum length of a file name in a destination, in bytes. Names of segments and their receipts are the longest, at up to 200
+/// bytes.
 pub(crate) const PLACE_NAME_BYTES_MAX: usize = 255;
-/// Length at which the error text of a place is truncated, in bytes.
+/// Length at which an error text from a destination is truncated, in bytes.
 pub(crate) const PLACE_ERROR_BYTES_MAX: usize = 2_048;
-/// Maximum files in one folder of a place. A group that writes a segment every five seconds reaches this after a year and a half.
+/// Maximum number of files in one folder of a destination. A group that writes a segment every five seconds reaches this after a
+/// year and a half.
 pub(crate) const LISTED_MAX: usize = 10_000_000;
-/// Concurrent calls to one place. Further calls wait.
+/// Maximum number of concurrent calls to one destination. Further calls wait.
 pub(crate) const PLACE_CALLS_AT_ONCE: usize = 16;
-/// Overall timeout of a call to a place, even if it makes progress.
+/// Overall timeout of a call to a destination, even if the call makes progress.
 pub(crate) const PLACE_CALL_WITHIN: Duration = Duration::from_secs(4 * 3_600);
-/// Timeout for connecting to the server of a place.
+/// Timeout for connecting to the server of a destination.
 pub(crate) const PLACE_OPENED_WITHIN: Duration = Duration::from_secs(20);
 /// Timeout for one file system step of a call to a directory.
 pub(crate) const DIRECTORY_SILENT_MAX: Duration = Duration::from_secs(90);
@@ -64,7 +68,7 @@ pub(crate) const LINE_SILENT_MAX: Duration = Duration::from_secs(120);
 pub(crate) const LINE_STEP_BYTES: usize = 64 << 10;
 /// Timeout for the SSH login and the start of the server.
 pub(crate) const SSH_OPEN_WITHIN: Duration = Duration::from_secs(60);
-/// Delay between a failed login and the next attempt. Calls fail immediately during it.
+/// Delay between a failed login and the next attempt. Calls fail immediately during this delay.
 pub(crate) const SSH_AGAIN_AFTER: Duration = Duration::from_secs(3);
 /// How long `ssh` may take to exit and report the reason before it is killed.
 pub(crate) const SSH_ENDS_WITHIN: Duration = Duration::from_secs(3);

@@ -6,7 +6,7 @@
 //! | segment | `log/ENTRY_BEFORE-LAST_ENTRY-FIRST_TIME-LAST_TIME` |
 //! | pack | `packs/TIME-RANDOM` |
 //!
-//! An entry is `TERM.LEADER.INDEX`. Times are log time in milliseconds since 1970. All numbers are decimal.
+//! An entry is `TERM.LEADER.INDEX`. Times are log timestamps in milliseconds since 1970. All numbers are decimal.
 
 use mail_model::{EntryId, GroupId, LogIndex, LogPosition, ReplicaId};
 
@@ -15,10 +15,10 @@ pub(crate) const GROUPS: &str = "groups";
 
 /// The name of a file in the folder of a group.
 pub(crate) trait FileName: Copy + Ord + Sized {
-    /// The folder of such files within that of the group.
+    /// The subfolder of the group's folder that holds files of this kind.
     const FOLDER: &str;
 
-    /// The name within that folder.
+    /// The file name within that subfolder.
     fn leaf(&self) -> String;
 
     /// Parses the dash-separated parts of a leaf.
@@ -29,12 +29,12 @@ pub(crate) trait FileName: Copy + Ord + Sized {
         Self::from_parts(&leaf.split('-').collect::<Vec<_>>()).filter(|name| name.leaf() == leaf)
     }
 
-    /// The folder of such files in the place.
+    /// The path of the folder for files of this kind, relative to the backup destination.
     fn folder(group: GroupId) -> String {
         format!("{GROUPS}/{group}/{}", Self::FOLDER)
     }
 
-    /// The name in the place.
+    /// The file's path, relative to the backup destination.
     fn file(&self, group: GroupId) -> String {
         format!("{}/{}", Self::folder(group), self.leaf())
     }
@@ -54,7 +54,7 @@ fn parse_position(entry: &str, time: &str) -> Option<LogPosition> {
     Some(LogPosition { entry, time_ms })
 }
 
-/// A base is named by the position of its state.
+/// A base snapshot is named by the log position of its state.
 impl FileName for LogPosition {
     const FOLDER: &str = "bases";
 
@@ -71,11 +71,12 @@ impl FileName for LogPosition {
 /// Identifies the entries of a segment. One leader wrote them all, in one term. Ordered by the last entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SegmentName {
-    /// The state after its last entry.
+    /// The state after the segment's last entry.
     pub last: LogPosition,
-    /// The entry before its first one.
+    /// The entry that precedes the segment's first entry.
     pub after: EntryId,
-    /// Log time of its first entry that has one, in milliseconds since 1970; else that of `last`.
+    /// The first log timestamp among the segment's entries, in milliseconds since 1970; that of `last` if no entry has a
+    /// timestamp.
     pub first_ms: u64,
 }
 
@@ -116,7 +117,8 @@ impl FileName for SegmentName {
 /// The name of a pack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct PackName {
-    /// Log time of the base that its pieces were written for. If `prune` merged packs, the latest such time.
+    /// The log timestamp of the base snapshot that the pack's pieces were written for. If `prune` merged packs, the latest such
+    /// timestamp.
     pub(crate) time_ms: u64,
     pub(crate) random: u64,
 }
@@ -143,12 +145,12 @@ impl FileName for PackName {
     }
 }
 
-/// Names a piece by its plain bytes: by their keyed hash if it is sealed, else by their hash.
+/// Identifies a piece by its plaintext: by the keyed hash if the piece is sealed, otherwise by the plain hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct PieceName(pub(crate) [u8; 16]);
 
 impl PieceName {
-    /// Names no piece.
+    /// The placeholder that refers to no piece.
     pub(crate) const NONE: Self = Self([0; 16]);
 
     pub(crate) fn from_hash(hash: &blake3::Hash) -> Self {

@@ -1,8 +1,9 @@
-//! The file of a pack: pieces of bases, each sealed by itself. So a reader fetches single pieces, and `prune` moves them without
-//! a key.
+//! The pack file: pieces of base snapshots, each sealed separately. A reader can therefore fetch single pieces, and `prune` can
+//! move them without a key.
 //!
-//! The head is {0: envelopes of keys, 1: table}. The table has 24 bytes for each piece of the body, in order: its name, the number
-//! of its key (`FFFFFFFF` if it is not sealed) and its length, big-endian. A pack has no tag: the name of a piece proves its bytes.
+//! The head is {0: envelopes of keys, 1: table}. The table has 24 bytes for each piece of the body, in order: its name, the
+//! number of its key (`FFFFFFFF` if it is not sealed) and its length, big-endian. A pack has no authentication tag, because each
+//! piece is authenticated by its name, which is a hash.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -17,7 +18,7 @@ use crate::key::{BackupKey, FileKey, SealingKey};
 use crate::limits::PACK_BYTES;
 use crate::names::PieceName;
 
-/// The number of the key of a piece that is not sealed.
+/// The key number that marks a piece as not sealed.
 const UNSEALED: u32 = u32::MAX;
 /// The length of a row of the table.
 const TABLE_ROW_BYTES: usize = 24;
@@ -52,7 +53,7 @@ impl Slot {
     }
 }
 
-/// The envelopes of a pack.
+/// The encrypted file keys (envelopes) of a pack.
 #[derive(Clone, Default)]
 pub(crate) struct Envelopes(Vec<ByteVec>);
 
@@ -96,7 +97,7 @@ pub(crate) fn contents(front: &Front) -> Result<(Envelopes, Vec<(PieceName, Slot
     }
 }
 
-/// Opens pieces of one pack.
+/// Decrypts and verifies the pieces of one pack.
 pub(crate) struct Opener<'k> {
     envelopes: &'k Envelopes,
     keys: Option<(&'k BackupKey, SealingKey)>,
@@ -104,7 +105,7 @@ pub(crate) struct Opener<'k> {
 }
 
 impl<'k> Opener<'k> {
-    /// Without a key it opens only pieces that are not sealed.
+    /// Without a key, the opener can read only pieces that are not sealed.
     pub(crate) fn new(envelopes: &'k Envelopes, key: Option<&'k BackupKey>) -> Result<Self, ArchiveError> {
         Ok(Self {
             envelopes,
@@ -113,7 +114,7 @@ impl<'k> Opener<'k> {
         })
     }
 
-    /// The plain bytes of a piece, if they have this name.
+    /// Returns the plaintext of a piece, if its hash matches `name`.
     pub(crate) fn open(&mut self, name: PieceName, slot: Slot, stored: &[u8]) -> Option<Bytes> {
         if slot.key == UNSEALED {
             return (PieceName::from_unsealed(stored) == name).then(|| Bytes::copy_from_slice(stored));

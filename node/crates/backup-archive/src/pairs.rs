@@ -5,7 +5,7 @@ use bytes::{Buf, BufMut, Bytes};
 use crate::error::ArchiveError;
 use crate::limits::ARCHIVE_FILE_BYTES_MAX;
 
-/// Bodies are compressed already, and rows gain little from more.
+/// A low level, because message bodies are already compressed, and rows gain little from a higher level.
 const ZSTD_LEVEL: i32 = 1;
 
 pub(crate) fn push(to: &mut Vec<u8>, first: &[u8], second: &[u8]) {

@@ -1,5 +1,5 @@
-//! Deletes files that are not needed to restore any state from a given moment on. It needs no key, and no lock against writers or
-//! other prunes.
+//! Deletes files that are not needed to restore any state from a given time onwards. Pruning needs no key, and no lock against
+//! writers or other prunes.
 //!
 //! | step | after a crash |
 //! |---|---|
@@ -8,13 +8,15 @@
 //! | 3. For each pack that is older than that base and has an unneeded piece: copy its other pieces to new packs, then delete it. | a piece is there twice, until both its packs are replaced |
 //!
 //! Invariants
-//! - The latest complete base stays, however old it is.
-//! - Packs that are no older than the oldest needed base stay unchanged, because an unfinished base may rely on them.
-//! - No unneeded piece stays in an older pack. So erased mail leaves the archive when its retention ends.
+//! - The latest complete base snapshot is kept, however old it is.
+//! - Packs that are no older than the oldest needed base snapshot stay unchanged, because an unfinished base snapshot may rely on
+//!   them.
+//! - No unneeded piece stays in an older pack. So erased mail leaves the archive when its retention period ends.
 //! - Without the key, files cannot be authenticated. An attacker who can only add files must not cause needed data to be deleted.
-//!   So a base supersedes older ones only if it was already stored at the oldest retained moment, and no piece is dropped in
-//!   favour of another with the same name.
-//! - Pieces of the latest base are copied into separate packs. So such a pack is not copied again until the retention has passed.
+//!   So a base snapshot supersedes older ones only if it was already stored at the start of the retention period, and no piece is
+//!   dropped in favour of another with the same name.
+//! - Pieces of the latest base snapshot are copied into separate packs, so that such a pack is not copied again until the
+//!   retention period has passed.
 
 use std::collections::{HashMap, HashSet};
 use std::mem;
@@ -36,23 +38,24 @@ use crate::receipt::Receipt;
 /// What pruning deleted from one group, or would delete in a dry run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct PruneReport {
-    /// Bases that were deleted.
+    /// The number of base snapshots that were deleted.
     pub bases: u64,
-    /// Segments that were deleted.
+    /// The number of segments that were deleted.
     pub segments: u64,
-    /// Packs that were deleted or replaced.
+    /// The number of packs that were deleted or replaced.
     pub packs: u64,
-    /// About how many bytes that frees.
+    /// The approximate number of bytes freed.
     pub freed_bytes: u64,
 }
 
-/// The pieces of the retained bases, each with whether the latest base uses it.
+/// The pieces of the retained base snapshots, each with whether the latest base snapshot uses it.
 type NeededPieces = HashMap<PieceName, bool>;
 
 /// Prunes a group, retaining every state from `keep_from_ms` on, in milliseconds since 1970. With `is_dry_run` it only counts.
 ///
 /// # Errors
-/// A fault of a retained base (before anything is deleted), a fault of a pack that must be copied, or an error of the place.
+/// A fault in a retained base snapshot (before anything is deleted), a fault in a pack that must be copied, or an error from the
+/// destination.
 pub async fn prune(
     archive: &Archive,
     group: GroupId,
@@ -146,7 +149,7 @@ async fn replace(
 ) -> Result<(), ArchiveError> {
     let is_needed = |pack: &&Pack| pack.pieces.iter().any(|(name, _)| needed.contains_key(name));
     let (stale, unneeded): (Vec<_>, Vec<_>) = stale.into_iter().partition(is_needed);
-    // Delete these first, since a full place has no free space for copies.
+    // Delete wholly unneeded packs first, since a full destination has no free space for copies.
     delete(archive, unneeded.iter().map(|pack| pack.name.file(group)).collect()).await?;
 
     let (mut packers, mut copied, mut fingerprints) = (<[Packer; 2]>::default(), Vec::new(), HashSet::new());

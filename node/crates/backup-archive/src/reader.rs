@@ -1,9 +1,10 @@
-//! Reads the state of a group at a moment: a base, and the entries after it.
+//! Reads the state of a group at a given time: a base snapshot, and the log entries after it.
 //!
 //! Invariants
-//! - A lost body does not prevent reading other mail.
-//! - A piece is damaged only if all its copies are.
-//! - A piece that disappears while its base is read never counts as lost: `prune` moves pieces, and disks get unmounted.
+//! - A lost message body does not prevent reading other mail.
+//! - A piece counts as damaged only if all its copies are damaged.
+//! - A piece that disappears while its base snapshot is being read never counts as lost: `prune` moves pieces, and disks get
+//!   unmounted.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -24,7 +25,7 @@ use crate::names::{FileName, PackName, PieceName, SegmentName};
 use crate::pairs;
 use crate::segment::{self, Entry};
 
-/// Reads and decrypts the bases and segments of an archive. Cheap to clone.
+/// Reads and decrypts the base snapshots and segments of an archive. Cheap to clone.
 #[derive(Clone)]
 pub struct Reader {
     archive: Archive,
@@ -41,17 +42,19 @@ impl Reader {
         Ok(Self { archive, key })
     }
 
-    /// The archive that it reads.
+    /// The archive being read.
     #[must_use]
     pub fn archive(&self) -> &Archive {
         &self.archive
     }
 
-    /// Returns the route to a group's state at a moment, in milliseconds since 1970, and the base where it begins. If a base is
-    /// incomplete, falls back to the previous one. If that route ends earlier, accepts a base that lacks only bodies.
+    /// Returns the route to a group's state at `moment_ms`, in milliseconds since 1970, and a reader for the base snapshot where
+    /// the route begins. If a base snapshot is incomplete, falls back to the previous one. If the fallback route would end
+    /// earlier, accepts a base snapshot that lacks only message bodies.
     ///
     /// # Errors
-    /// [`ArchiveError::TooEarly`], [`ArchiveError::NewerLevel`], a fault if no base has all its rows, or an error of the place.
+    /// [`ArchiveError::TooEarly`], [`ArchiveError::NewerLevel`], a fault if no base snapshot has all its rows, or an error from
+    /// the destination.
     pub async fn route(&self, group: GroupId, moment_ms: u64) -> Result<(Route, BaseReader), ArchiveError> {
         self.route_in(self.archive.history(group).await?, group, moment_ms)
             .await
@@ -96,7 +99,7 @@ impl Reader {
                 }
                 Ok(base) => best = best.or(Ok((route, base))),
                 Err(fault) => {
-                    tracing::warn!(%fault, "skipping a damaged or incomplete base");
+                    tracing::warn!(%fault, "skipping a damaged or incomplete base snapshot");
                     best = best.or(Err(fault.into()));
                 }
             }
@@ -119,7 +122,7 @@ impl Reader {
     /// The entries of a segment.
     ///
     /// # Errors
-    /// A fault of its file, or an error of the place.
+    /// A fault in the segment's file, or an error from the destination.
     pub async fn segment(&self, group: GroupId, name: SegmentName) -> Result<Vec<Entry>, ArchiveError> {
         let (front, body) = Front::read_whole(self.archive.place(), &name.file(group)).await?;
         let key = self.key.clone();
@@ -127,31 +130,31 @@ impl Reader {
     }
 }
 
-/// Reads the rows and blobs of one base.
+/// Reads the rows and blobs of one base snapshot.
 pub struct BaseReader {
     group: GroupId,
     key: BackupKey,
     catalog: Mutex<Arc<Catalog>>,
     base: Base,
     rows: Vec<PieceName>,
-    /// The bodies that no pack held when the base was opened.
+    /// The body pieces that were in no pack when the base snapshot was opened.
     missing_pieces: HashSet<PieceName>,
 }
 
 impl BaseReader {
-    /// The level of the base's state.
+    /// The level of the base snapshot's state.
     #[must_use]
     pub fn level(&self) -> &LevelMark {
         &self.base.head.level
     }
 
-    /// The number of body pieces of the base that are in no pack.
+    /// The number of body pieces of the base snapshot that are in no pack.
     #[must_use]
     pub fn missing_piece_count(&self) -> usize {
         self.missing_pieces.len()
     }
 
-    /// The number of pages of rows in the base.
+    /// The number of pages of rows in the base snapshot.
     #[must_use]
     pub fn pages(&self) -> usize {
         self.rows.len().div_ceil(ROWS_PIECES_AT_ONCE)
@@ -160,7 +163,7 @@ impl BaseReader {
     /// Reads the rows of a page, counted from 0: a few mebibytes, in key order.
     ///
     /// # Errors
-    /// A fault of a pack, [`ArchiveError::Gone`], or an error of the place.
+    /// A fault in a pack, [`ArchiveError::Gone`], or an error from the destination.
     pub async fn rows(&self, page: usize) -> Result<Vec<Row>, ArchiveError> {
         let names = self.rows.chunks(ROWS_PIECES_AT_ONCE).nth(page).unwrap_or_default();
         let (pieces, group) = (self.read(names).await?, self.group);
@@ -176,7 +179,7 @@ impl BaseReader {
     /// replica had intact, or that is [missing](Self::missing_piece_count). Large batches save requests.
     ///
     /// # Errors
-    /// A fault of a pack, [`ArchiveError::Gone`], or an error of the place.
+    /// A fault in a pack, [`ArchiveError::Gone`], or an error from the destination.
     pub async fn blobs(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, ArchiveError> {
         let is_present = |name: &PieceName| *name != PieceName::NONE && !self.missing_pieces.contains(name);
         let name_of = |index: &LogIndex| self.base.blob(*index).filter(is_present);

@@ -1,5 +1,5 @@
-//! Receipts: small files in `receipts/GROUP/` that record which bases and segments were written. With them an archive shows that
-//! its last files are missing, without a key and without the cluster.
+//! Receipts: marker files in `receipts/GROUP/` that record which base snapshots and segments were written. They make it possible
+//! to detect that an archive's latest files are missing, without a key and without the cluster.
 //!
 //! | name | meaning |
 //! |---|---|
@@ -7,10 +7,11 @@
 //! | `stall-ENTRY-TIME` | entries follow this state, and a node has failed repeatedly to archive them |
 //!
 //! Invariants
-//! - Only the name counts. The file has an empty head and no body.
-//! - A receipt is written after its file, and before the node reports that file. `prune` deletes it after its file.
-//! - Release 0.11.0 neither writes, reads nor prunes receipts. So the head of a base or segment says whether it gets one, and a
-//!   receipt from before the oldest file is ignored.
+//! - Only the file name carries information. The file has an empty head and no body.
+//! - A receipt is written after the file it refers to, and before the node reports that file. `prune` deletes the receipt after
+//!   that file.
+//! - Release 0.11.0 neither writes, reads nor prunes receipts. So the head of a base snapshot or segment records whether the file
+//!   gets a receipt, and a receipt from before the oldest file is ignored.
 
 use mail_model::{EntryId, GroupId, LogPosition};
 
@@ -49,7 +50,7 @@ impl FileName for Receipt {
         }
     }
 
-    /// Outside the folder of the group, so that one mistake does not delete both a file and its receipt.
+    /// Receipts are stored outside the group's folder, so that one mistake does not delete both a file and its receipt.
     fn folder(group: GroupId) -> String {
         format!("{}/{group}", Self::FOLDER)
     }
@@ -70,7 +71,7 @@ impl Receipt {
         }
     }
 
-    /// The base or segment file that the receipt is for.
+    /// The base snapshot or segment file that the receipt is for.
     pub(crate) fn subject(self, group: GroupId) -> Option<String> {
         match self {
             Self::Base(base) => Some(base.file(group)),
@@ -79,7 +80,7 @@ impl Receipt {
         }
     }
 
-    /// Whether it is obsolete in an archive that begins with the state after `oldest`.
+    /// Whether the receipt is obsolete in an archive that begins with the state after `oldest`.
     pub(crate) fn is_before(self, oldest: EntryId) -> bool {
         match self {
             Self::Base(position) | Self::Stall(position) => position.entry < oldest,
@@ -87,8 +88,8 @@ impl Receipt {
         }
     }
 
-    /// Whether `receipts` (ascending) contains this one, or the next one is for a segment that includes this segment's entries. A
-    /// node that stops between writing a segment and its receipt leaves such a pair.
+    /// Whether `receipts` (ascending) contains this receipt, or the next receipt is for a segment that includes this segment's
+    /// entries. A node that stops between writing a segment and its receipt leaves such a pair of overlapping segments.
     pub(crate) fn is_covered_by(self, receipts: &[Self]) -> bool {
         match (self, receipts.get(receipts.partition_point(|other| *other < self))) {
             (Self::Segment(own), Some(Self::Segment(next))) => next.after <= own.after,

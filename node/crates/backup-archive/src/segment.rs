@@ -1,7 +1,7 @@
-//! The file of a segment: consecutive log entries with their blobs, compressed and sealed as one.
+//! The segment file: consecutive log entries with their blobs, compressed and sealed as one unit.
 //!
-//! The head is {0: envelope of the file's key, 1: whether a receipt follows}. The plain body has two fields for each entry, the
-//! entry and its blob, which is empty if there is none. A segment needs no other file, and `prune` deletes it whole.
+//! The head is {0: envelope of the file's key, 1: whether a receipt follows}. The plaintext body has two fields for each entry:
+//! the entry, and its blob (empty if there is none). A segment depends on no other file, and `prune` deletes it as a whole.
 
 use bytes::Bytes;
 use minicbor::{Decode, Encode};

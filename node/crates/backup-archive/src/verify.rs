@@ -1,12 +1,13 @@
-//! Decides which stored pieces a new base may rely on, and rereads a subset of their packs.
+//! Decides which stored pieces a new base snapshot may rely on, and rereads a subset of their packs.
 //!
 //! Nodes cannot decrypt, so verifying a pack means reading all of it and comparing its checksums.
 //!
 //! Invariants
-//! - A base relies only on pieces that `prune` keeps: those of the latest base, and those in packs that are no older than it.
-//! - A pack that the latest base does not name is verified before a base relies on it.
-//! - Every other pack is verified by one of any [`VERIFY_RUNS`] consecutive bases, whichever nodes write them.
-//! - A base relies on no piece of a pack that fails verification.
+//! - A base snapshot relies only on pieces that `prune` keeps: those of the latest base snapshot, and those in packs that are no
+//!   older than that snapshot.
+//! - A pack that the latest base snapshot does not list is verified before a new snapshot relies on it.
+//! - Every other pack is verified at least once in any [`VERIFY_RUNS`] consecutive base snapshots, whichever nodes write them.
+//! - A base snapshot relies on no piece of a pack that fails verification.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
@@ -22,26 +23,26 @@ use crate::label::Archive;
 use crate::limits::{VERIFY_PACKS_AT_ONCE, VERIFY_RUNS};
 use crate::names::{FileName, PackName, PieceName};
 
-/// The existing data that a new base of one group may reuse.
+/// The existing data that a new base snapshot of one group may reuse.
 pub(crate) struct ReusableData {
     pub(crate) catalog: Catalog,
-    /// The latest base, if it can be read.
+    /// The latest base snapshot, if it can be read.
     pub(crate) latest: Option<Arc<Base>>,
-    /// Log time of the latest base, readable or not.
+    /// The log timestamp of the latest base snapshot, readable or not.
     pub(crate) latest_ms: u64,
 }
 
-/// Selects which packs of the latest base are verified.
+/// Selects which packs of the latest base snapshot are verified.
 #[derive(Clone, Copy)]
 pub(crate) struct VerifySelection {
-    /// Counts the bases of the group.
+    /// A counter that increases with each base snapshot of the group.
     pub(crate) run_number: u64,
     /// If the packs total at most this many bytes, all are verified.
     pub(crate) all_up_to_bytes: u64,
 }
 
 impl ReusableData {
-    /// Returns the pieces that a new base need not write, each with its pack. Calls `progress` after reading each pack.
+    /// Returns the pieces that a new base snapshot need not write, each with its pack. Calls `progress` after reading each pack.
     pub(crate) async fn verify(
         self: &Arc<Self>,
         (archive, group): (&Archive, GroupId),
@@ -65,7 +66,7 @@ impl ReusableData {
                 damaged.extend((!is_intact_pack).then_some(pack));
                 progress();
             }
-            // Other copies replace a damaged pack, and their packs may need verification too.
+            // Other copies replace the pieces of a damaged pack, and the packs with those copies may need verification too.
             if damaged.len() == damaged_before {
                 return Ok(pieces);
             }

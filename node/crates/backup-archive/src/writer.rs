@@ -1,11 +1,13 @@
-//! Adds segments and bases to an archive. Any number of nodes may do so at once, also for one group, and while `prune` runs.
+//! Adds segments and base snapshots to an archive. Any number of nodes may write concurrently, even for the same group, and while
+//! `prune` runs.
 //!
 //! Invariants
-//! - A new base relies only on the pieces that `verify.rs` allows. It rewrites the others, which repairs data that the place has
-//!   lost. If no replica has such a piece either, the base keeps its name, since a damaged pack may hold the last copy. It counts
-//!   as lost.
-//! - A new base reuses the latest base's piece for an index only if the files prove that both states share one history.
-//! - If a file's name is taken, it counts as written only if the existing file is intact.
+//! - A new base snapshot relies only on the pieces that `verify.rs` allows. It rewrites all other pieces, which repairs data that
+//!   the destination has lost. If no replica has such a piece either, the snapshot keeps the piece's name, since a damaged pack
+//!   may hold the last copy. The piece counts as lost.
+//! - A new base snapshot reuses the latest snapshot's piece for an index only if the files prove that both states share one
+//!   history.
+//! - If a file's name already exists, the file counts as written only if the existing file is intact.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -34,7 +36,7 @@ use crate::segment::{self, Entry};
 use crate::verify::{ReusableData, VerifySelection};
 use crate::{frame, pairs};
 
-/// Adds segments and bases to an archive. Cheap to clone.
+/// Adds segments and base snapshots to an archive. Cheap to clone.
 #[derive(Clone)]
 pub struct Writer {
     archive: Archive,
@@ -43,18 +45,18 @@ pub struct Writer {
     pub(crate) verify_all_bytes: u64,
 }
 
-/// Describes the state that a new base stores.
+/// Describes the state that a new base snapshot stores.
 #[derive(Clone, Debug)]
 pub struct BaseStart {
     /// The group.
     pub group: GroupId,
-    /// Its state.
+    /// The log position of the group's state.
     pub position: LogPosition,
     /// The level of that state.
     pub level: LevelMark,
-    /// All groups of the cluster, so that `check` misses none.
+    /// All groups of the cluster, so that `check` can detect a missing group.
     pub groups: Vec<GroupId>,
-    /// Whether the cluster has left a gap in the log since the previous base.
+    /// Whether the cluster has left a gap in the log since the previous base snapshot.
     pub ends_gap: bool,
 }
 
@@ -75,7 +77,7 @@ impl Writer {
     /// Adds the committed entries that `name` describes. Returns the bytes added, once they are durable.
     ///
     /// # Errors
-    /// An error of the place, or a fault of an existing file with this name.
+    /// An error from the destination, or a fault in an existing file with this name.
     pub async fn segment(&self, group: GroupId, name: SegmentName, entries: Vec<Entry>) -> Result<u64, ArchiveError> {
         let (file, key) = (name.file(group), self.key.clone());
         let (file, bytes) =
@@ -88,16 +90,16 @@ impl Writer {
     /// Records that the entries after this state cannot be archived. The record applies until the archive has a later state.
     ///
     /// # Errors
-    /// If the place fails.
+    /// If the destination returns an error.
     pub async fn record_stall(&self, group: GroupId, after: LogPosition) -> Result<(), ArchiveError> {
         Receipt::Stall(after).write(&self.archive, group, &self.key).await
     }
 
-    /// Verifies the file of a base, and returns how many of its blobs no replica had intact. For the system group, also verifies
-    /// both copies of the label.
+    /// Verifies the file of a base snapshot, and returns the number of its blobs of which no replica had an intact copy. For the
+    /// system group, also verifies both copies of the label.
     ///
     /// # Errors
-    /// A fault of one of these files, or an error of the place.
+    /// A fault in one of these files, or an error from the destination.
     pub async fn verify_base(&self, group: GroupId, base: LogPosition) -> Result<u64, ArchiveError> {
         let (archive, key) = (&self.archive, Some(&self.key));
         if group == GroupId::SYSTEM {
@@ -108,18 +110,19 @@ impl Writer {
         if let Some(audit) = Head::read(archive, &base.file(group), key).await?.audit {
             return Ok(audit.lost_blobs);
         }
-        // Release 0.11.0 has not counted them.
+        // Release 0.11.0 did not record the number of lost blobs, so count them here.
         let catalog = Catalog::load(archive, group).await?;
         Ok(base::count_lost(
             &Base::read(archive, &catalog, (group, base), key).await?.blobs,
         ))
     }
 
-    /// Begins a base. First verifies a subset of the packs, and calls `progress` after each. If the log up to the base is not
-    /// archived yet, the writer requests every blob. If the base is never finished, the next one reuses its packs.
+    /// Begins a base snapshot. First verifies a subset of the packs, and calls `progress` after each pack. If the log up to the
+    /// snapshot is not archived yet, the writer requests every blob. If the snapshot is never finished, the next snapshot reuses
+    /// its packs.
     ///
     /// # Errors
-    /// If the place fails.
+    /// If the destination returns an error.
     pub async fn base(&self, start: BaseStart, progress: &(dyn Fn() + Sync)) -> Result<BaseWriter, ArchiveError> {
         let (archive, group) = (&self.archive, start.group);
         let (history, receipts) = archive.history_and_receipts(group).await?;
@@ -133,9 +136,10 @@ impl Writer {
         }
         let audit = latest.as_ref().and_then(|base| base.head.audit);
         let selection = VerifySelection {
-            // While nodes of release 0.11.0 write some of the bases, the rotation must not always restart at the same subset.
+            // While nodes of release 0.11.0 write some of the base snapshots, the rotation must not always restart at the same
+            // subset.
             run_number: audit.map_or(start.position.entry.index.0, |audit| audit.run_number.wrapping_add(1)),
-            // Only a later base advances the rotation.
+            // Only a base snapshot of a later state advances the rotation.
             all_up_to_bytes: match position < Some(start.position) {
                 true => self.verify_all_bytes,
                 false => u64::MAX,
@@ -166,7 +170,7 @@ impl Writer {
         })
     }
 
-    /// Writes receipts that are missing because of a crash, the place or an older release, latest first.
+    /// Writes receipts that are missing because of a crash, the destination or an older release, latest first.
     async fn add_receipts(
         &self,
         group: GroupId,
@@ -187,14 +191,14 @@ impl Writer {
     }
 }
 
-/// Writes one base. It is unusable after an error. Dropping it cancels its upload.
+/// Writes one base snapshot. The writer is unusable after an error. Dropping the writer cancels its upload.
 pub struct BaseWriter {
     writer: Writer,
     start: BaseStart,
     ancestor: Option<Arc<Base>>,
     reusable: Arc<ReusableData>,
     run_number: u64,
-    /// `None` while it runs on a blocking thread.
+    /// `None` while the chunker runs on a blocking thread.
     chunker: Option<Box<Chunker>>,
     /// At most one upload, which runs while the next pack is built.
     uploads: JoinSet<Result<u64, ArchiveError>>,
@@ -205,7 +209,7 @@ impl BaseWriter {
     /// Adds the next rows of the state, in the order of their keys.
     ///
     /// # Errors
-    /// If the place fails.
+    /// If the destination returns an error.
     pub async fn add_rows(&mut self, rows: Vec<Row>) -> Result<(), ArchiveError> {
         self.run_chunker(move |chunker| rows.iter().try_for_each(|(key, value)| chunker.add_row(key, value)))
             .await
@@ -224,7 +228,7 @@ impl BaseWriter {
         missing
     }
 
-    /// Whether the previous base already found that no replica has an intact copy of this blob.
+    /// Whether the previous base snapshot already recorded that no replica has an intact copy of this blob.
     #[must_use]
     pub fn was_lost(&self, index: LogIndex) -> bool {
         self.earlier_name(index) == Some(PieceName::NONE)
@@ -237,7 +241,7 @@ impl BaseWriter {
     /// Adds blobs with their records, in any order. `None` means that no replica has an intact copy.
     ///
     /// # Errors
-    /// If the place fails.
+    /// If the destination returns an error.
     pub async fn add_blobs(&mut self, blobs: Vec<(LogIndex, Option<Bytes>)>) -> Result<(), ArchiveError> {
         let last_copy = |index| self.earlier_name(index).filter(|name| self.reusable.catalog.has(*name));
         let lost = blobs.iter().filter(|(_, record)| record.is_none());
@@ -256,16 +260,17 @@ impl BaseWriter {
         .await
     }
 
-    /// Bytes that it has added to the place so far.
+    /// The number of bytes that this writer has added to the destination so far.
     #[must_use]
     pub fn added_bytes(&self) -> u64 {
         self.added_bytes
     }
 
-    /// Writes the rest, and then the file of the base. Returns all bytes that it has added, once they are durable.
+    /// Writes the remaining packs, and then the base snapshot file. Returns the total number of bytes added, once they are
+    /// durable.
     ///
     /// # Errors
-    /// An error of the place. If the name is taken: a fault of the existing file, or [`ArchiveError::NameTaken`].
+    /// An error from the destination. If the name already exists: a fault in the existing file, or [`ArchiveError::NameTaken`].
     pub async fn finish(mut self) -> Result<u64, ArchiveError> {
         let (start, turn) = (self.start.clone(), self.run_number);
         let head = self.run_chunker(move |cutter| cutter.finish(start, turn)).await?;
@@ -275,7 +280,7 @@ impl BaseWriter {
         let bytes = frame::encode(&file, &head, &[], Some(key))?;
         let mut added = bytes.len() as u64;
         if !frame::create(archive.place(), &file, bytes).await? {
-            // Only the pieces of this base are known to be there.
+            // Only this snapshot's pieces are known to be stored, so the existing file must list the same pieces.
             let existing = Head::read(archive, &file, Some(key)).await?;
             if existing.rows != head.rows || existing.lists != head.lists {
                 return Err(ArchiveError::NameTaken(file));
@@ -286,7 +291,7 @@ impl BaseWriter {
         Ok(self.added_bytes + added)
     }
 
-    /// Runs `work` on the `Chunker`, and uploads the packs that it has filled.
+    /// Runs `task` on the `Chunker`, and uploads the packs that the chunker has filled.
     async fn run_chunker<T: Send + 'static>(
         &mut self,
         work: impl FnOnce(&mut Chunker) -> Result<T, ArchiveError> + Send + 'static,
@@ -313,10 +318,10 @@ impl BaseWriter {
     }
 }
 
-/// Cuts a state into pieces, and packs those that are new. No I/O.
+/// Splits a state into pieces, and packs the new pieces. No I/O.
 struct Chunker {
     key: SealingKey,
-    /// The pieces that the base may rely on, and where they are.
+    /// The pieces that the base snapshot may rely on, each with its pack.
     reusable_pieces: HashMap<PieceName, PackName>,
     used_packs: HashSet<PackName>,
     open_pack: (PackName, Packer),
@@ -343,7 +348,7 @@ impl Chunker {
         }
     }
 
-    /// Whether a piece need not be written.
+    /// Returns whether a piece is already stored and need not be written. If so, marks its pack as used.
     fn relies_on(&mut self, name: PieceName) -> bool {
         let pack = self.reusable_pieces.get(&name).copied();
         self.used_packs.extend(pack);
@@ -393,7 +398,7 @@ impl Chunker {
         }
     }
 
-    /// Packs the rest, and describes the base.
+    /// Packs the remaining data, and returns the head of the base snapshot.
     fn finish(&mut self, start: BaseStart, turn: u64) -> Result<Head, ArchiveError> {
         self.end_rows()?;
         let (mut blobs, mut lists) = (mem::take(&mut self.blobs), Vec::new());

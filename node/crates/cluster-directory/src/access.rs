@@ -12,10 +12,10 @@ use replication::{Feed, FeedEvent, StateTxn};
 use super::front::Directory;
 use super::record;
 
-/// The one topic of the system group. Topics are never reused.
+/// The only topic of the system group. Topic numbers are never reused.
 const ACCESS_TOPIC: u64 = 0;
 
-/// Sessions of an account may have to end.
+/// The event that the sessions of an account may have to be closed.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 struct AccessEvent {
     /// The account.
@@ -23,7 +23,7 @@ struct AccessEvent {
     account: AccountId,
 }
 
-/// Emits an event that sessions of `account` may have to end.
+/// Emits an event that the sessions of `account` may have to be closed.
 pub(super) fn emit_access_event(txn: &mut StateTxn<'_>, account: AccountId) {
     txn.emit(ACCESS_TOPIC, record::encode(&AccessEvent { account }));
 }
@@ -56,7 +56,7 @@ impl AccessFeed {
     pub async fn next(&mut self) -> Option<AccessUpdate> {
         Some(match self.feed.next().await? {
             FeedEvent::Lagged => AccessUpdate::RecheckAll,
-            // An unreadable event from a newer program still means that something changed.
+            // An unreadable event from a newer release still means that something changed.
             FeedEvent::Event { event, .. } => record::decode::<AccessEvent>(&event)
                 .map_or(AccessUpdate::RecheckAll, |event| AccessUpdate::Account(event.account)),
         })

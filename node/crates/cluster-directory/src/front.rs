@@ -1,4 +1,5 @@
-//! The client handle through which a front node queries and changes the directory, wherever its replicas are.
+//! The client handle through which a node that serves clients queries and changes the directory, wherever the directory's
+//! replicas are.
 //!
 //! Invariants
 //! - A local read is enough for a positive answer. A negative answer is permanent only if a read at a ReadIndex token confirms
@@ -51,7 +52,7 @@ pub enum ResolveError {
     /// Permanent (5.7.1, or a case for relaying).
     #[error("the domain is not one of this cluster")]
     NoSuchDomain,
-    /// Permanent (5.2.1): an administrator disabled it, so the sender should get a bounce now rather than in five days.
+    /// Permanent (5.2.1): an administrator disabled the account, so the sender should get a bounce now rather than in five days.
     #[error("the account is disabled")]
     Disabled,
     /// Temporary (4.2.1): the account is being created.
@@ -79,25 +80,25 @@ impl ResolveError {
 /// Why a change did not happen, or may not have happened.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ChangeError {
-    /// The directory rejected it; nothing changed.
+    /// The directory rejected the change; nothing changed.
     #[error(transparent)]
     Rejected(#[from] Rejection),
-    /// It had no effect, or its outcome is unknown ([`ProposeError::Uncertain`]).
+    /// The proposal had no effect, or its outcome is unknown ([`ProposeError::Uncertain`]).
     #[error(transparent)]
     Proposal(#[from] ProposeError),
-    /// It took effect, but the reply comes from a newer program.
-    #[error("the directory applied the change, but this program cannot read its reply: {0}")]
+    /// The change took effect, but the reply comes from a newer release.
+    #[error("the directory applied the change, but this release cannot read its reply: {0}")]
     Unreadable(String),
 }
 
 /// The id and group that [`Directory::add_account`] has assigned to an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NewAccount {
-    /// Its id.
+    /// The account id.
     pub account: AccountId,
-    /// The mail group in which to create its mailboxes.
+    /// The mail group in which to create the account's mailboxes.
     pub group: GroupId,
-    /// Whether an earlier attempt had already assigned them.
+    /// Whether an earlier attempt had already assigned the id and group.
     pub resumed: bool,
 }
 
@@ -130,7 +131,7 @@ impl Directory {
     /// Proposes a change and waits until it is committed and applied.
     ///
     /// # Errors
-    /// When it was refused, or could not be committed in time.
+    /// When the change was rejected, or could not be committed in time.
     pub async fn change(&self, command: impl Into<DirectoryCommand>) -> Result<ChangeReply, ChangeError> {
         let command = command.into();
         let payload = Bytes::from(record::encode(&command));
@@ -150,7 +151,7 @@ impl Directory {
     /// Assigns an account its id and group, or returns those from an interrupted attempt.
     ///
     /// # Errors
-    /// When it was refused, or could not be committed in time.
+    /// When the change was rejected, or could not be committed in time.
     pub async fn add_account(&self, command: AddAccount) -> Result<NewAccount, ChangeError> {
         match self.change(command).await? {
             ChangeReply::AccountAdded {
@@ -168,10 +169,11 @@ impl Directory {
         }
     }
 
-    /// Reports which program a node runs. Returns the cluster's level; a program that does not support it must exit.
+    /// Reports which release a node runs. Returns the cluster's level; a node whose release does not support that level must
+    /// exit.
     ///
     /// # Errors
-    /// When it was refused, or could not be committed in time.
+    /// When the change was rejected, or could not be committed in time.
     pub async fn report_version(&self, command: ReportVersion) -> Result<LevelMark, ChangeError> {
         match self.change(command).await? {
             ChangeReply::AtLevel(mark) => Ok(mark),
@@ -184,8 +186,8 @@ impl Directory {
     /// Raises the cluster to its next level.
     ///
     /// # Errors
-    /// When it could not be committed in time, or was rejected because a node or group is not ready. A repetition is rejected,
-    /// too: [`Rejection::NotTheNextLevel`] then shows that the cluster is at that level.
+    /// When the change could not be committed in time, or was rejected because a node or group is not ready. A repeated call is
+    /// rejected, too: [`Rejection::NotTheNextLevel`] then shows that the cluster is at that level.
     pub async fn raise_level(&self, to: LevelMark) -> Result<(), ChangeError> {
         self.change(RaiseLevel { to }).await.map(drop)
     }
@@ -193,7 +195,7 @@ impl Directory {
     /// Records that a group has adopted a level.
     ///
     /// # Errors
-    /// When it was refused, or could not be committed in time.
+    /// When the change was rejected, or could not be committed in time.
     pub async fn record_group_level(&self, group: GroupId, level: Level) -> Result<(), ChangeError> {
         self.change(GroupAtLevel { group, level }).await.map(drop)
     }
@@ -201,7 +203,7 @@ impl Directory {
     /// Resolves `address` to at least one recipient. A route with remote recipients always comes from a fresh read.
     ///
     /// # Errors
-    /// When it resolves to nobody, permanently or temporarily.
+    /// When the address has no recipient, permanently or temporarily.
     pub async fn resolve(&self, address: &Address) -> Result<Route, ResolveError> {
         self.route(&Request::Resolve(address.clone())).await
     }
@@ -209,7 +211,7 @@ impl Directory {
     /// Resolves `postmaster` without a domain (RFC 5321 4.5.1).
     ///
     /// # Errors
-    /// When it temporarily resolves to nobody.
+    /// When `postmaster` temporarily has no recipient.
     pub async fn resolve_postmaster(&self) -> Result<Route, ResolveError> {
         self.route(&Request::ResolvePostmaster).await
     }
@@ -233,8 +235,8 @@ impl Directory {
 
     /// The account that logs in by `name`: a full address, or a bare name in the default domain.
     ///
-    /// With [`Read::Local`], only a matching password is conclusive. After a mismatch the caller must repeat the read as a fresh
-    /// one.
+    /// With [`Read::Local`], only a matching password is conclusive. After a mismatch the caller must repeat the read with
+    /// [`Read::Fresh`].
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -347,7 +349,7 @@ impl Directory {
         }
     }
 
-    /// The account that has `address` among its own.
+    /// The account that owns `address`.
     ///
     /// # Errors
     /// When the directory cannot answer.
@@ -570,7 +572,7 @@ impl Directory {
     /// Puts a text on the service page, and returns its number. Needs [`Level::ONE_NAME`].
     ///
     /// # Errors
-    /// When it was refused, or could not be committed in time.
+    /// When the change was rejected, or could not be committed in time.
     pub async fn add_announcement(&self, text: String) -> Result<u64, ChangeError> {
         match self.change(AddAnnouncement { text }).await? {
             ChangeReply::AnnouncementAdded { number } => Ok(number),
@@ -635,7 +637,7 @@ fn page_rows() -> u32 {
     u32::try_from(PAGE_ROWS_MAX).unwrap_or(u32::MAX)
 }
 
-/// A replica of another program version sent an unexpected reply. The error is temporary, since an upgrade may resolve it.
+/// The error for an unexpected reply from a replica of another release. The error is temporary, since an upgrade may resolve it.
 fn unexpected(reply: &Reply) -> Unavailable {
     match reply {
         Reply::Unreadable(reason) => Unavailable::new(format_args!("the replica cannot decode the query: {reason}")),

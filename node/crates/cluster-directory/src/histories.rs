@@ -159,7 +159,7 @@ fn keys(view: &StateView, table: &[u8]) -> BTreeSet<Vec<u8>> {
     found
 }
 
-/// The accounts whose groups may erase their mail, or have.
+/// The accounts whose groups may erase their mail, or have already erased it.
 fn erased_accounts(view: &StateView) -> BTreeSet<u64> {
     let removed: BTreeMap<u64, RemovedAccount> = table(view, key::REMOVED, key::last_u64);
     let begun = removed.into_iter().filter(|(_, record)| record.is_erased);
@@ -318,7 +318,7 @@ proptest! {
         let mut gone = BTreeSet::new();
         let mut before = levels(&replica.view());
         for command in commands {
-            // A refused command that wrote something is caught by the replica itself.
+            // The test replica itself detects a rejected command that wrote something.
             if let ChangeReply::AccountAdded { account, resumed, .. } = replica.apply(command) {
                 prop_assert!(given.insert(account) != resumed, "account {} was given twice", account);
             }
@@ -426,8 +426,8 @@ fn commands_of_version_1_stay_readable() {
     check(&ChangeReply::Rejected(Rejection::NoMailGroup), "01820281821180");
 }
 
-/// Incident i29, "rebuilding the directory broke authenticated sending": while commands change several rows at once, a
-/// reader on another thread never sees half of one.
+/// Incident i29, "rebuilding the directory broke authenticated sending": while commands change several rows at once, a reader on
+/// another thread never sees a partially applied command.
 #[test]
 fn i29_readers_see_the_old_directory_or_the_new_one() {
     let mut replica = Replica::with_domain("a.org");

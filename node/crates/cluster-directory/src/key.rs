@@ -2,10 +2,10 @@
 //! table.
 //!
 //! Invariants
-//! - No key starts with `0xFF`: those belong to replication.
+//! - No key starts with `0xFF`: such keys belong to replication.
 //! - Integers are big-endian, so that keys sort in numeric order.
-//! - An address is `domain 00 local`. Neither part can hold a zero byte, so one key is never a prefix of another and all
-//!   addresses of a domain are contiguous.
+//! - An address is encoded as `domain 00 local`. Neither part can contain a zero byte, so one key is never a prefix of another
+//!   and all addresses of a domain are contiguous.
 
 use mail_model::{AccountId, Address, Domain, GroupId, NodeId, ReplicaId, ShelfId};
 
@@ -35,7 +35,7 @@ pub(super) const AUTHORITY: &[u8] = &[0x20];
 pub(super) const EVENTS: &[u8] = &[0x21];
 pub(super) const REMOVED_NODES: &[u8] = &[0x22];
 pub(super) const REMOVED_SHELVES: &[u8] = &[0x23];
-/// How often nodes and shelves have changed.
+/// The counter of changes to nodes and shelves.
 pub(super) const MACHINE_CHANGES: &[u8] = &[0x24];
 pub(super) const SECRETS: &[u8] = &[0x25];
 
@@ -43,7 +43,7 @@ pub(super) const SECRETS: &[u8] = &[0x25];
 pub(super) const SEATS: &[u8] = &[0x28];
 /// Ranges of replica ids whose rows were deleted.
 pub(super) const DELETED_REPLICAS: &[u8] = &[0x29];
-/// The present or last rebalance.
+/// The current or most recent rebalance.
 pub(super) const REBALANCE: &[u8] = &[0x30];
 /// The ACME account, and the order in progress.
 pub(super) const ORDERS: &[u8] = &[0x31];
@@ -51,7 +51,7 @@ pub(super) const ORDERS: &[u8] = &[0x31];
 pub(super) const CERTIFICATES: &[u8] = &[0x32];
 /// The keys that sign outgoing mail.
 pub(super) const DKIM_KEYS: &[u8] = &[0x48];
-/// Which of them sign for each domain.
+/// The DKIM keys that sign for each domain.
 pub(super) const DKIM_DOMAINS: &[u8] = &[0x49];
 /// The settings of the backup.
 pub(super) const BACKUP: &[u8] = &[0x60];

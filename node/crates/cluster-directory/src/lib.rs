@@ -1,8 +1,8 @@
 //! The directory: a cluster's domains, addresses, accounts and policies, its login and send-as rights, and its nodes, shelves,
 //! groups and replicas. It is the state of group 0, the system group (DESIGN D16, M12).
 //!
-//! [`DirectoryMachine`] is the state machine. Front nodes query and change it through [`Directory`], and [`DirectoryCommand`]
-//! lists the possible changes. `docs/developer/directory.md` has the table of keys and the rules.
+//! [`DirectoryMachine`] is the state machine. Nodes that serve clients query and change it through [`Directory`], and
+//! [`DirectoryCommand`] lists the possible changes. `docs/developer/directory.md` has the table of keys and the rules.
 //!
 //! Invariants
 //! - Account, group and replica ids come from counters that only grow. No id is reused, even after a removal.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use mail_model::{DOMAIN_BYTES_MAX, LOCAL_BYTES_MAX};
 use replication::limits::PAYLOAD_BYTES_MAX;
 
-/// Addresses of one account. Real accounts have a handful; the account's record is read at every log-in.
+/// Maximum addresses of one account. Real accounts have a handful; the account's record is read at every login.
 pub const ACCOUNT_ADDRESSES_MAX: usize = 100;
 
 /// Credentials of one account: one password in two schemes, plus old hashes.
@@ -20,7 +20,7 @@ pub const APP_PASSWORD_NAME_BYTES_MAX: usize = 100;
 /// Bytes of the name of a scheme.
 pub const SCHEME_BYTES_MAX: usize = 32;
 
-/// Bytes of the value of one credential. The longest known form, SHA-512 crypt, has 106.
+/// Bytes of the value of one credential. The longest known form, SHA-512 crypt, has 106 bytes.
 pub const CREDENTIAL_BYTES_MAX: usize = 512;
 
 /// Targets of one alias. Anything larger calls for a mailing list, with bounce handling and an archive.
@@ -56,7 +56,7 @@ pub const FOREIGN_FROMS_MAX: usize = 20;
 /// Bytes of one recorded foreign From address.
 pub const FOREIGN_FROM_BYTES_MAX: usize = 512;
 
-/// Log time after which a new foreign From record may replace an old one: a day.
+/// Time by the log's clock after which a new foreign From record may replace an old record: one day.
 pub const FOREIGN_FROM_RENEWED_MS: u64 = 86_400_000;
 
 /// Bytes of the name of a node or a shelf.
@@ -66,9 +66,9 @@ pub const NAME_BYTES_MAX: usize = 64;
 pub const MACHINE_TEXT_BYTES_MAX: usize = 255;
 /// Public addresses and ports of a node, together.
 pub const PUBLIC_ENTRIES_MAX: usize = 64;
-/// Nodes that a cluster has or had.
+/// Maximum number of nodes over a cluster's lifetime, including removed nodes.
 pub const NODES_EVER_MAX: usize = 4_096;
-/// Shelves that a cluster has or had.
+/// Maximum number of shelves over a cluster's lifetime, including removed shelves.
 pub const SHELVES_EVER_MAX: usize = 32_768;
 const _: () = assert!(FOUND_ROWS_MAX <= NODES_EVER_MAX && NODES_EVER_MAX <= SHELVES_EVER_MAX);
 /// Bytes of the sealed key of the cluster's CA, as text.
@@ -77,7 +77,7 @@ pub const SEALED_KEY_BYTES_MAX: usize = 8 << 10;
 /// Bytes of a secret that is sealed to one key.
 pub const ENVELOPE_BYTES_MAX: usize = 2 << 10;
 
-/// Names of one ordered certificate. Each has a copy of it in its row.
+/// Names in one ordered certificate. The row of each name holds a copy of the certificate.
 pub const ORDER_NAMES_MAX: usize = 25;
 
 /// Bytes of one step of an order, such as a certificate with its chain. Public CAs send less than 8 KiB.
@@ -103,8 +103,8 @@ pub const REPLICAS_MAX: usize = 65_536;
 
 const _: () = assert!(FOUND_REPLICAS_MAX * 2 <= REPLICAS_MAX);
 
-/// Account, group and replica ids that are skipped after the directory is recovered without its last entries: more than those
-/// entries can have allocated.
+/// The number of account, group and replica ids that are skipped after the directory is recovered without its last entries. It
+/// exceeds the number of ids that those entries can have allocated.
 pub const NUMBERS_SKIPPED: u32 = 1 << 20;
 
 const _: () = assert!(NUMBERS_SKIPPED as usize > REPLICAS_MAX);
@@ -115,7 +115,7 @@ pub const PAGE_ROWS_MAX: usize = 500;
 /// Bytes of keys and values after which a page of a listing ends, even if rows remain.
 pub const PAGE_BYTES_MAX: usize = 256 << 10;
 
-/// Events in one command. A node with a problem reports only a few, and uses several commands if needed.
+/// Events in one command. A node with a problem reports only a few events, and uses several commands if needed.
 pub const EVENTS_AT_ONCE_MAX: usize = 16;
 
 /// Bytes of an event's kind.
@@ -127,7 +127,7 @@ pub const EVENT_LINE_BYTES_MAX: usize = 500;
 /// Lines of the evidence of one event.
 pub const EVENT_EVIDENCE_MAX: usize = 20;
 
-/// Events that the journal retains: years of a healthy cluster, or a long incident.
+/// Events that the journal retains: enough for years of a healthy cluster, or for a long incident.
 pub const EVENTS_KEPT: u64 = 10_000;
 
 /// The number of recent events that are checked for duplicates.

@@ -1,9 +1,9 @@
 //! The directory as the state machine of group 0.
 //!
 //! Invariants
-//! - One command is one transaction: a reader sees all of it or nothing (incident i29).
+//! - One command is one transaction: a reader sees all of its changes or none (incident i29).
 //! - A rejected command has changed nothing.
-//! - `apply` depends only on the rows, the entry's log position and its log time.
+//! - `apply` depends only on the rows, the entry's log position and its log timestamp.
 
 use bytes::Bytes;
 use mail_model::{Level, LogIndex, ReplicaId};
@@ -14,7 +14,7 @@ use super::query;
 use super::record;
 use super::rejection::{CommandError, Rejection};
 
-/// The state machine of the system group. It has no state of its own: all is in rows.
+/// The state machine of the system group. It has no state of its own: all state is in rows.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct DirectoryMachine;
 
@@ -35,7 +35,7 @@ impl StateMachine for DirectoryMachine {
         }
     }
 
-    /// Its rows are small and few, and an administrator may need its commands to free space.
+    /// The directory's rows are small and few, and an administrator may need directory commands to free space.
     fn grows(&self, _: &[u8]) -> bool {
         false
     }

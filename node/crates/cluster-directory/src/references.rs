@@ -1,8 +1,8 @@
 //! The reverse index of references. Each alias, forwarding, catch-all and postmaster rule has a row under each of its targets, so
 //! one scan finds everything that refers to a target.
 //!
-//! Invariant: every referenced target exists. Its removal is rejected while anything refers to it, and every change of a referrer
-//! goes through [`replace_references`].
+//! Invariant: every referenced target exists. Removing a target is rejected while anything refers to it, and every change of a
+//! referrer goes through [`replace_references`].
 
 use std::ops::ControlFlow;
 
@@ -42,7 +42,7 @@ impl Referrer<'_> {
     }
 }
 
-/// Replaces the references of `referrer` to `before` with references to `after`.
+/// Replaces the references from `referrer` to `old_targets` with references to `new_targets`.
 pub(super) fn replace_references(txn: &mut StateTxn<'_>, referrer: &Referrer<'_>, before: &[Target], after: &[Target]) {
     for target in before {
         txn.delete(referrer.row(target));

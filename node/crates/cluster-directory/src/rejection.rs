@@ -7,10 +7,10 @@ use replication::ShelfError;
 
 use super::record::{AccountState, Target};
 
-/// Why a command was rejected. It has had no effect.
+/// Why a command was rejected. A rejected command has no effect.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, thiserror::Error)]
 pub enum Rejection {
-    /// The bytes are not a command that this program supports.
+    /// The bytes are not a command that this release supports.
     #[n(0)]
     #[error("the command cannot be read: {reason}")]
     Unreadable {
@@ -20,7 +20,7 @@ pub enum Rejection {
     },
     /// There is no cluster yet.
     #[n(1)]
-    #[error("the cluster has not been founded yet; start its nodes once with the cluster file of `init`")]
+    #[error("the cluster has not been bootstrapped yet; start its nodes once with the cluster file of `init`")]
     NotBootstrapped,
     /// The directory belongs to another cluster.
     #[n(2)]
@@ -32,7 +32,7 @@ pub enum Rejection {
     },
     /// The bootstrap data is inconsistent.
     #[n(3)]
-    #[error("the cluster cannot be founded: {reason}")]
+    #[error("the cluster cannot be bootstrapped: {reason}")]
     InvalidBootstrap {
         /// The inconsistency.
         #[n(0)]
@@ -42,7 +42,7 @@ pub enum Rejection {
     #[n(4)]
     #[error("the domain {domain} exists already")]
     DomainExists {
-        /// Its name.
+        /// The domain name.
         #[n(0)]
         domain: Domain,
     },
@@ -80,7 +80,7 @@ pub enum Rejection {
         /// The domain.
         #[n(0)]
         domain: Domain,
-        /// One of them.
+        /// One of the remaining addresses.
         #[n(1)]
         address: Address,
     },
@@ -91,7 +91,7 @@ pub enum Rejection {
         /// The domain.
         #[n(0)]
         domain: Domain,
-        /// One of its aliases.
+        /// One of the domain's aliases.
         #[n(1)]
         alias: Domain,
     },
@@ -102,7 +102,7 @@ pub enum Rejection {
         /// The address.
         #[n(0)]
         address: Address,
-        /// "account 7" or "an alias".
+        /// The current user of the address: "account 7" or "an alias".
         #[n(1)]
         by: String,
     },
@@ -162,7 +162,7 @@ pub enum Rejection {
         /// The account.
         #[n(0)]
         account: AccountId,
-        /// Its state.
+        /// The account's state.
         #[n(1)]
         state: AccountState,
     },
@@ -258,18 +258,18 @@ pub enum Rejection {
         #[n(0)]
         group: GroupId,
     },
-    /// No successor can be planned for it now.
+    /// No successor can be planned for the replica now.
     #[n(28)]
     #[error("replica {replica} cannot be replaced: {reason}")]
     NotReplaceable {
         /// The replica.
         #[n(0)]
         replica: ReplicaId,
-        /// Why not.
+        /// The reason.
         #[n(1)]
         reason: String,
     },
-    /// It was retired before it reached that stage.
+    /// The replica was retired before it reached the requested stage.
     #[n(29)]
     #[error("replica {replica} is retired")]
     ReplicaRetired {
@@ -309,18 +309,18 @@ pub enum Rejection {
         #[n(0)]
         account: AccountId,
     },
-    /// The programs of some nodes do not support the level.
+    /// The releases on some nodes do not support the level.
     #[n(34)]
     #[error("a newer release is needed on {}: the one there does not know this level{}", .nodes.join(", "), groups_below_suffix(.groups))]
     LevelUnsupported {
-        /// The names of their nodes.
+        /// The names of those nodes.
         #[n(0)]
         nodes: Vec<String>,
         /// Groups that are also still below the current level.
         #[cbor(n(1), skip_if = "Vec::is_empty")]
         groups: Vec<GroupId>,
     },
-    /// Groups are below the present level.
+    /// Some groups are still below the cluster's current level.
     #[n(35)]
     #[error("the present level is not in force yet in {}", format_groups(.groups))]
     GroupsBelowLevel {
@@ -348,10 +348,10 @@ pub enum Rejection {
     #[n(70)]
     #[error("{what} belongs to {by} already")]
     MachineExists {
-        /// What is taken.
+        /// What is already in use: the name, id or address.
         #[n(0)]
         what: String,
-        /// The name of the node or shelf that has it.
+        /// The name of the node or shelf that uses it.
         #[n(1)]
         by: String,
     },
@@ -359,7 +359,7 @@ pub enum Rejection {
     #[n(71)]
     #[error("this id belongs to {name}, which was removed: to rejoin, it needs a new id and empty directories")]
     MachineRemoved {
-        /// Its last name.
+        /// The last name of the removed node or shelf.
         #[n(0)]
         name: String,
     },
@@ -367,7 +367,7 @@ pub enum Rejection {
     #[n(72)]
     #[error("{name} still holds replicas: drain it first")]
     HoldsReplicas {
-        /// Its name.
+        /// The name of the node or shelf.
         #[n(0)]
         name: String,
     },
@@ -391,7 +391,7 @@ pub enum Rejection {
     #[n(110)]
     #[error("the DKIM keys have changed meanwhile")]
     DkimChanged,
-    /// Mail may still need the records of a pair.
+    /// Mail may still need the DNS records of a key pair.
     #[n(111)]
     #[error("a DKIM key signs, or has signed within the last seven days")]
     DkimKeyInUse,
@@ -419,7 +419,7 @@ pub enum Rejection {
     #[n(131)]
     #[error("the account has an app password of this name already")]
     AppPasswordExists,
-    /// The app password was removed, or never made.
+    /// The app password was removed, or never existed.
     #[n(132)]
     #[error("the account has no such app password")]
     NoSuchAppPassword,
@@ -447,7 +447,7 @@ pub enum Rejection {
     #[n(50)]
     #[error("{reason}")]
     BadSeatGoal {
-        /// Why not.
+        /// The reason.
         #[n(0)]
         reason: String,
     },
@@ -484,7 +484,7 @@ pub enum Rejection {
         /// The group.
         #[n(0)]
         group: GroupId,
-        /// Why.
+        /// The reason.
         #[n(1)]
         reason: String,
     },

@@ -202,7 +202,7 @@ pub(super) struct OwnDomain {
     pub(super) catch_all: Option<Target>,
 }
 
-/// Follows a domain alias, once: an alias of an alias does not exist.
+/// Looks up a domain, following at most one domain alias. An alias of an alias cannot exist.
 pub(super) fn own_domain(rows: &dyn Rows, name: &Domain) -> Result<Option<OwnDomain>, ShelfError> {
     let own = |name: &Domain, kind| match kind {
         DomainKind::Own { detail, catch_all } => Ok(OwnDomain {

@@ -41,13 +41,13 @@ pub fn domain(name: &str) -> Domain {
 /// Targets of an alias.
 ///
 /// # Panics
-/// When one is not an address.
+/// When a text is not an address.
 #[must_use]
 pub fn address_targets(addresses: &[&str]) -> Vec<Target> {
     addresses.iter().map(|text| Target::Address(address(text))).collect()
 }
 
-/// A credential that no log-in checks.
+/// A dummy credential that no login checks.
 #[must_use]
 pub fn credential(value: &str) -> Credential {
     Credential {
@@ -147,7 +147,7 @@ pub fn add_node_command(n: u8) -> crate::AddNode {
     }
 }
 
-/// The mark of a level. In tests, the release that introduces level 1 is 0.1.0, and so on.
+/// The [`LevelMark`] of a level. In tests, the release that introduces level 1 is 0.1.0, and so on.
 #[must_use]
 pub fn mark(level: u32) -> LevelMark {
     let program = format!("0.{level}.0");
@@ -157,7 +157,8 @@ pub fn mark(level: u32) -> LevelMark {
     }
 }
 
-/// The report of a node of [`bootstrap_command`] that starts on new shelves, with the release that introduces the level `knows`.
+/// The report of a node of [`bootstrap_command`] that starts on new shelves, with the release that introduces the level
+/// `supported`.
 #[must_use]
 pub fn version_report(node: u8, knows: u32) -> ReportVersion {
     ReportVersion {
@@ -177,7 +178,8 @@ pub fn empty_group() -> SystemGroup {
     Replica::new().into_group()
 }
 
-/// One replica of the system group. It asserts that a refused command changes nothing. Each entry takes a second of log time.
+/// One replica of the system group. It asserts that a rejected command changes nothing. Each entry advances the log's clock by
+/// one second.
 pub struct Replica {
     /// The replica itself.
     pub memory: MemoryReplica<DirectoryMachine>,
@@ -266,7 +268,7 @@ impl Replica {
         self.apply_ok(AddDomain { domain: domain(name) });
     }
 
-    /// An account in state `Creating`.
+    /// Adds an account in state `Creating`.
     pub(crate) fn add(&mut self, name: &str) -> AccountId {
         let command = AddAccount {
             address: address(name),
@@ -276,10 +278,10 @@ impl Replica {
         self.added(command).0
     }
 
-    /// Makes an active account.
+    /// Adds and activates an account.
     ///
     /// # Panics
-    /// When it is refused.
+    /// When the command is rejected.
     pub fn active(&mut self, name: &str) -> AccountId {
         let account = self.add(name);
         self.apply_ok(ActivateAccount { account });
@@ -306,7 +308,7 @@ impl Replica {
 
     pub(crate) fn rows(&self) -> BTreeMap<Vec<u8>, Vec<u8>> {
         let mut rows = BTreeMap::from_iter(self.memory.rows());
-        // The only counter that grows while nothing else changes.
+        // Omit the cluster row: its id counter is the only value that grows while nothing else changes.
         rows.remove(super::key::CLUSTER);
         rows
     }
@@ -351,7 +353,7 @@ impl Replica {
     /// The record of an account.
     ///
     /// # Panics
-    /// When there is none.
+    /// When the account does not exist.
     #[must_use]
     pub fn account(&self, id: AccountId) -> Account {
         match self.ask(&Request::Account(id)) {

@@ -36,7 +36,8 @@ pub(crate) async fn exchange(server: SocketAddr, request: DnsRequest, config: &C
         .map_err(to_failure)
 }
 
-/// Sends up to `sends` datagrams, a third of a second apart and each from its own socket, and waits for a response to any.
+/// Sends up to `sends` datagrams, a third of a second apart and each from its own socket, and waits for a response to any of
+/// them.
 async fn over_udp(
     server: SocketAddr,
     request: &DnsRequest,

@@ -5,7 +5,7 @@
 //!
 //! Invariants
 //! - A server's failure is reported only if no other server answers.
-//! - An empty response counts as a negative answer only if its server is recursive or authoritative for the zone.
+//! - An empty response counts as a negative answer only if the responding server is recursive or authoritative for the zone.
 
 mod exchange;
 pub mod limits;
@@ -126,7 +126,7 @@ impl Inner {
 struct InFlightQuery(Arc<Inner>, Question);
 
 impl InFlightQuery {
-    /// Queries the first servers concurrently, then one more after each failure and each [`DNS_NEXT_SERVER_DELAY`].
+    /// Queries the first servers concurrently, then one more server after each failure and after each [`DNS_NEXT_SERVER_DELAY`].
     async fn run(&self) -> Outcome {
         let config = &self.0.config;
         let deadline = Instant::now() + config.timeout;

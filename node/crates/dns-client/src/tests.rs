@@ -15,7 +15,7 @@ fn name() -> Name {
     Name::from_ascii("far.test.").unwrap()
 }
 
-/// A response to `request` with the flags, the code and the records that `words` name.
+/// A response to `request` with the flags, the code and the records that `spec` lists.
 fn response(request: &[u8], words: &str) -> Vec<u8> {
     let mut message = Message::from_vec(request).unwrap().into_response();
     let record = |data| Record::from_rdata(name(), 60, data);
@@ -41,7 +41,7 @@ fn response(request: &[u8], words: &str) -> Vec<u8> {
     message.to_vec().unwrap()
 }
 
-/// A server that answers with `words` over UDP, and with an address over TCP. With `None` it is silent.
+/// A server that answers according to `spec` over UDP, and with an address over TCP. With `None` the server never responds.
 async fn server(words: Option<&'static str>) -> SocketAddr {
     let (socket, listener) = loop {
         let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
@@ -82,7 +82,7 @@ fn client(servers: &[SocketAddr]) -> Client {
     })
 }
 
-/// The number of records in the answer.
+/// Queries the client, and returns the number of records in the answer.
 async fn ask(client: &Client) -> Result<usize, Failure> {
     let response = client.query(&Query::query(name(), RecordType::A), false).await?;
     Ok(response.answers.len())
@@ -180,7 +180,7 @@ async fn concurrent_queries_share_an_exchange_and_are_not_cached() {
     let first = heard.recv().await.unwrap();
     assert!(std::iter::from_fn(|| heard.try_recv().ok()).all(|id| id == first));
     assert!(client.0.in_flight().is_empty());
-    // A caller that gives up.
+    // A caller that cancels its query.
     ask(&client).now_or_never();
     assert!(client.0.in_flight().is_empty());
 }

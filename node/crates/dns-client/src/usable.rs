@@ -15,7 +15,8 @@ pub(crate) fn check(response: &DnsResponse, query: &Query, is_recursive: bool) -
         return Err(Failure::Transport("the response is truncated".to_owned()));
     }
     let has = |records: &[Record], kind| records.iter().any(|record| record.record_type() == kind);
-    // A caller that queries an authoritative server directly also wants its aliases, and the NS records of a delegation.
+    // A caller that queries an authoritative server directly also wants that server's aliases, and the NS records of a
+    // delegation.
     if has(&response.answers, query.query_type()) || !is_recursive && response.contains_answer() {
         return Ok(());
     }

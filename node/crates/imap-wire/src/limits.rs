@@ -41,7 +41,7 @@ pub const ERRORS_MAX: u32 = 20;
 /// Consecutive bad commands before login, when the peer may be an HTTP client or a port scanner.
 pub const ERRORS_MAX_BEFORE_LOGIN: u32 = 5;
 
-/// Members of a sequence set; a line full of five-digit UIDs has fewer.
+/// Members of a sequence set. A line full of five-digit UIDs has fewer members.
 pub const SEQUENCE_MEMBERS_MAX: usize = 16_384;
 
 /// Nesting depth of NOT, OR and parentheses in SEARCH. Also bounds the recursion during evaluation.
@@ -56,7 +56,7 @@ pub const SECTION_DEPTH_MAX: usize = 64;
 /// Field names in one HEADER.FIELDS.
 pub const FIELD_NAMES_MAX: usize = 200;
 
-/// Keywords in one STORE or APPEND; a message holds no more (DESIGN M7).
+/// Keywords in one STORE or APPEND. A message cannot hold more keywords (DESIGN M7).
 pub const KEYWORDS_MAX: usize = 100;
 
 /// Messages in one APPEND (MULTIAPPEND). Together they become one log entry.
@@ -69,7 +69,7 @@ pub const ID_FIELD_BYTES_MAX: usize = 30;
 /// Longest value of ID in octets (RFC 2971 3.3).
 pub const ID_VALUE_BYTES_MAX: usize = 1_024;
 
-/// Longest LIST pattern, reference included, in octets of UTF-8. A longer one could match a name only if the excess were
+/// Longest LIST pattern, reference included, in octets of UTF-8. A longer pattern could match a name only if the excess were
 /// wildcards.
 pub const PATTERN_BYTES_MAX: usize = 2 * NAME_BYTES_MAX;
 
@@ -83,7 +83,7 @@ pub const AUTOLOGOUT_BEFORE_LOGIN: Duration = Duration::from_secs(3 * 60);
 /// Keepalive interval during IDLE, so that NAT devices do not drop the connection.
 pub const IDLE_KEEPALIVE: Duration = Duration::from_secs(2 * 60);
 
-/// Longest string that is quoted; RFC 2683 3.4.2 advises against long ones.
+/// Longest string that is sent quoted; RFC 2683 3.4.2 advises against long quoted strings.
 pub const QUOTED_BYTES_MAX: usize = 1_000;
 
 /// UID ranges in one VANISHED line. Further ranges go on additional lines.

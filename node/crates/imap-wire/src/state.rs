@@ -1,4 +1,4 @@
-//! The states of a session, and which command is legal in which (RFC 3501 3 and 6), as one table.
+//! The states of a session, and one table of which commands are legal in each state (RFC 3501 3 and 6).
 
 use crate::command::Command;
 

@@ -22,7 +22,7 @@ impl Tag {
         std::str::from_utf8(text).ok().map(|text| Self(text.into()))
     }
 
-    /// As the client wrote it.
+    /// The tag as the client wrote it.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0

@@ -18,11 +18,11 @@ use serde::Serialize;
 pub struct Voter {
     /// Name of its node.
     pub node: String,
-    /// Name of its shelf there.
+    /// The name of the voter's shelf on that node.
     pub shelf: String,
     /// Whether it runs.
     pub is_live: bool,
-    /// Whether the cluster has abandoned it, for example because its node was removed.
+    /// Whether the cluster has abandoned the voter, for example because its node was removed.
     pub is_given_up: bool,
 }
 
@@ -58,8 +58,8 @@ pub struct Survival {
 }
 
 impl Survival {
-    /// Computes it from the number and voters of each group. A group in a membership change appears twice, with its old and its
-    /// new voters, because it needs a majority of both.
+    /// Computes the survivable failures from each group's number and voters. A group in a membership change appears twice, with
+    /// its old and its new voters, because it needs a majority of both.
     #[must_use]
     pub fn of(groups: &[(u32, Vec<Voter>)]) -> Self {
         let mut after_recovery = groups.to_vec();
@@ -190,7 +190,7 @@ fn keeps_majority(voters: &[Voter], is_lost: &dyn Fn(ShelfName) -> bool) -> bool
 mod tests {
     use super::*;
 
-    /// Groups written as `n1/a n2/a !n3/b`; an exclamation mark stands before a voter that is down.
+    /// Groups are written as `n1/a n2/a !n3/b`; an exclamation mark prefixes a voter that is down.
     fn survival(groups: &[&str]) -> Survival {
         let voter = |text: &str| {
             let (is_live, place) = match text.strip_prefix('!') {

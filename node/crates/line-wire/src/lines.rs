@@ -172,7 +172,7 @@ impl<E, Q, B> Lines<E, Q, B> {
         }
     }
 
-    /// See [`Machine::room`](crate::Machine::room).
+    /// See [`Machine::input_capacity`](crate::Machine::input_capacity).
     #[must_use]
     pub fn room(&self) -> usize {
         match self.mode {
@@ -205,8 +205,8 @@ impl<E, Q, B> Lines<E, Q, B> {
         self.output.split().freeze()
     }
 
-    /// See [`Machine::deadline`](crate::Machine::deadline). `patience` is the timeout for the next command to start. It also
-    /// bounds one line from its first byte to its last, so a client that trickles bytes cannot hold the connection forever.
+    /// See [`Machine::deadline`](crate::Machine::deadline). `command_timeout` is the timeout for the next command to start. It
+    /// also bounds one line from its first byte to its last, so a client that trickles bytes cannot hold the connection forever.
     #[must_use]
     pub fn deadline(&self, waiting_since: Instant, patience: Duration) -> Instant {
         let is_within_line = !self.input.is_empty() || matches!(self.mode, Mode::Skip { .. });
@@ -214,7 +214,8 @@ impl<E, Q, B> Lines<E, Q, B> {
         since + patience
     }
 
-    /// The deadline within a body. `pause` is the inactivity timeout, and `whole` is the timeout for the entire body.
+    /// The deadline within a body. `idle_timeout` is the inactivity timeout, and `total_timeout` is the timeout for the entire
+    /// body.
     #[must_use]
     pub fn deadline_of_body(&self, waiting_since: Instant, pause: Duration, whole: Duration) -> Instant {
         (waiting_since + pause).min(self.begun + whole)

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 /// The session's answer does not match the pending question, or no question is pending.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the answer fits no open question")]
+#[error("the answer does not match a pending question")]
 pub struct WrongAnswer;
 
 /// The server's side of one connection.
@@ -27,8 +27,8 @@ pub trait Machine {
         self.room() > 0
     }
 
-    /// Buffers bytes from the client and returns how many were accepted: at most [`room`](Self::room). Pass the rest again when
-    /// there is space. A closed connection accepts and discards all bytes.
+    /// Buffers bytes from the client and returns how many were accepted: at most [`input_capacity`](Self::input_capacity). Pass
+    /// the remaining bytes again when there is space. A closed connection accepts and discards all bytes.
     fn receive(&mut self, bytes: &[u8], now: Instant) -> usize;
 
     /// Returns the next event, if the input yields one, no question is pending, and the output buffer is not full.

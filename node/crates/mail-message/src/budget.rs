@@ -28,7 +28,7 @@ impl Budget {
         self.charge_with_reserve(0, values, bytes)
     }
 
-    /// Like [`Budget::charge`], but the first `free` bytes have already been charged.
+    /// Like [`Budget::charge`], but the first `prepaid` bytes have already been charged.
     pub(crate) fn charge_excess(&mut self, free: usize, values: usize, bytes: usize) -> bool {
         let rest = (bytes + values * VALUE_OVERHEAD).saturating_sub(free);
         self.charge(0, rest)

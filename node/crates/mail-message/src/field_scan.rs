@@ -27,7 +27,7 @@ pub(crate) struct FieldScan {
     state: State,
     name: Vec<u8>,
     value: Vec<u8>,
-    /// The current field is one that the caller wants.
+    /// Whether the caller wants the current field.
     wanted: bool,
 }
 

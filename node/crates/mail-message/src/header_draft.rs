@@ -76,7 +76,7 @@ pub(crate) struct ParsedHeader {
 }
 
 impl HeaderDraft {
-    /// Starts a header. `is_root` marks the header of any message, and `is_first` the top-level header.
+    /// Starts a header. `is_root` marks the header of any message, and `is_top_level` the top-level header.
     pub(crate) fn new(is_root: bool, is_first: bool) -> Self {
         Self {
             envelope: is_root.then(Box::default),

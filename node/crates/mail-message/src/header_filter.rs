@@ -15,7 +15,7 @@ pub struct HeaderFilter {
     negated: bool,
     /// Treat a non-field line as part of the preceding field if it continues an address list.
     joins_stray_lines: bool,
-    /// The last byte that is not white space: so far, and before the current line.
+    /// The last non-whitespace byte so far. `last_byte_before_line` is the last such byte before the current line.
     last_byte: u8,
     last_byte_before_line: u8,
     state: State,

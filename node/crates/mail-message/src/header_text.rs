@@ -39,8 +39,8 @@ pub(crate) struct HeaderLines {
 }
 
 impl HeaderLines {
-    /// Consumes `chunk` up to the empty line and passes each complete, wanted field to `each`. Returns how many bytes belonged to
-    /// the header.
+    /// Consumes `chunk` up to the empty line and passes each complete, wanted field to `on_field`. Returns how many bytes
+    /// belonged to the header.
     pub(crate) fn push(
         &mut self,
         chunk: &[u8],

@@ -154,7 +154,7 @@ fn append_nested_message(structure: &Structure, index: usize, depth: usize, exte
     append_part(structure, inside.unwrap_or(usize::MAX), depth + 1, extended, out);
 }
 
-/// Type, `body-fields`.
+/// Appends the media type, the subtype and the `body-fields` of RFC 3501.
 fn append_fields(part: &Part, out: &mut Vec<u8>) {
     let mime = &part.mime;
     append_string(&mime.media_type, out);
@@ -189,7 +189,7 @@ fn append_params(params: &[Param], out: &mut Vec<u8>) {
     out.push(b')');
 }
 
-/// Disposition, language, location.
+/// Appends the extension data: disposition, language and location.
 fn append_extension(mime: &MimeFields, out: &mut Vec<u8>) {
     out.push(b' ');
     match &mime.disposition {

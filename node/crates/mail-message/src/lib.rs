@@ -6,7 +6,7 @@
 //! - Messages are streamed. Memory use stays within [`limits`], regardless of message size.
 //! - Results do not depend on how a message is split into chunks.
 //!
-//! It knows nothing of mailboxes, sessions, stores or the grammar of IMAP commands.
+//! This crate knows nothing of mailboxes, sessions, stores or the grammar of IMAP commands.
 
 mod address_list;
 mod base_subject;

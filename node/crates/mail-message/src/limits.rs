@@ -28,8 +28,8 @@ pub const LANGUAGES_MAX: usize = 16;
 /// Bytes that the envelopes of one structure may take, [`VALUE_OVERHEAD`] included.
 pub const ENVELOPE_TEXT_BYTES_MAX: usize = 128 << 10;
 
-/// The share of the envelope budget that addresses leave for subjects, dates and message ids, which often come after hundreds of
-/// recipients. Recipients leave the same amount again for senders.
+/// The part of the envelope budget that addresses may not use. It is reserved for subjects, dates and message ids, which often
+/// come after hundreds of recipients. Recipient fields must leave the same amount again for sender fields.
 pub(crate) const ENVELOPE_RESERVE_BYTES: usize = 8 << 10;
 
 /// An envelope always has space for this many addresses, unless each takes a kilobyte. Addresses beyond that may be omitted.
@@ -125,7 +125,8 @@ pub const WRITTEN_LINE_BYTES_MAX: usize = 998;
 /// Longest line of quoted-printable and base64 (RFC 2045 6.7, 6.8).
 pub const ENCODED_LINE_BYTES_MAX: usize = 76;
 
-/// Largest header of a submitted message, or of a part of it; a larger one is refused. 1,000 recipients take a tenth of it.
+/// Largest header of a submitted message or of one of its parts. A larger header is rejected. 1,000 recipients take a tenth of
+/// this limit.
 pub const SUBMITTED_HEADER_BYTES_MAX: usize = 512 << 10;
 
 /// Bytes of a submitted part without a transfer encoding that are buffered to decide whether it needs one.

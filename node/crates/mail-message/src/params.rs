@@ -32,7 +32,7 @@ pub(crate) struct ContentType {
     pub(crate) boundary: Option<Vec<u8>>,
 }
 
-/// Reads Content-Type; `None` where it has no type or no subtype (RFC 2045 5.2: read as text/plain then).
+/// Parses Content-Type. Returns `None` if the type or subtype is missing; the part is then treated as text/plain (RFC 2045 5.2).
 pub(crate) fn content_type(value: &[u8], budget: &mut Budget) -> Option<ContentType> {
     let mut cursor = Cursor::new(value);
     let media_type = cursor.token();

@@ -222,7 +222,7 @@ pub struct ThreadKeys {
     /// In-Reply-To.
     #[n(1)]
     pub in_reply_to: Vec<RawText>,
-    /// References, oldest first: the first one and the last ones.
+    /// References, oldest first. Only the first id and the last ids are kept.
     #[n(2)]
     pub references: Vec<RawText>,
 }
@@ -314,7 +314,7 @@ impl Structure {
     /// Describes the first violated invariant.
     pub fn check(&self) -> Result<(), &'static str> {
         if self.parts.is_empty() || self.parts.len() > PARTS_MAX {
-            return Err("count of parts is out of bounds");
+            return Err("the number of parts is out of bounds");
         }
         let mut open: Vec<usize> = Vec::new();
         let mut ends: Vec<(u64, usize)> = vec![(0, 0); self.parts.len()];

@@ -15,7 +15,7 @@ pub struct Preview {
     words: Words,
 }
 
-/// Text on one line.
+/// The preview text, collapsed to a single line.
 #[derive(Default)]
 struct Words {
     text: String,
@@ -24,7 +24,8 @@ struct Words {
 }
 
 impl Preview {
-    /// Returns a reader and the byte range (in prefix and body) to feed it. `None` if the message has no text of its own.
+    /// Returns a reader and the byte range (in prefix and body) to feed it. Returns `None` if the message has no text part
+    /// outside attachments and enclosed messages.
     #[must_use]
     pub fn new(structure: &Structure, prefix_len: u64) -> Option<(Self, Range<u64>)> {
         let mut parts = structure.parts.iter().enumerate();

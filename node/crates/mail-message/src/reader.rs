@@ -5,10 +5,11 @@
 //!   is bounded by `limits::STATE_BYTES_MAX`.
 //! - A header ends at its first empty line, at a delimiter, or at the end of the message. Lines in it that are not fields are
 //!   skipped. So the prefix that a delivery adds joins the first header, whatever the body begins with.
-//! - `open` holds the parts that contain the current line, outermost first. The first is always `parts[0]`. While `in_header` is
-//!   set, the parser is in the header of the innermost one.
+//! - `open_parts` holds the parts that contain the current line, outermost first. The first is always `parts[0]`. While
+//!   `in_header` is set, the parser is in the header of the innermost part.
 //! - The line ending before a delimiter belongs to the delimiter (RFC 2046 5.1.1), but is never taken from a header.
-//! - Once `PARTS_MAX` has caused a part to be omitted, all further delimiters are ignored. The rest belongs to the deepest part.
+//! - Once `PARTS_MAX` has caused a part to be omitted, all further delimiters are ignored. The remaining input belongs to the
+//!   deepest part.
 
 use crate::budget::Budget;
 use crate::field_scan::{FieldScan, ScannedField};
@@ -73,16 +74,16 @@ struct OpenPart {
 #[derive(Clone, Copy)]
 struct PartEnd {
     at: u64,
-    /// The number of line endings before `at`.
+    /// The number of line endings before `offset`.
     lines: u64,
-    /// An unterminated line directly precedes `at`.
+    /// An unterminated line directly precedes `offset`.
     has_partial_line: bool,
-    /// The number of line endings before the current line. Used for a part that begins after `at`.
+    /// The number of line endings before the current line. Used for a part that begins after `offset`.
     lines_before_line: u64,
 }
 
 struct Delimiter {
-    /// Index into `open`.
+    /// Index into `open_parts`.
     level: usize,
     is_last: bool,
 }
@@ -324,7 +325,7 @@ impl StructureReader {
         });
     }
 
-    /// The header of the innermost part ends at `cut`, and its body begins.
+    /// Ends the header of the innermost part at `part_end`, and begins its body.
     fn end_header(&mut self, cut: PartEnd) {
         let field = self.scan.end();
         self.add_field(field);
@@ -358,7 +359,7 @@ impl StructureReader {
         }
     }
 
-    /// Ends all parts except the `level` outermost ones at `cut`, or at the end of their headers if that is later.
+    /// Ends all parts except the `level` outermost ones at `part_end`, or at the end of their headers if that is later.
     fn close_down_to(&mut self, level: usize, cut: PartEnd) {
         // Ending the header of a message/rfc822 part opens another header. The depth limit bounds this loop.
         while self.in_header && self.open.len() > level {

@@ -55,7 +55,7 @@ pub enum RecordError {
     #[error("structure row is empty")]
     Empty,
     /// Written by a newer version.
-    #[error("structure row has format version {0}, this program supports {FORMAT_VERSION}")]
+    #[error("structure row has format version {0}, this release supports {FORMAT_VERSION}")]
     Version(u8),
     /// Longer than any valid row.
     #[error("structure row of {0} bytes is too long")]
@@ -112,8 +112,8 @@ impl StructureRow {
         ))
     }
 
-    /// Returns the edits that downgrade a body, and the row of the downgraded form. If there are no edits, that is the row
-    /// itself.
+    /// Returns the edits that downgrade a body, and the row of the downgraded form. If there are no edits, the returned row is
+    /// `bytes` itself.
     ///
     /// # Errors
     /// Like [`StructureRow::decode`], for the fields that it reads.

@@ -69,7 +69,7 @@ enum Reader {
 }
 
 impl TextSearch {
-    /// A search for `keys` in a message of that structure, `prefix_len` bytes before its body.
+    /// Creates a search for `keys` in a message with the given structure and a prefix of `prefix_len` bytes before its body.
     #[must_use]
     pub fn new(structure: &Structure, prefix_len: u64, keys: &[(SearchScope, &str)]) -> Self {
         let mut segments = Vec::new();
@@ -148,7 +148,7 @@ impl TextSearch {
         }
     }
 
-    /// Splits off at most `len` bytes and counts them.
+    /// Splits off at most `len` bytes and advances the offset by that amount.
     fn advance<'a>(&mut self, bytes: &'a [u8], len: u64) -> (&'a [u8], &'a [u8]) {
         let len = usize::try_from(len).unwrap_or(usize::MAX).min(bytes.len());
         self.offset += len as u64;

@@ -107,7 +107,7 @@ impl Structure {
         Some(Some(at))
     }
 
-    /// Part `number` of the message whose root is `root`; a message without parts is its own part 1.
+    /// Returns part `number` of the message whose root is `root`. For a non-multipart message, part 1 is the message itself.
     fn part_of_message(&self, root: usize, number: u32) -> Option<usize> {
         match self.parts.get(root)?.kind {
             PartKind::Multipart => self.nth_child(root, number),

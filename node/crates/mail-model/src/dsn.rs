@@ -34,7 +34,8 @@ pub enum Returned {
 /// The parameters of RCPT.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct RecipientDsn {
-    /// `NOTIFY`, if the sender gave it. The next server must not get one that the sender did not give (RFC 3461 5.2.1).
+    /// `NOTIFY`, if the sender specified it. A `NOTIFY` that the sender did not specify must not be passed to the next server
+    /// (RFC 3461 5.2.1).
     #[n(0)]
     pub notify: Option<Notify>,
     /// `ORCPT` with its type, as in `rfc822;ann@example.org`.

@@ -10,13 +10,13 @@ use crate::limits::ENTRY_NAME_BYTES_MAX;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidEntryName {
     /// The first part is neither `private` nor `shared`.
-    #[error("an entry name begins with /private or /shared")]
+    #[error("an entry name must begin with /private or /shared")]
     Scope,
     /// Two slashes in a row, or one at the end.
-    #[error("an entry name has no empty part")]
+    #[error("an entry name must not have an empty part")]
     Empty,
     /// A forbidden character.
-    #[error("an entry name is printable ASCII without % and *")]
+    #[error("an entry name must be printable ASCII without % and *")]
     Character,
     /// Over [`ENTRY_NAME_BYTES_MAX`].
     #[error("an entry name has at most {ENTRY_NAME_BYTES_MAX} octets")]

@@ -26,7 +26,8 @@ pub const KEYWORD_BYTES_MAX: usize = 128;
 pub const ENTRY_NAME_BYTES_MAX: usize = 256;
 /// Largest value of a metadata entry in octets.
 pub const ENTRY_VALUE_BYTES_MAX: usize = 128 << 10;
-/// Metadata entries per mailbox, and server entries per account. Also the most that one command may name.
+/// Maximum metadata entries per mailbox, and maximum server entries per account. Also the maximum number of entries that one
+/// command may name.
 pub const ENTRIES_PER_MAILBOX: usize = 1_000;
 
 /// Longest login name or password, in octets. RFC 4616 asks for at least 255.

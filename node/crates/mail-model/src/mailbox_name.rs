@@ -182,7 +182,7 @@ impl SpecialUse {
         }
     }
 
-    /// The name of the mailbox that a new account gets for it.
+    /// The name of the mailbox that a new account gets for this special use.
     #[must_use]
     pub fn mailbox(self) -> &'static str {
         self.attribute().trim_start_matches('\\')

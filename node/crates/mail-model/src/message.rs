@@ -15,9 +15,9 @@ macro_rules! nonzero_number {
         pub struct $name(#[n(0)] pub NonZeroU32);
 
         impl $name {
-            /// The lowest one.
+            /// The lowest value.
             pub const MIN: Self = Self(NonZeroU32::MIN);
-            /// The highest one.
+            /// The highest value.
             pub const MAX: Self = Self(NonZeroU32::MAX);
 
             /// `None` for zero.
@@ -35,7 +35,7 @@ macro_rules! nonzero_number {
                 self.0.get()
             }
 
-            /// The one after it; `None` after the highest.
+            /// Returns the next value, or `None` after the highest.
             #[must_use]
             pub fn next(self) -> Option<Self> {
                 self.0.checked_add(1).map(Self)

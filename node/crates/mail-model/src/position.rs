@@ -43,7 +43,7 @@ pub struct LogPosition {
     /// The entry.
     #[n(0)]
     pub entry: EntryId,
-    /// Log time after it, in milliseconds since 1970 (DESIGN D5).
+    /// The group's log time after the entry, in milliseconds since 1970 (DESIGN D5).
     #[n(1)]
     pub time_ms: u64,
 }

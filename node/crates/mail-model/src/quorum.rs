@@ -4,9 +4,9 @@
 /// change, when a quorum needs a majority of both (joint consensus, Raft paper section 6).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Votes {
-    /// It is a voter in the old configuration.
+    /// The replica is a voter in the old configuration.
     pub old: bool,
-    /// It is a voter in the new configuration.
+    /// The replica is a voter in the new configuration.
     pub new: bool,
 }
 

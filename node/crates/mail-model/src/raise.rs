@@ -48,7 +48,7 @@ mod tests {
         NodeId([number; 16])
     }
 
-    /// From level 1, with nodes and groups numbered from 1.
+    /// Tries to raise a cluster from level 1. Nodes and groups are numbered from 1.
     fn raise(knows: &[Option<u32>], at: &[u32], to: u32) -> Result<(), RaiseLevelError> {
         let nodes = (1..).map(node).zip(knows.iter().map(|knows| knows.map(Level)));
         let groups = (1..).map(GroupId).zip(at.iter().copied().map(Level));
@@ -77,7 +77,7 @@ mod tests {
 
     #[test]
     fn group_at_a_higher_level_does_not_block_a_raise() {
-        // A directory that was recovered from an older copy has forgotten that the cluster was raised.
+        // A directory that was recovered from an older copy does not record that the cluster's level was raised.
         assert_eq!(raise(&[Some(2)], &[2], 2), Ok(()));
     }
 }

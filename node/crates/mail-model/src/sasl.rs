@@ -16,7 +16,7 @@ use crate::limits::SASL_TEXT_BYTES_MAX;
 /// Why a response is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SaslError {
-    /// PLAIN without exactly two NULs, or LOGIN with one.
+    /// A PLAIN response without exactly two NULs, or a LOGIN response that contains a NUL.
     #[error("the response does not have the form of its mechanism")]
     Form,
     /// No name, or no password.

@@ -41,7 +41,7 @@ impl std::fmt::Display for DeliveryId {
 }
 
 random_bytes! {
-    /// Randomness that the front node sends with a command that creates messages, because `apply` must be deterministic.
+    /// Randomness that the proposing node sends with a command that creates messages, because `apply` must be deterministic.
     IdSeed
 }
 
@@ -91,7 +91,7 @@ impl ThreadKey {
     }
 }
 
-/// Stands for a sender whose SRS address would be too long.
+/// A token that stands for a sender whose SRS address would be too long.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(transparent)]
 pub struct SenderToken(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);

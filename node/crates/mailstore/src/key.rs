@@ -2,7 +2,7 @@
 //! sort numerically. `docs/developer/formats.md` has the same table with the records.
 //!
 //! Invariants
-//! - No key starts with `0xFF`: those are replication's.
+//! - No key starts with `0xFF`, because replication reserves those keys.
 //! - A key lists the row's owners in order: account, mailbox, message.
 
 use crate::tables::{self, AccountTable};
@@ -83,7 +83,7 @@ pub(crate) fn all_of(account: AccountId) -> impl Iterator<Item = KeyRange> {
     AccountTable::ALL.iter().copied().map(range)
 }
 
-/// The mark of an erased account.
+/// The marker row of an erased account.
 pub(crate) fn erased(account: AccountId) -> Vec<u8> {
     Key::table(tables::ERASED).number(account.0).0
 }
@@ -241,7 +241,7 @@ pub(crate) fn deletion_counters(account: AccountId) -> Vec<u8> {
     Key::account(AccountTable::TombstoneTotal, account).0
 }
 
-/// A tombstone without a body. An account numbers them in the order in which their bodies were released.
+/// A tombstone without a body. An account numbers such tombstones in the order in which their bodies were released.
 pub(crate) fn bare_tombstone(account: AccountId, number: u64) -> Vec<u8> {
     Key::account(AccountTable::BodylessTombstone, account).number(number).0
 }
@@ -285,7 +285,7 @@ pub(crate) fn deleted_message(account: AccountId, modseq: ModSeq, uid: Uid) -> V
         .0
 }
 
-/// Those from the UID `from` on.
+/// The messages that the change `modseq` expunged, from the UID `from` on.
 pub(crate) fn deleted_messages(account: AccountId, modseq: ModSeq, from: u32) -> KeyRange {
     let of_change = || Key::account(AccountTable::DeletedMessage, account).number(modseq.0);
     KeyRange {
@@ -334,7 +334,7 @@ pub(crate) fn deletion_age_of(key: &[u8]) -> Option<(u64, AccountId, ModSeq)> {
     Some((number_at(key, 1)?, account, modseq))
 }
 
-/// A task that is due once log time has passed `due_ms`. `what` is an encoded [`crate::record::Due`].
+/// A task that is due once log time has passed `due_ms`. `task` is an encoded [`crate::record::Due`].
 pub(crate) fn due(due_ms: u64, what: &[u8]) -> Vec<u8> {
     Key::table(tables::DUE).number(due_ms).bytes(what).0
 }

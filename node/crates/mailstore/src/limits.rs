@@ -42,7 +42,7 @@ pub const CHARGED_BYTES_MIN: u64 = 1 << 10;
 /// How many times a full account may copy all its mail to Trash. A mail client repeats a COPY whose reply it missed.
 pub const OVERDRAFT_TIMES: u64 = 2;
 
-/// An account retains expunged messages up to its quota in bytes, but this retention allowance is at least this large (M11).
+/// An account retains expunged messages up to its quota in bytes. This is the minimum of that retention allowance (M11).
 pub const KEPT_BYTES_MIN: u64 = 64 << 20;
 /// The retention allowance of an account without a quota.
 pub const KEPT_BYTES_WITHOUT_QUOTA: u64 = 16 << 30;
@@ -63,21 +63,21 @@ pub const COPIES_LOOKS_MAX: usize = 4;
 pub const RESTORE_STEP_BYTES: u64 = 64 << 20;
 /// Bytes of bodies that a restore reads at once.
 pub const RESTORE_READ_BYTES: u64 = 8 << 20;
-/// Percentage of an account's mailbox, message and metadata limits that a restore beside its mail may fill.
+/// Percentage of an account's mailbox, message and metadata limits that a restore into a separate top-level folder may fill.
 pub const RESTORED_PERCENT_MAX: u64 = 90;
 /// A restore's estimate of one message's rows on a shelf in bytes, excluding trace headers and structure.
 pub const RESTORED_ROW_BYTES: u64 = 1 << 10;
 /// Maximum attempts for one entry of a restore.
 pub const RESTORE_TRIES: usize = 5;
-/// The delay between those attempts.
+/// The delay between attempts for one entry of a restore.
 pub const RESTORE_PAUSE: Duration = Duration::from_secs(2);
 
 /// Number of replies whose thread an account remembers.
 pub const REPLY_SLOTS: u32 = 1 << 16;
 
-/// A full account accepts sent mail up to its quota divided by this.
+/// A full account still accepts sent mail, up to its quota divided by this number.
 pub const SENT_ROOM_QUOTA_PART: u64 = 10;
-/// The minimum of that allowance, in bytes.
+/// The minimum amount of sent mail that a full account still accepts, in bytes.
 pub const SENT_ROOM_BYTES_MIN: u64 = 64 << 20;
 
 /// Messages of one MULTIAPPEND: one entry, one batch.
@@ -87,7 +87,7 @@ pub const MESSAGES_PER_APPEND: usize = 500;
 /// messages reach this limit before [`MESSAGES_PER_APPEND`].
 pub const APPEND_BYTES_MAX: usize = PAYLOAD_BYTES_MAX - (16 << 10);
 
-/// Upper bound on that metadata for one message, excluding structure and keywords.
+/// Upper bound on the metadata of one message in a MULTIAPPEND entry, excluding structure and keywords.
 pub const APPEND_ITEM_BYTES: usize = THREAD_KEYS_MAX * 20 + 2 * UIDL_BYTES_MAX + 256;
 
 /// Concurrent body uploads of one MULTIAPPEND. Their bytes are limited as for one body writer.
@@ -107,7 +107,7 @@ pub const SUBSCRIPTIONS_MAX: usize = 5_000;
 /// Metadata entries of one account.
 pub const ENTRIES_PER_ACCOUNT: usize = 10_000;
 
-/// Bytes of their names and values. No quota counts them.
+/// Total bytes of the names and values of an account's metadata entries. They do not count against the quota.
 pub const METADATA_BYTES_MAX: u64 = 8 << 20;
 
 /// Keywords of one mailbox (DESIGN M7).
@@ -138,7 +138,7 @@ pub const LIST_KEYWORDS_COMPARED: usize = 16;
 /// A cached message list counts as at least this many messages, which bounds the number of lists.
 pub const KEPT_VIEW_MESSAGES_MIN: usize = 256;
 
-/// Total messages in a front node's cache of message lists.
+/// Total messages in a node's cache of message lists.
 pub const KEPT_VIEWS_MESSAGES_MAX: usize = 1 << 21;
 
 /// Minimum messages for a mailbox to be cached on disk too. Smaller ones load within a few milliseconds.
@@ -152,13 +152,13 @@ pub const SAVED_VIEWS_MAX: usize = 256;
 
 /// Maximum pages of changes to apply to a cached list. Beyond that, reloading the mailbox is cheaper.
 pub const CATCH_UP_PAGES: usize = 4;
-/// A large mailbox may apply more changes than that: its message count divided by this.
+/// For a large mailbox, the maximum number of changes to apply to a cached list is its message count divided by this number.
 pub const CATCH_UP_PART: usize = 8;
 
 /// Messages whose details one query returns.
 pub const DETAILS_PER_QUERY: usize = 256;
 
-/// Messages whose rows that query reads in one batch.
+/// Messages whose rows a details query reads in one batch.
 pub const DETAILS_PER_READ: usize = 32;
 
 /// Bytes of details after which a query ends its page early.
@@ -169,13 +169,13 @@ pub const KEPT_FIELDS_BYTES_MAX: usize = 64 << 20;
 /// Memory of one list, which is one set of fields in one mailbox: 240,000 dates, or the fields that a mail client shows for
 /// 50,000 messages.
 pub const KEPT_FIELD_LIST_BYTES_MAX: usize = KEPT_FIELDS_BYTES_MAX / 2;
-/// Lists of one node.
+/// Maximum number of lists in a node's header field cache.
 pub const KEPT_FIELD_LISTS_MAX: usize = 4_096;
-/// Longer fields of one message are read from its body every time.
+/// Maximum size of the cached header fields of one message. Longer fields are read from the body every time.
 pub const KEPT_FIELDS_MESSAGE_BYTES_MAX: usize = 16 << 10;
-/// Memory overhead per message in a list.
+/// Memory overhead per message in a list of the header field cache.
 pub const KEPT_FIELDS_OVERHEAD_BYTES: usize = 96;
-/// Lifetime of a list.
+/// Lifetime of a list in the header field cache.
 pub const KEPT_FIELDS_FOR: Duration = Duration::from_hours(20);
 
 /// Rows that one sweep processes.
@@ -203,7 +203,8 @@ pub const REDELIVERY_MS: u64 = 5 * 24 * HOUR_MS;
 /// Milliseconds for which a queued delivery is retried before it bounces (RFC 5321 4.5.4.1).
 pub const QUEUED_MS: u64 = 5 * 24 * HOUR_MS;
 
-/// Milliseconds for which a group remembers a delivered message that may still be in a queue. Longer than any queue holds it.
+/// Milliseconds for which a group remembers a delivered message that may still be in a queue. This is longer than any queue holds
+/// a message.
 pub const EPISODE_MS: u64 = QUEUED_MS + 24 * HOUR_MS;
 
 /// Initial retry delay of a queued delivery in milliseconds. Doubles with each attempt, up to [`QUEUE_RETRY_MS_MAX`].
@@ -316,13 +317,13 @@ pub const SWEEP_EVERY: Duration = Duration::from_secs(60);
 /// Consecutive sweeps of one group before moving to the next. Also limits consecutive commands that erase its removed accounts.
 pub const SWEEPS_PER_TURN: usize = 50;
 
-/// How long a DELETE sweeps previously deleted mailboxes if these fill the account's retention allowance.
+/// How long a DELETE runs sweeps of previously deleted mailboxes, if those mailboxes fill the account's retention allowance.
 pub const DELETE_SWEEPS_WITHIN: Duration = Duration::from_secs(20);
 
 /// Maximum findings that a check records.
 pub const FINDINGS_MAX: usize = 100;
 
-/// Rows that a check of an account, or of all bodies has in memory at once.
+/// Rows that a check of an account, or of all bodies of a group, holds in memory at once.
 pub const CHECKED_ROWS: usize = 1_024;
 
 /// Groups that are tried for queueing a failed delivery.
@@ -350,7 +351,7 @@ const _: () =
     assert!(OUTBOUND_ROW_RECIPIENTS_MAX <= OUTBOUND_ROWS_PER_COMMAND && QUEUE_PAGE <= OUTBOUND_ROWS_PER_COMMAND);
 const _: () = assert!(OUTBOUND_ROWS_PER_COMMAND * (LAST_WORDS_BYTES_MAX + 512) <= PAYLOAD_BYTES_MAX);
 const _: () = assert!(OUTBOUND_RETRY_MS_MAX < DELAY_TOLD_AFTER_MS && DELAY_TOLD_AFTER_MS < QUEUED_MS);
-// The last piece, the delivery and the queues of two groups.
+// The timeouts cover the upload of the last piece, the delivery, and queueing in two groups.
 const _: () = assert!(2 * DIRECT_WITHIN.as_secs() + 2 * ENQUEUE_WITHIN.as_secs() < 28);
 const _: () = assert!(QUEUED_MS < EPISODE_MS && REDELIVERY_MS < EPISODE_MS);
 const _: () = assert!(UID_RANGES_MAX * 10 + KEYWORDS_PER_MESSAGE * 132 + 1_024 <= PAYLOAD_BYTES_MAX);

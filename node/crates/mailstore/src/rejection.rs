@@ -30,7 +30,7 @@ pub enum LimitKind {
     #[n(5)]
     #[error("the mailbox has no UIDs left")]
     Uids,
-    /// A part of the command is larger than its bound.
+    /// A part of the command exceeds its size limit.
     #[n(6)]
     #[error("the message or its headers are too large")]
     Size,
@@ -46,7 +46,7 @@ pub enum LimitKind {
     #[n(9)]
     #[error("too many messages in this account")]
     MessagesOfAccount,
-    /// Deleted mailboxes whose rows wait for a sweep. From level 4 on.
+    /// Too many deleted mailboxes have rows that wait for a sweep. From level 4 on.
     #[n(10)]
     #[error("mailboxes that were deleted before are still being removed, try again later")]
     Unswept,
@@ -115,7 +115,7 @@ pub enum Rejection {
     #[n(14)]
     #[error("the body is gone")]
     BodyGone,
-    /// Bytes that this program cannot read as a command or query.
+    /// Bytes that this release cannot decode as a command or query.
     #[n(15)]
     #[error("the request makes no sense to this version")]
     Malformed,
@@ -135,7 +135,7 @@ pub enum Rejection {
     #[n(62)]
     #[error("the account has no room for more metadata")]
     MetadataFull,
-    /// Only a restore puts something into a restored mailbox. From level 10 on.
+    /// Only a restore may add to a restored mailbox. From level 10 on.
     #[n(80)]
     #[error("a restored folder takes nothing new, since it goes by itself: rename it to keep it")]
     RestoredMailbox,

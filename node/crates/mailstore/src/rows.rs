@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A command's changes reach the transaction together when it succeeds, and not at all when it is rejected.
-//! - An undecodable row stops the replica, because guessing would make it diverge from the others.
+//! - An undecodable row stops the replica, because guessing would make it diverge from the other replicas.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -15,12 +15,12 @@ use replication::{AppliedAt, KeyRange, RowVisitor, ShelfError, ShelfLabel, State
 use crate::codec::{self, CodecError};
 use crate::rejection::Rejection;
 
-/// Why a command or query ends without its answer.
+/// Why a command or query failed.
 #[derive(Debug)]
 pub(crate) enum Failure {
     /// A deterministic rejection.
     Rejected(Rejection),
-    /// The replica stops.
+    /// A storage error, which stops the replica.
     Shelf(ShelfError),
 }
 
@@ -70,10 +70,10 @@ pub(crate) trait Rows {
         keys.iter().map(|key| self.bytes(key)).collect()
     }
 
-    /// Like `many`, for mostly adjacent rows in any order. One scan is much cheaper than as many point lookups. Falls back to
-    /// lookups if too many other rows lie between them.
+    /// Like `multi_get_bytes`, for mostly adjacent rows in any order. One scan is much cheaper than a point lookup per key. Falls
+    /// back to point lookups if too many other rows lie between the keys.
     fn neighbours(&self, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
-        // One row may be in memory. A scan always goes to the database.
+        // A single row may be cached in memory, whereas a scan always reads the database.
         if let [key] = keys {
             return Ok(vec![self.bytes(key)?]);
         }
@@ -111,7 +111,7 @@ pub(crate) trait Rows {
         Ok(self.rows(range, 1)?.is_empty())
     }
 
-    /// One record.
+    /// Reads and decodes one record.
     fn row<T: for<'b> Decode<'b, ()>>(&self, what: &'static str, key: &[u8]) -> Result<Option<T>, Failure> {
         let bytes = self.bytes(key)?;
         Ok(bytes.map(|bytes| codec::decode(what, &bytes)).transpose()?)
@@ -172,7 +172,7 @@ impl<'t, 'v> WriteBuffer<'t, 'v> {
         }
     }
 
-    /// Log time of the command, in milliseconds since 1970.
+    /// Timestamp of the command's log entry, in milliseconds since 1970.
     pub(crate) fn now_ms(&self) -> u64 {
         self.at.log_time_ms
     }
@@ -187,7 +187,7 @@ impl<'t, 'v> WriteBuffer<'t, 'v> {
         self.at.index
     }
 
-    /// Takes over the blob of this entry; `None` when it carries none or it was taken.
+    /// Takes ownership of this entry's blob. Returns `None` if the entry carries no blob or the blob was already adopted.
     pub(crate) fn adopt_blob(&mut self) -> Option<LogIndex> {
         let there = self.at.blob_len.is_some() && !self.blob_adopted;
         there.then(|| {

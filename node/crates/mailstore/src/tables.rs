@@ -1,6 +1,6 @@
 //! The tables of a mail group. Each has a prefix byte, which is assigned here and never reused.
 //!
-//! Invariant: a key of an account's row can only be built from an [`AccountTable`], so [`AccountTable::ALL`] lacks none.
+//! Invariant: a key of an account's row can only be built from an [`AccountTable`], so [`AccountTable::ALL`] is always complete.
 //!
 //! | operation | how it covers a new table of an account |
 //! |---|---|
@@ -56,7 +56,7 @@ account_tables! {
     RetainedBody = 0x17,
     /// Slots that assign replies to threads.
     Reply = 0x18,
-    /// The totals of what expunged messages leave behind.
+    /// The counters for tombstones and deleted mailboxes.
     TombstoneTotal = 0x19,
     /// Tombstones whose body was released.
     BodylessTombstone = 0x1A,

@@ -1,4 +1,4 @@
-//! Sets of UIDs as commands and queries name them: ascending ranges.
+//! Sets of UIDs in commands and queries, stored as ascending ranges.
 
 use mail_model::Uid;
 use minicbor::{Decode, Encode};
@@ -11,10 +11,10 @@ pub struct UidSet(#[n(0)] Vec<UidRange>);
 /// The UIDs from `first` to `last`, both included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 pub struct UidRange {
-    /// The lowest one.
+    /// The lowest UID.
     #[n(0)]
     pub first: Uid,
-    /// The highest one, not below `first`.
+    /// The highest UID, not below `first`.
     #[n(1)]
     pub last: Uid,
 }
@@ -47,19 +47,19 @@ impl UidSet {
         &self.0
     }
 
-    /// Its members, ascending.
+    /// The UIDs, ascending.
     pub fn iter(&self) -> impl Iterator<Item = Uid> + '_ {
         let numbers = self.0.iter().flat_map(|range| range.first.get()..=range.last.get());
         numbers.filter_map(Uid::new)
     }
 
-    /// Whether there is none.
+    /// Whether the set is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Whether it holds `uid`.
+    /// Whether the set contains `uid`.
     #[must_use]
     pub fn contains(&self, uid: Uid) -> bool {
         let at = self.0.partition_point(|range| range.last < uid);

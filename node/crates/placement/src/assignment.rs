@@ -10,10 +10,10 @@ use crate::seating::VoteChange;
 /// The location of a replica. It uses ids because addresses may change.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub struct ReplicaPlace {
-    /// The node whose process runs it.
+    /// The node whose process runs the replica.
     #[n(0)]
     pub node: NodeId,
-    /// The shelf that holds it.
+    /// The shelf that holds the replica.
     #[n(1)]
     pub shelf: ShelfId,
 }
@@ -22,13 +22,13 @@ pub struct ReplicaPlace {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Stage {
-    /// The shelf's node has yet to create it. It has never run.
+    /// The shelf's node has yet to create the replica, which has never run.
     #[n(0)]
     Planned,
-    /// It exists and receives the log, but has no vote yet.
+    /// The replica exists and receives the log, but has no vote yet.
     #[n(1)]
     Joining,
-    /// It has replaced its predecessor.
+    /// The replica has replaced its predecessor.
     #[default]
     #[n(2)]
     Member,
@@ -37,41 +37,41 @@ pub enum Stage {
 /// A replica's row in the cluster directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Assignment {
-    /// Its id.
+    /// The replica's id.
     pub replica: ReplicaId,
-    /// Its group.
+    /// The replica's group.
     pub group: GroupId,
-    /// Where it is.
+    /// The replica's node and shelf.
     pub place: ReplicaPlace,
-    /// Whether it votes, once it is a member.
+    /// Whether the replica votes, once it is a member.
     pub votes: bool,
-    /// Lost, or no longer needed: it never runs again.
+    /// The replica is lost or no longer needed, and never runs again.
     pub retired: bool,
-    /// The replica that it replaces. `None` for the first holder of a seat.
+    /// The replica that this replica replaces. `None` for the first holder of a seat.
     pub succeeds: Option<ReplicaId>,
-    /// Its progress towards membership.
+    /// The replica's progress towards membership.
     pub stage: Stage,
-    /// When it was lost to a failure, in milliseconds of log time.
+    /// When the replica was lost to a failure: the timestamp of the log entry, in milliseconds.
     pub lost_ms: Option<u64>,
-    /// Set while it gains or loses its vote. `votes` holds the value from before the change.
+    /// Set while the replica gains or loses its vote. `votes` holds the value from before the change.
     pub vote_change: Option<VoteChange>,
 }
 
 impl Assignment {
-    /// Whether it votes once any pending vote change completes.
+    /// Whether the replica votes once any pending vote change completes.
     #[must_use]
     pub fn will_vote(&self) -> bool {
         self.votes != self.vote_change.is_some()
     }
 
-    /// Whether it is still being added on a new seat, with no predecessor.
+    /// Whether the replica is still being added on a new seat, with no predecessor.
     #[must_use]
     pub fn is_on_new_seat(&self) -> bool {
         !self.retired && self.succeeds.is_none() && self.stage != Stage::Member
     }
 }
 
-/// The members of a group: where each is, and whether it votes.
+/// The members of a group: the location of each, and whether it votes.
 pub type Members = BTreeMap<ReplicaId, (ReplicaPlace, bool)>;
 
 /// The replicas of each group, retired ones included.
@@ -95,7 +95,7 @@ pub struct GroupPlan {
     pub group: GroupId,
     /// Replicas with a vote.
     pub voters: Vec<(ReplicaId, ReplicaPlace)>,
-    /// Replicas without one.
+    /// Replicas without a vote.
     pub learners: Vec<(ReplicaId, ReplicaPlace)>,
     /// The group's level, which may have risen meanwhile.
     pub level: Level,

@@ -1,15 +1,16 @@
 //! Finds the moves that load shelves evenly: each gets replicas in proportion to its weight.
 //!
 //! The n-th replica on a shelf has a [`price`]. A replica moves from the shelf with the highest price to the cheapest shelf that
-//! is equally safe. Node prices break ties between shelves. Of the candidate replicas, the one that best spreads leaders moves.
+//! is equally safe. Node prices break ties between shelves. Among the candidate replicas, the one whose move best spreads leaders
+//! is chosen.
 //!
 //! Invariants
 //! - No move changes the failure domains that a group's voters share.
-//! - Each move for load lowers the sum of the shelf prices, or keeps it and lowers the sum of the node prices. A shelf's price
-//!   does not depend on its health or free space. Balancing therefore terminates, even if shelves come and go.
+//! - Each balancing move lowers the sum of the shelf prices, or keeps that sum and lowers the sum of the node prices. A shelf's
+//!   price does not depend on its health or free space. Balancing therefore terminates, even if shelves fail and return.
 //! - No move takes the last replica of the system group from a node.
 //!
-//! Must not know: time, and which moves are in progress. It sees the groups as they will be after those moves.
+//! Must not know: time, and which moves are in progress. The module sees the groups as they will be after those moves.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
@@ -22,7 +23,7 @@ use crate::limits::NODES_APART_PERCENT_MAX;
 use crate::required_moves::{Move, MoveReason, Neighbours, PlacementView, ShelfUse};
 use crate::sites::{ShelfSite, price};
 
-/// Yields the moves, the most useful first. Each move assumes the ones before it.
+/// Yields the moves, the most useful first. Each move assumes that the earlier moves are done.
 pub(crate) struct Balance<'a> {
     view: &'a PlacementView<'a>,
     groups: Groups,
@@ -33,8 +34,8 @@ pub(crate) struct Balance<'a> {
     sources: BTreeSet<PricedShelf>,
     /// Open shelves, by the price of one more replica.
     targets: BTreeSet<PricedShelf>,
-    /// Shelves whose replicas found no better location. They are retried after all others. Otherwise the shelves of a small rack,
-    /// which keep the highest price, would be searched before every move.
+    /// Shelves whose replicas found no better location. They are retried after all other shelves. Otherwise the shelves of a
+    /// small rack, which keep the highest price, would be searched before every move.
     stuck: BTreeSet<ShelfId>,
     is_system_group_spread: bool,
 }
@@ -74,7 +75,7 @@ impl Iterator for Balance<'_> {
 }
 
 impl<'a> Balance<'a> {
-    /// `groups` has one row for each member, as [`crate::forecast::settled`] makes them.
+    /// `groups` has one row for each member, as returned by [`crate::forecast::groups_after_moves`].
     pub(crate) fn new(view: &'a PlacementView<'a>, mut groups: Groups) -> Self {
         groups.values_mut().for_each(|rows| rows.retain(|row| !row.retired));
         let mut balance = Self {
@@ -100,7 +101,7 @@ impl<'a> Balance<'a> {
         balance
     }
 
-    /// Moves one of two replicas of the system group on one node to a node that has none.
+    /// If a node has two replicas of the system group, moves one of them to a node that has none.
     fn spread_system_group(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
         let rows = self
             .groups
@@ -229,7 +230,7 @@ impl<'a> Balance<'a> {
                 shelf,
             };
             set_member(&mut self.sources, offer(0), is_in && !self.stuck.contains(&shelf));
-            // Probation expires by itself, and the move waits until then.
+            // Probation expires automatically, and the move waits until then.
             let is_open = matches!(self.view.use_of(shelf), ShelfUse::Open | ShelfUse::OnProbation);
             set_member(&mut self.targets, offer(1), is_in && is_open);
         }

@@ -18,7 +18,8 @@ use crate::succession::seats;
 pub struct Forecast {
     /// The moves that have begun.
     pub in_progress: Vec<MoveInProgress>,
-    /// The future moves, in order. Of the moves caused by low free space only the next is included, because its size is unknown.
+    /// The future moves, in order. Of the moves caused by low free space, only the next one is included, because its size is
+    /// unknown.
     pub moves: Vec<Move>,
     /// Lost or drained replicas that no shelf can take.
     pub unplaceable: Vec<Assignment>,
@@ -31,11 +32,11 @@ pub struct Forecast {
 /// A replica that is being created.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MoveInProgress {
-    /// Its group.
+    /// The replica's group.
     pub group: GroupId,
-    /// The place of the replica that it replaces, if any.
+    /// The location of the replica that is replaced, if any.
     pub from: Option<ReplicaPlace>,
-    /// Its place.
+    /// The location of the new replica.
     pub to: ReplicaPlace,
 }
 
@@ -44,12 +45,12 @@ pub struct MoveInProgress {
 pub struct DrainForecast {
     /// Groups whose replica no other shelf can take.
     pub stuck: Vec<GroupId>,
-    /// Groups whose replica can only move to where it would fail together with another voter.
+    /// Groups whose replica can only move to a shelf that shares a failure domain with another voter.
     pub weakened: Vec<GroupId>,
 }
 
 impl PlannerInput<'_> {
-    /// Predicts all future moves. `filled` comes from [`crate::Planner::record_free_space`]. `wall_ms` is as for
+    /// Predicts all future moves. `recently_full` comes from [`crate::Planner::record_free_space`]. `wall_ms` is as for
     /// [`crate::Planner::plan`].
     #[must_use]
     pub fn forecast(&self, filled: &BTreeSet<ShelfId>, wall_ms: u64) -> Forecast {
@@ -107,7 +108,7 @@ impl PlannerInput<'_> {
         loads
     }
 
-    /// Treats shelves on probation as open: probation expires by itself, and moves wait until then.
+    /// Treats shelves on probation as open: probation expires automatically, and moves wait until then.
     fn uses_after_probation(&self) -> BTreeMap<ShelfId, ShelfUse> {
         let uses = self
             .shelves
@@ -141,7 +142,8 @@ impl PlannerInput<'_> {
     }
 }
 
-/// The nodes that hold several voters of a group while another of the cluster's `nodes` holds none. `voters` has the node of each.
+/// The nodes that hold several voters of a group while another of the cluster's `nodes` holds none. `voters` yields the node of
+/// each voter.
 pub fn crowded_nodes<N: Ord + Clone>(voters: impl IntoIterator<Item = N>, nodes: usize) -> BTreeSet<N> {
     let mut used = BTreeSet::new();
     let crowded = voters.into_iter().filter(|node| !used.insert(node.clone())).collect();
@@ -172,7 +174,7 @@ pub(crate) fn moves_in_progress(groups: &Groups) -> impl Iterator<Item = MoveInP
     })
 }
 
-/// The groups once their successors are members, without history: one row per member, including lost ones.
+/// The groups once their successors are members, without history: one row per member, including lost members.
 pub(crate) fn settled(groups: &Groups) -> Groups {
     let member = |row| Assignment {
         stage: Stage::Member,

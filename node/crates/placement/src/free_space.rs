@@ -1,5 +1,5 @@
-//! Free-space classes of a shelf (DESIGN D12). The shelf's node measures and reports the class. It governs leadership, new
-//! replicas and commands that grow a group.
+//! Free-space classes of a shelf (DESIGN D12). The shelf's node measures and reports the class. The class restricts leadership,
+//! new replicas and commands that grow a group.
 
 use minicbor::{Decode, Encode};
 
@@ -14,7 +14,7 @@ pub enum FreeSpaceClass {
     /// The shelf keeps its replicas but accepts no new ones.
     #[n(1)]
     NoReplicas,
-    /// Its replicas also stop leading, and move to equally safe shelves where possible.
+    /// The shelf's replicas also stop leading, and move to equally safe shelves where possible.
     #[n(2)]
     NoLeaders,
     /// A group with a majority of replicas on such shelves rejects commands that grow it.

@@ -1,5 +1,6 @@
-//! Chooses a group's preferred leader. The group number indexes the sorted voter locations, and an unfit voter is skipped for the
-//! next. All nodes therefore agree without communicating, and the planner can predict how a move affects leaders.
+//! Chooses a group's preferred leader. The group number indexes the sorted voter locations, and an unfit voter is skipped in
+//! favour of the next voter. All nodes therefore agree without communicating, and the planner can predict how a move affects
+//! leaders.
 
 use mail_model::GroupId;
 
@@ -19,8 +20,8 @@ pub fn leader_of<T: Copy + Ord>(
     around.into_iter().find(|(place, _)| !unfit(*place)).map(|(_, id)| *id)
 }
 
-/// Orders a group's members for archiving: the voters after the usual leader, then that leader, then the learners. Members that
-/// are `away` come last. Each member's flag says whether it votes.
+/// Orders a group's members for archiving: the voters after the usual leader, then that leader, then the learners. Members for
+/// which `is_unavailable` returns true come last. Each member's flag says whether it votes.
 pub fn archivers_of<T: Copy + Ord>(
     group: GroupId,
     mut members: Vec<(ReplicaPlace, T, bool)>,

@@ -5,10 +5,10 @@
 //! |---|---|
 //! | `sites` | Which shelves fail together, and which one is best for a replica? |
 //! | `succession` | Which members should a group have, and what is the next step of a shelf? |
-//! | `seating` | Which step brings the number of groups and voters nearer to the goal? |
+//! | `seating` | Which step brings the number of groups and voters closer to the goal? |
 //! | `required_moves` | Which replicas have to move at this moment? |
 //! | `balance` | Which further moves load the shelves evenly? |
-//! | `pace` | Which of those may begin now? |
+//! | `pace` | Which balancing moves may begin now? |
 //! | `rebalance` | What has an administrator ordered, and what is its progress? |
 //! | `leaders` | Which voter should lead? |
 //! | `planner` | How long has a shelf been unavailable or full, and what should happen now? |

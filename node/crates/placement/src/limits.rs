@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-/// Replicas of a mail group if there are enough shelves.
+/// The number of replicas of a mail group, if there are enough shelves.
 pub const REPLICATION_MAX: usize = 3;
-/// Voters of the system group if there are enough nodes.
+/// The number of voters of the system group, if there are enough nodes.
 pub const SYSTEM_VOTERS_MAX: usize = 5;
-/// Voters that an administrator can give a group.
+/// The maximum number of voters that an administrator can give a group.
 pub const VOTERS_MAX: usize = 5;
-/// New groups that get their replicas at the same time.
+/// The maximum number of new groups that get their replicas at the same time.
 pub const FORMING_GROUPS_MAX: usize = 8;
 /// Maximum seat steps for open groups in one plan, so that repairs do not wait long.
 pub const SEAT_STEPS_AT_ONCE: usize = 32;
@@ -19,17 +19,18 @@ pub const SUCCESSOR_AFTER_MS: u64 = 5_000;
 pub const RESTED_FOR: Duration = Duration::from_secs(5);
 /// Concurrent incoming replicas per shelf. Their size and copy time are unknown in advance.
 pub const ARRIVING_PER_SHELF_MAX: usize = 4;
-/// How long a shelf that was filling up accepts no replicas moved only for free space or balance. This prevents oscillation.
+/// How long a shelf that was nearly full refuses replicas that move only for free space or balance. This prevents oscillation.
 pub const FILLED_FOR: Duration = Duration::from_secs(7 * 86_400);
 /// An incoming replica is placed elsewhere after its target shelf has been unavailable or full for this long.
 pub const ARRIVAL_STOPPED_MAX: Duration = Duration::from_secs(120);
-/// Window for counting shelf losses, in milliseconds. If it contains too many, nothing is replaced.
+/// Window for counting shelf losses, in milliseconds. If too many shelves are lost within it, no replica is replaced.
 pub const LOSSES_WITHIN_MS: u64 = 600_000;
 /// Concurrent moves to or from one node at normal pace.
 pub const NORMAL_MOVES_PER_NODE_MAX: usize = 2;
 /// Concurrent moves to or from one node at fast pace.
 pub const FAST_MOVES_PER_NODE_MAX: usize = 8;
-/// Tolerated difference in replicas per weight between two nodes whose shelves are balanced. Less is not worth a move.
+/// Tolerated difference in replicas per weight between two nodes whose shelves are balanced. A smaller difference is not worth a
+/// move.
 pub const NODES_APART_PERCENT_MAX: u64 = 2;
 /// Maximum rounds of a forecast. A round holds one required move per group, or all balancing moves.
 pub const FORECAST_ROUNDS_MAX: usize = 64;

@@ -23,7 +23,7 @@ pub enum Pace {
     /// One move to or from each shelf, and [`NORMAL_MOVES_PER_NODE_MAX`] for each node.
     #[n(1)]
     Normal,
-    /// [`ARRIVING_PER_SHELF_MAX`] to or from each shelf, and [`FAST_MOVES_PER_NODE_MAX`] for each node.
+    /// [`INCOMING_PER_SHELF_MAX`] moves to or from each shelf, and [`FAST_MOVES_PER_NODE_MAX`] for each node.
     #[n(2)]
     Fast,
 }
@@ -37,7 +37,7 @@ pub enum BalanceBlocker {
     Repair(GroupId),
     /// Replicas are leaving this drained shelf.
     Drain(ShelfId),
-    /// A successor on this shelf was recently abandoned. The next one might fail the same way.
+    /// A successor on this shelf was recently abandoned. The next move might fail the same way.
     FailedMove(ShelfId),
     /// Many shelves were lost recently.
     Losses,
@@ -54,7 +54,7 @@ struct ActiveMoves {
 }
 
 impl Pace {
-    /// Returns the longest prefix of `moves` that may start now. Later moves depend on earlier ones, so none is skipped.
+    /// Returns the longest prefix of `moves` that may start now. Later moves depend on earlier moves, so none is skipped.
     pub(crate) fn admit(self, view: &PlacementView<'_>, moves: impl Iterator<Item = Move>) -> Vec<Move> {
         let mut traffic = ActiveMoves::default();
         for MoveInProgress { group, from, to } in moves_in_progress(view.groups) {

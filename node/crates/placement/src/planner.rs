@@ -1,7 +1,8 @@
 //! Plans successors over time. Tracks how long shelves have been unavailable or full, and asks [`PlacementView`] for required moves. If
 //! there are none, it asks [`Balance`].
 //!
-//! Invariant: the planner never retires a member of a group. A replica that moves keeps its vote until its successor has it.
+//! Invariant: the planner never retires a member of a group. A replica that moves keeps its vote until its successor has taken
+//! the vote over.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -21,16 +22,16 @@ use crate::required_moves::{Move, PlacementView, ShelfUse};
 use crate::situation::{PlannerInput, ShelfCondition};
 use crate::succession::{is_complete_group, vacancies};
 
-/// The placement planner. Every node has one, but only the leader of the system group plans. Times are durations since an
+/// The placement planner. Every node has a planner, but only the leader of the system group plans. Times are durations since an
 /// arbitrary epoch on a monotonic clock.
 pub struct Planner {
     replace_after: Duration,
     away_since: BTreeMap<ShelfId, Duration>,
     /// Since when each shelf has lacked space for the rest of its successors' data.
     full_since: BTreeMap<ShelfId, Duration>,
-    /// When a shelf was last nearly full. Replicas that left it should not come back soon.
+    /// When each shelf was last nearly full. Replicas that left such a shelf should not return soon.
     filled_at: BTreeMap<ShelfId, Duration>,
-    /// The last time a shelf came back or balancing was blocked.
+    /// The last time that a shelf became available again or balancing was blocked.
     healthy_since: Duration,
     rebalance: Rebalance,
     idle: Option<IdleState>,
@@ -56,7 +57,7 @@ pub struct Decisions {
     pub unplaceable: Vec<Assignment>,
     /// The planner has stopped all moves because too many shelves were lost (DESIGN D8). Reported once.
     pub too_many_losses: bool,
-    /// The change of the rebalance state: it starts with these moves, or is finished.
+    /// The change to the rebalance state: either a rebalance starts with these moves, or the rebalance is finished.
     pub rebalance_command: Option<RebalanceCommand>,
 }
 
@@ -257,7 +258,8 @@ pub(crate) fn balance_blocker(situation: &PlannerInput<'_>, wall_ms: u64) -> Opt
     reasons.into_iter().flatten().next()
 }
 
-/// Recently lost replicas. Log time stays ahead after a clock ran ahead, so timestamps far in the future are ignored.
+/// Recently lost replicas. Log timestamps stay ahead of real time after a clock ran fast, so timestamps far in the future are
+/// ignored.
 fn lost_within(groups: &Groups, within_ms: u64, wall_ms: u64) -> impl Iterator<Item = &Assignment> {
     let is_recent = move |ms: u64| ms.abs_diff(wall_ms) < within_ms;
     groups
@@ -305,7 +307,7 @@ mod tests {
     #[test]
     fn many_recent_losses_stop_all_moves_and_are_reported_once() {
         let hour = 3_600_000;
-        // The last one was stamped by a clock that was ahead.
+        // In the last case, the loss was stamped by a clock that was ahead.
         for (lost_ms, stops) in [
             (WALL_MS - 1, true),
             (WALL_MS + 1, true),

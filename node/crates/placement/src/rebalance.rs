@@ -10,19 +10,20 @@ use crate::pace::Pace;
 /// The current or last rebalance. The default value means that the cluster never had one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Rebalance {
-    /// Whether it runs.
+    /// Whether the rebalance is running.
     #[n(0)]
     pub state: RebalanceState,
-    /// The pace that an administrator has set. `None` if the cluster balances by itself.
+    /// The pace that an administrator has set. `None` for an automatic rebalance.
     #[n(1)]
     pub pace: Option<Pace>,
-    /// Successors that became members while it ran. Those during a pause are excluded because they would distort the rate.
+    /// The number of successors that became members while the rebalance ran. Those completed during a pause are excluded because
+    /// they would distort the rate.
     #[n(2)]
     pub moved: u64,
-    /// Log time of the last change of state or pace, in milliseconds since 1970.
+    /// Timestamp of the log entry that last changed the state or pace, in milliseconds since 1970.
     #[n(3)]
     pub since_ms: u64,
-    /// How long it had run before that, without pauses.
+    /// How long the rebalance had run before `since_ms`, without pauses.
     #[n(4)]
     pub ran_ms: u64,
 }
@@ -32,7 +33,7 @@ pub struct Rebalance {
 #[cbor(index_only)]
 #[serde(rename_all = "lowercase")]
 pub enum RebalanceState {
-    /// The last one is finished, or there was none.
+    /// The last rebalance is finished, or there never was one.
     #[default]
     #[n(0)]
     Idle,
@@ -42,7 +43,7 @@ pub enum RebalanceState {
     /// No balancing move starts.
     #[n(2)]
     Paused,
-    /// An administrator has ended the last one.
+    /// An administrator has stopped the last rebalance.
     #[n(3)]
     Stopped,
 }
@@ -50,7 +51,7 @@ pub enum RebalanceState {
 /// A change to a [`Rebalance`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum RebalanceCommand {
-    /// An administrator starts a rebalance or changes the pace of the current one. `None` keeps the pace that was set.
+    /// An administrator starts a rebalance or changes the pace of the current rebalance. `None` keeps the pace that was set.
     #[n(0)]
     Start(#[n(0)] Option<Pace>),
     /// An administrator pauses all balancing moves, including automatic ones.
@@ -75,12 +76,12 @@ pub enum RebalanceCommand {
 }
 
 impl Rebalance {
-    /// Whether it has begun and not ended.
+    /// Whether the rebalance has begun and not ended.
     pub(crate) fn is_active(&self) -> bool {
         matches!(self.state, RebalanceState::Running | RebalanceState::Paused)
     }
 
-    /// How long it has run, without pauses.
+    /// How long the rebalance has run, without pauses.
     #[must_use]
     pub fn running_ms(&self, now_ms: u64) -> u64 {
         match self.state {
@@ -89,7 +90,8 @@ impl Rebalance {
         }
     }
 
-    /// Returns the state after a change. A change that is invalid in the current state has no effect, so each may be retried.
+    /// Returns the state after a command. A command that is invalid in the current state has no effect, so every command may be
+    /// retried.
     #[must_use]
     pub fn after_command(self, command: RebalanceCommand, now_ms: u64) -> Self {
         use RebalanceState::{Idle, Paused, Running, Stopped};

@@ -2,7 +2,7 @@
 //! cluster state to moves (DESIGN D15).
 //!
 //! Invariants
-//! - At most one replica per group is in transit, and at most [`ARRIVING_PER_SHELF_MAX`] to one shelf.
+//! - At most one replica per group is in transit, and at most [`INCOMING_PER_SHELF_MAX`] to one shelf.
 //! - An intact voter never moves to a less safe shelf, unless an administrator has accepted that.
 //! - Every chain of moves terminates: a move leaves a shelf that accepts no replicas, or makes a group safer.
 //!
@@ -20,19 +20,19 @@ use crate::succession::{is_changing, seats};
 /// How placement may use a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ShelfUse {
-    /// It takes replicas.
+    /// The shelf accepts replicas.
     Open,
-    /// It was nearly full recently. It accepts a replica only if the replica must move and is safest there.
+    /// The shelf was nearly full recently. It accepts a replica only if the replica must move and is safest on this shelf.
     WasFilling,
-    /// It is new or had problems recently. It accepts only successors of lost replicas.
+    /// The shelf is new or had problems recently. It accepts only successors of lost replicas.
     OnProbation,
-    /// It keeps its replicas and accepts no new ones.
+    /// The shelf keeps its replicas and accepts no new replicas.
     Closed,
-    /// It is filling up. Its replicas should move away one at a time.
+    /// The shelf is filling up. Its replicas should move away one at a time.
     Filling,
-    /// It has been unavailable for a long time.
+    /// The shelf has been unavailable for a long time.
     Away,
-    /// An administrator wants it empty.
+    /// An administrator is draining the shelf.
     Drained,
     /// Like `Drained`, even if its groups become less safe.
     DrainedAtAnyRisk,
@@ -47,15 +47,15 @@ impl ShelfUse {
 /// Why a replica gets a successor, the most urgent first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MoveReason {
-    /// It is lost.
+    /// The replica is lost.
     Lost,
-    /// It would fail together with another voter of its group, and a safer shelf can take it.
+    /// The replica shares a failure domain with another voter of its group, and a safer shelf can take it.
     Crowded,
-    /// An administrator wants its shelf empty.
+    /// An administrator is draining the replica's shelf.
     Drained,
-    /// Its shelf has been unavailable for a long time.
+    /// The replica's shelf has been unavailable for a long time.
     Away,
-    /// Its shelf is filling up.
+    /// The replica's shelf is filling up.
     Filling,
     /// The move balances the load across shelves.
     Spread,
@@ -96,9 +96,9 @@ pub(crate) struct Plan {
 /// The failure domains that a replica shares with the rest of its group. Lower is safer, and voters are compared first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Risk {
-    /// Shared with other voters, if it votes itself. This determines which failures the group survives.
+    /// The domains shared with other voters, if the replica is a voter. They determine which failures the group survives.
     pub(crate) voters: SharedDomains,
-    /// Shared with all other replicas, including learners.
+    /// The domains shared with all other replicas, including learners.
     all: SharedDomains,
 }
 
@@ -181,7 +181,7 @@ impl<'a> PlacementView<'a> {
         self.required_moves_up_to(just_lost, ARRIVING_PER_SHELF_MAX)
     }
 
-    /// Like `required_moves`, with at most `arriving_max` incoming replicas per shelf.
+    /// Like `required_moves`, with at most `incoming_max` incoming replicas per shelf.
     pub(crate) fn required_moves_up_to(&self, just_lost: &BTreeSet<ReplicaId>, arriving_max: usize) -> Plan {
         let (mut plan, mut loads) = (Plan::default(), Loads::of(self.groups));
         let mut filling_moves = self.groups.values().any(|rows| self.is_leaving_a_filling_shelf(rows));
@@ -201,7 +201,7 @@ impl<'a> PlacementView<'a> {
             let Some(to) = to.filter(|to| self.may_move(&from, *to, why)) else {
                 plan.unplaceable
                     .extend(matches!(why, MoveReason::Lost | MoveReason::Drained).then_some(from));
-                // A group that lacks a replica moves no other.
+                // While a group lacks a replica, none of its other replicas moves.
                 decided.extend((why == MoveReason::Lost).then_some(from.group));
                 continue;
             };
@@ -273,7 +273,7 @@ impl<'a> PlacementView<'a> {
         filling.any(|row| left.contains(&row.replica))
     }
 
-    /// The neighbours of the replica `of`, in a group that has these `rows`.
+    /// The neighbours of `assignment`, in a group that has these `rows`.
     pub(crate) fn neighbours(&self, rows: &[Assignment], of: &Assignment) -> Neighbours<'a> {
         let others = rows.iter().filter(|row| !row.retired && row.replica != of.replica);
         let spots = others.filter_map(|row| Some((self.site(row.place.shelf)?, row.votes && of.votes)));

@@ -2,10 +2,10 @@
 //!
 //! Invariants
 //! - Placement is a pure function: the same shelves in the same order give the same result.
-//! - A group's replicas are on distinct shelves, and on distinct nodes if there are enough. With fewer nodes, no node has more of
-//!   them than necessary.
-//! - Next, a greedy search from each starting shelf minimises shared racks, enclosures and links. Last, shelves and nodes are
-//!   loaded evenly.
+//! - A group's replicas are on distinct shelves, and on distinct nodes if there are enough. With fewer nodes, no node has more
+//!   replicas of the group than necessary.
+//! - With lower priority, a greedy search from each starting shelf minimises shared racks, enclosures and links. With the lowest
+//!   priority, shelves and nodes are loaded evenly.
 //! - Replica ids count up from the given counter and are never reused.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,11 +25,11 @@ pub struct Labels {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[n(0)]
     pub rack: Option<String>,
-    /// The box that holds the disks.
+    /// The enclosure that holds the disks.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[n(1)]
     pub enclosure: Option<String>,
-    /// The cable or fabric to that box.
+    /// The cable or fabric to the enclosure.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[n(2)]
     pub link: Option<String>,
@@ -50,14 +50,14 @@ pub struct ShelfSite {
     pub node: NodeId,
     /// The shelf, unique in the cluster.
     pub shelf: ShelfId,
-    /// Its failure domains.
+    /// The shelf's failure domains.
     pub labels: Labels,
     /// Shelves get replicas in proportion to their weights.
     pub weight: u32,
 }
 
 impl ShelfSite {
-    /// Where a replica on this shelf is.
+    /// The location of a replica on this shelf.
     #[must_use]
     pub fn place(&self) -> ReplicaPlace {
         let (node, shelf) = (self.node, self.shelf);
@@ -98,8 +98,8 @@ pub fn place(sites: &[ShelfSite], groups: u32, replication: usize, next_replica:
     plans
 }
 
-/// The price of the `nth` replica on a shelf or node: (n - 1/2) / weight, in fixed point. Giving each replica to the cheapest place
-/// is the Sainte-Laguë method, which favours neither large nor small places.
+/// The price of the `nth` replica on a shelf or node: (n - 1/2) / weight, in fixed point. Giving each replica to the cheapest
+/// shelf or node is the Sainte-Laguë method, which favours neither large nor small weights.
 pub(crate) fn price(nth: u64, weight: u64) -> u64 {
     ((2 * nth).saturating_sub(1) << 36) / weight.max(1)
 }

@@ -12,7 +12,7 @@ use crate::sites::ShelfSite;
 /// Where the replicas of a drained shelf may go.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Drain {
-    /// Only to equally safe shelves. Replicas stay until there is one.
+    /// Only to equally safe shelves. Replicas stay until such a shelf is available.
     Safely,
     /// To the best available shelf, even if that reduces fault tolerance.
     AtAnyRisk,
@@ -25,9 +25,9 @@ pub struct ShelfCondition {
     pub is_away: bool,
     /// The shelf should not lead.
     pub is_unfit: bool,
-    /// Its free-space class.
+    /// The shelf's free-space class.
     pub free_space: FreeSpaceClass,
-    /// Whether an administrator wants it empty.
+    /// Set if an administrator is draining the shelf.
     pub drain: Option<Drain>,
 }
 

@@ -18,28 +18,28 @@ use crate::assignment::{Assignment, GroupPlan, Members, Stage};
 /// A replica as recorded on its shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StoredReplica {
-    /// Its id.
+    /// The replica's id.
     pub replica: ReplicaId,
-    /// Its group.
+    /// The replica's group.
     pub group: GroupId,
-    /// It exists but must not run.
+    /// The replica exists but must not run.
     pub retired: bool,
 }
 
 /// An action for the node of a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LocalStep {
-    /// Create this replica durably, and report that before it runs.
+    /// Create this replica durably, and report its creation before it runs.
     Make(ReplicaId, GroupId),
-    /// Report that it has been created.
+    /// Report that the replica has been created.
     Announce(ReplicaId),
-    /// It is the first replica of a new group: make it the only member.
+    /// Bootstrap a new group: make its first replica the only member.
     Found(ReplicaId),
-    /// It is lost: ask the directory to retire it.
+    /// The replica is lost: ask the directory to retire it.
     GiveUp(ReplicaId),
-    /// The directory has retired it: never run it again.
+    /// The directory has retired the replica: never run it again.
     Retire(ReplicaId),
-    /// It has been replaced: delete its data.
+    /// The replica has been replaced: delete its data.
     Remove(ReplicaId),
 }
 
@@ -107,14 +107,14 @@ pub fn vacancies(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
     seats
 }
 
-/// Members of a group that have no pending successor, including lost ones.
+/// Members of a group that have no pending successor, including lost members.
 #[must_use]
 pub fn seats(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
     let alone = seat_holders(rows, group).filter(|row| successors(rows, row).all(|successor| successor.retired));
     alone.copied().collect()
 }
 
-/// Whether a group has a replica in transit or a pending vote change. No successor is planned then.
+/// Whether a group has a replica in transit or a pending vote change. No successor is planned for such a group.
 #[must_use]
 pub fn is_changing(rows: &[Assignment], group: GroupId) -> bool {
     let mut of_group = rows.iter().filter(|row| row.group == group);
@@ -144,8 +144,8 @@ pub fn may_retire(rows: &[Assignment], lost: &BTreeSet<ReplicaId>) -> Result<(),
     Ok(())
 }
 
-/// Whether the retired successor `abandoned` never became a member and the next successor is on another shelf. A successor on the
-/// same shelf reuses its data.
+/// Whether the retired successor `abandoned` never became a member and the next successor is on another shelf. A next successor
+/// on the same shelf reuses the abandoned successor's data.
 fn is_replanned_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
     let mut others = rows
         .iter()
@@ -155,7 +155,7 @@ fn is_replanned_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
         && others.any(|row| row.succeeds == abandoned.succeeds)
 }
 
-/// The steps that the node of `shelf` must take, given the replicas on it. Steps are idempotent.
+/// The steps that the node of `shelf` must take, given the replicas on that shelf. Steps are idempotent.
 #[must_use]
 pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[StoredReplica]) -> Vec<LocalStep> {
     let mut steps = Vec::new();
@@ -176,7 +176,7 @@ pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[StoredReplic
                 Some(LocalStep::Found(row.replica))
             }
             (true, _, Some(false)) => Some(LocalStep::Retire(row.replica)),
-            // Keep it until its group is complete without it, or the next successor is planned on another shelf.
+            // Keep the retired replica until its group is complete without it, or the next successor is planned on another shelf.
             (true, _, Some(true)) if is_complete_group(rows, row.group) || is_replanned_elsewhere(rows, row) => {
                 Some(LocalStep::Remove(row.replica))
             }
@@ -343,7 +343,7 @@ mod tests {
         };
         let next = successor(5, 3, Stage::Planned);
         assert_eq!(steps(next), [LocalStep::Remove(abandoned.replica)]);
-        // On the same shelf it is reused.
+        // A successor on the same shelf reuses the abandoned replica's data.
         let same = Assignment {
             place: abandoned.place,
             ..next

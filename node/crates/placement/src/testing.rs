@@ -68,7 +68,7 @@ impl World {
             taken += moves.len();
             moves.into_iter().for_each(|found| self.apply_move(found));
         }
-        panic!("replicas move without end");
+        panic!("replica moves do not terminate");
     }
 
     pub(crate) fn apply_move(&mut self, Move { from, to, .. }: Move) {
@@ -85,7 +85,7 @@ impl World {
         let last = self.rows().map(|row| row.replica.0).max().unwrap_or(0);
         let rows = self.groups.get_mut(&from.group).expect("a group of the cluster");
         let before = rows.iter_mut().find(|row| row.replica == from.replica);
-        before.expect("it is there").retired = true;
+        before.expect("the moved replica exists").retired = true;
         rows.push(Assignment {
             replica: ReplicaId(last + 1),
             place,
@@ -98,7 +98,7 @@ impl World {
     /// Gives one replica on `from` a successor on `to` and leaves that move incomplete.
     pub(crate) fn begin_move(&mut self, from: ShelfId, to: ShelfId) -> Assignment {
         let can_move = |row: &&Assignment| row.place.shelf == from && !self.groups_on(to).contains(&row.group);
-        let before = *self.rows().find(can_move).expect("one can move");
+        let before = *self.rows().find(can_move).expect("some replica can move");
         let spot = self.sites.iter().find(|spot| spot.shelf == to);
         let arriving = Assignment {
             replica: ReplicaId(999),
@@ -124,7 +124,7 @@ impl World {
         here.map(|row| row.group).collect()
     }
 
-    /// Pairs of replicas of one group on one node.
+    /// The number of replicas that share a node with another replica of their group, not counting the first on each node.
     pub(crate) fn shared_nodes(&self) -> usize {
         let of_group = |rows: &Vec<Assignment>| {
             let rows = rows.iter().filter(|row| !row.retired);

@@ -5,13 +5,13 @@
 use line_wire::Response;
 use mail_model::Secret;
 
-/// One command. Message numbers and line counts as the client wrote them.
+/// One command. Message numbers and line counts are as the client sent them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Command {
     Capabilities,
     User(String),
     Pass(Secret),
-    /// With the mechanism as the client wrote it.
+    /// Holds the mechanism name as the client sent it.
     Auth(String, Option<Response>),
     StartTls,
     Stat,
@@ -39,7 +39,7 @@ pub(crate) enum BadCommand {
 }
 
 impl Command {
-    /// Reads a line without its CR LF.
+    /// Parses a line without its CR LF.
     pub(crate) fn read(line: &[u8]) -> Result<Self, BadCommand> {
         if line.iter().any(u8::is_ascii_control) {
             return Err(BadCommand::ControlCharacter);

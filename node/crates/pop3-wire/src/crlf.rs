@@ -1,5 +1,5 @@
 //! The form in which POP3 sends a message (DESIGN M10). Every CR LF, bare CR and bare LF becomes one CR LF, and the message ends
-//! with one. NUL and all other bytes pass unchanged.
+//! with CR LF. NUL and all other bytes pass unchanged.
 //!
 //! Invariants: the size count and the sent bytes come from the same transformation. Neither depends on chunking. An empty message
 //! stays empty.
@@ -23,7 +23,7 @@ pub(crate) struct CrlfForm {
 }
 
 impl CrlfForm {
-    /// Passes the next bytes on as pieces.
+    /// Converts the next bytes, and passes the resulting pieces to `sink`.
     pub(crate) fn push<'a>(&mut self, mut bytes: &'a [u8], mut sink: impl FnMut(Piece<'a>)) {
         while let Some(&first) = bytes.first() {
             let was_after_cr = std::mem::replace(&mut self.is_after_cr, first == b'\r');
@@ -51,8 +51,8 @@ impl CrlfForm {
     }
 }
 
-/// Counts the octets of a message as LIST and STAT show them and RETR sends them, stuffed dots not counted
-/// (RFC 1939 11).
+/// Counts the octets of a message as LIST and STAT show them and RETR sends them, excluding the dots added by dot-stuffing (RFC
+/// 1939 11).
 ///
 /// A prefix that ends with CR LF and the body after it may be counted separately and summed.
 #[derive(Clone, Debug, Default)]

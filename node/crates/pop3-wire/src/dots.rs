@@ -13,10 +13,10 @@ pub(crate) struct DotEncoder {
     octets: u64,
 }
 
-/// Where the message ends for the client.
+/// Where the message is truncated for the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Cut {
-    /// At its end.
+    /// The whole message is sent.
     Never,
     /// This many lines after the empty line that ends the header. That line has not been seen yet.
     AfterHeader(u64),
@@ -25,12 +25,12 @@ enum Cut {
 }
 
 impl DotEncoder {
-    /// All of the message.
+    /// Creates an encoder for the whole message.
     pub(crate) fn whole() -> Self {
         Self::with(Cut::Never)
     }
 
-    /// The header, the empty line and `lines` lines of the body (RFC 1939 7, TOP).
+    /// Creates an encoder for the header, the empty line and `lines` lines of the body (RFC 1939 7, TOP).
     pub(crate) fn top(lines: u64) -> Self {
         Self::with(Cut::AfterHeader(lines))
     }
@@ -44,7 +44,7 @@ impl DotEncoder {
         }
     }
 
-    /// Encodes the next bytes. Returns whether more are wanted.
+    /// Encodes the next bytes. Returns whether the encoder needs more input.
     pub(crate) fn push(&mut self, bytes: &[u8], output: &mut BytesMut) -> bool {
         let mut form = std::mem::take(&mut self.form);
         form.push(bytes, |piece| self.put(piece, output));
@@ -52,7 +52,7 @@ impl DotEncoder {
         !self.is_enough()
     }
 
-    /// Ends the message and the reply. Returns the octets sent, stuffed dots not counted.
+    /// Ends the message and the reply. Returns the octets sent, excluding the dots added by dot-stuffing.
     pub(crate) fn finish(&mut self, output: &mut BytesMut) -> u64 {
         if self.form.needs_line_end() {
             self.put(Piece::LineEnd, output);
@@ -92,7 +92,7 @@ impl DotEncoder {
     }
 }
 
-/// Finds out how much of a message TOP needs, before the reply begins.
+/// Determines how much of a message TOP needs, before the reply begins.
 #[derive(Debug)]
 pub struct TopEnd(DotEncoder);
 
@@ -103,7 +103,7 @@ impl TopEnd {
         Self(DotEncoder::top(lines))
     }
 
-    /// Consumes the next bytes of the message. Returns true if TOP needs no more.
+    /// Consumes the next bytes of the message. Returns true if TOP needs no further bytes.
     pub fn is_in(&mut self, bytes: &[u8]) -> bool {
         !self.0.push(bytes, &mut BytesMut::new())
     }

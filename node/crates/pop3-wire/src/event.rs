@@ -5,15 +5,15 @@ use mail_model::PlainCredentials;
 
 /// One step of a connection, in the order of the client's commands.
 ///
-/// Events marked *question* need an answer, and input is not processed until it is given. Any event except [`Quit`](Event::Quit)
-/// and [`Closed`](Event::Closed) can be answered with [`refuse`](crate::Server::refuse). If the outcome of an operation is
-/// unknown, the session answers with [`hang_up`](crate::Server::hang_up) (DESIGN P6).
+/// Events marked *question* need an answer, and input is not processed until the session answers. Any event except
+/// [`Quit`](Event::Quit) and [`Closed`](Event::Closed) can be answered with [`refuse`](crate::Server::refuse). If the outcome of
+/// an operation is unknown, the session answers with [`hang_up`](crate::Server::hang_up) (DESIGN P6).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Event {
     /// *Question*: are USER and PASS valid, and can the maildrop be locked? Accept with [`log_in`](crate::Server::log_in).
     Auth(PlainCredentials),
-    /// *Question*: the same for a step of AUTH. [`challenge`](crate::Machine::challenge) and
-    /// [`reject_response`](crate::Machine::reject_response) answer it, too.
+    /// *Question*: like [`Auth`](Event::Auth), for a step of the AUTH command. It can also be answered with
+    /// [`challenge`](crate::Machine::challenge) or [`reject_response`](crate::Machine::reject_response).
     Sasl(SaslStep),
     /// *Question*: send the message at the zero-based `index` of the maildrop, or for TOP its first `lines` lines. Accept with
     /// [`begin_message`](crate::Server::begin_message).

@@ -13,7 +13,7 @@ pub struct InvalidUidl;
 /// Checks a unique id (RFC 1939 7, DESIGN M9).
 ///
 /// # Errors
-/// When it is empty, too long, or has other octets than 0x21 to 0x7e.
+/// Fails if the id is empty, too long, or has octets outside 0x21 to 0x7e.
 pub fn check_uidl(uidl: &str) -> Result<(), InvalidUidl> {
     let is_legal = (1..=UIDL_BYTES_MAX).contains(&uidl.len()) && uidl.bytes().all(|byte| byte.is_ascii_graphic());
     is_legal.then_some(()).ok_or(InvalidUidl)
@@ -67,22 +67,22 @@ impl Maildrop {
         Ok(())
     }
 
-    /// Messages that are not marked.
+    /// The number of messages that are not marked as deleted.
     pub(crate) fn count(&self) -> usize {
         self.count
     }
 
-    /// Octets of the messages that are not marked.
+    /// The total size of the messages that are not marked as deleted.
     pub(crate) fn octets(&self) -> u64 {
         self.octets
     }
 
-    /// The number of messages, including marked ones.
+    /// The number of messages, including those marked as deleted.
     pub(crate) fn len(&self) -> usize {
         self.messages.len()
     }
 
-    /// The index of message number `number`, if it is there and not marked.
+    /// The index of message number `number`, if the message exists and is not marked as deleted.
     pub(crate) fn find(&self, number: u64) -> Result<usize, BadNumber> {
         let index = number.checked_sub(1).and_then(|index| usize::try_from(index).ok());
         match index.and_then(|index| Some((index, self.messages.get(index)?))) {
@@ -92,12 +92,12 @@ impl Maildrop {
         }
     }
 
-    /// Size of the message at `index`; `None` when it is marked or not there.
+    /// Size of the message at `index`; `None` if it is marked as deleted or does not exist.
     pub(crate) fn octets_of(&self, index: usize) -> Option<u64> {
         self.present(index).map(|message| message.octets)
     }
 
-    /// Unique id of the message at `index`; `None` when it is marked or not there.
+    /// Unique id of the message at `index`; `None` if it is marked as deleted or does not exist.
     pub(crate) fn uidl_of(&self, index: usize) -> Option<&str> {
         let end = self.present(index)?.uidl_end;
         let before = index.checked_sub(1).map_or(0, |before| self.messages[before].uidl_end);

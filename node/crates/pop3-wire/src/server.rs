@@ -6,7 +6,7 @@
 //! | TRANSACTION   | a login                 | QUIT; anything else ends it without deleting a message |
 //! | UPDATE        | QUIT with marked messages | the session's report of whether they were deleted    |
 //!
-//! Invariants: those of [`Lines`].
+//! Invariants: the same as for [`Lines`].
 //!
 //! Must not know: sockets, clocks, accounts, the store.
 
@@ -39,14 +39,14 @@ static RULES: Rules = Rules {
     errors_max: ERRORS_MAX,
     unknown_commands_max: UNKNOWN_COMMANDS_MAX,
     auth_failures_max: AUTH_FAILURES_MAX,
-    // A client reads an answer only after a command (RFC 1939 3).
+    // A client reads a reply only after sending a command (RFC 1939 3).
     allows_unsolicited: false,
 };
 
 /// Whether a message that is being sent needs more bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Flow {
-    /// It needs more, if there are any.
+    /// More bytes are needed, unless the message has ended.
     More,
     /// The lines that TOP asked for are sent.
     Enough,
@@ -62,7 +62,7 @@ pub struct Server {
 
 #[derive(Debug)]
 enum State {
-    /// With the name that USER gave.
+    /// Holds the name from the USER command, if any.
     Authorization(Option<String>),
     Transaction(Maildrop),
 }
@@ -215,7 +215,7 @@ impl Server {
     /// Encodes the next stored bytes of the message. Send the output between calls.
     ///
     /// # Errors
-    /// When no message has begun.
+    /// Fails if no message has begun.
     pub fn push_message(&mut self, bytes: &[u8]) -> Result<Flow, WrongAnswer> {
         let Mode::Body(Body::Message(encoder)) = &mut self.lines.mode else {
             return Err(WrongAnswer);
@@ -228,7 +228,7 @@ impl Server {
     /// incomplete, call [`hang_up`](Self::hang_up) instead.
     ///
     /// # Errors
-    /// When no message has begun.
+    /// Fails if no message has begun.
     pub fn end_message(&mut self) -> Result<u64, WrongAnswer> {
         let Mode::Body(Body::Message(encoder)) = &mut self.lines.mode else {
             return Err(WrongAnswer);
@@ -318,7 +318,7 @@ impl Server {
         self.lines.output.put_slice(b"\r\n");
     }
 
-    /// Answers a command that the client should not have sent.
+    /// Replies to a command that the client should not have sent, and counts the error.
     fn fail(&mut self, status: &str) {
         self.say(status);
         self.lines.count_error();
@@ -334,7 +334,7 @@ impl Server {
         self.lines.close(Event::Quit);
     }
 
-    /// Closes without deleting (RFC 1939 3), in most cases without a reply.
+    /// Closes the connection without deleting messages (RFC 1939 3), in most cases without a reply.
     fn close_for(&mut self, cause: Cause) {
         let (status, reason) = match cause {
             Cause::Errors => (Some(status::TOO_MANY_ERRORS), CloseReason::TooManyErrors),

@@ -8,13 +8,13 @@ use crate::maildrop::{BadNumber, Maildrop};
 /// Why the session refuses a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// Name or password is wrong.
+    /// The name or password is wrong.
     Credentials,
     /// The bearer token is not valid.
     Token,
     /// The SCRAM channel binding does not match the connection.
     Binding,
-    /// Name and password are right, but the account is disabled.
+    /// The name and password are correct, but the account is disabled.
     AccountDisabled,
     /// The maildrop is locked by another session.
     InUse,
@@ -31,7 +31,7 @@ pub enum Refusal {
 }
 
 impl Refusal {
-    /// Whether it counts toward the connection's limit of failed logins.
+    /// Whether the refusal counts toward the connection's limit of failed logins.
     pub(crate) fn is_failed_log_in(self) -> bool {
         matches!(self, Self::Credentials | Self::Token | Self::Binding)
     }
@@ -78,7 +78,7 @@ pub(crate) fn unknown_mechanism(offered: &[&str]) -> String {
 }
 
 pub(crate) fn greeting(host: &str) -> String {
-    // Nothing in angle brackets: that would offer APOP (RFC 1939 7).
+    // The greeting has nothing in angle brackets, because that would offer APOP (RFC 1939 7).
     format!("+OK {host} POP3 ready")
 }
 

@@ -1,5 +1,5 @@
 //! The public interface of replication: the state machine trait that the mail store implements, and the client through which a
-//! front node writes and reads groups. It exposes no openraft, quinn or database types.
+//! node writes and reads groups for its sessions. It exposes no openraft, quinn or database types.
 //!
 //! Invariants
 //! - If `propose` returns `Ok`, the command is committed on a majority and applied on the replica that replied.
@@ -23,7 +23,7 @@ use crate::limits::FEED_EVENTS_MAX;
 /// A boxed future, so that [`GroupClient`] can be a trait object.
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
-/// Interprets a group's commands. Mail groups implement it, and so does the directory in group 0.
+/// Interprets a group's commands. The mail store implements it for mail groups, and the directory for group 0.
 ///
 /// State keys are arbitrary bytes, except that keys starting with `0xFF` are reserved for replication.
 pub trait StateMachine: Send + Sync + 'static {
@@ -38,7 +38,7 @@ pub trait StateMachine: Send + Sync + 'static {
     fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, payload: &[u8]) -> Result<Vec<u8>, ShelfError>;
 
     /// Whether a command increases net disk usage. Such commands need free space (DESIGN D12). Only a leader whose group is low
-    /// on space calls this. `apply` never does.
+    /// on space calls this method; `apply` never does.
     fn grows(&self, payload: &[u8]) -> bool;
 
     /// Answers one read from a consistent view. Every version that supports the group's `level` must be able to decode the reply.
@@ -55,7 +55,7 @@ pub trait StateMachine: Send + Sync + 'static {
     fn live_blobs(&self, view: &StateView, from: LogIndex, limit: usize) -> Result<Vec<LogIndex>, ShelfError>;
 
     /// The payload that a group applies first after it is recovered from `replica` alone. The group may have lost its last
-    /// acknowledged entries, and numbers issued in them must not be reused.
+    /// acknowledged entries, and numbers issued in those entries must not be reused.
     fn first_after_recovery(&self, _replica: ReplicaId) -> Option<Bytes> {
         None
     }
@@ -74,7 +74,7 @@ pub trait StateMachine: Send + Sync + 'static {
 pub struct GivenUpReplicas {
     /// When that directory was last recovered from a single replica, in milliseconds since 1970. 0 if never.
     pub recovered_ms: u64,
-    /// The replicas, of all groups.
+    /// The retired replicas of all groups.
     pub replicas: BTreeSet<ReplicaId>,
     /// Further retired replicas whose rows were deleted.
     pub deleted: placement::RetiredReplicaIds,
@@ -95,7 +95,7 @@ pub struct AppliedAt {
     pub group: GroupId,
     /// The entry's index; also the id of its blob.
     pub index: LogIndex,
-    /// Milliseconds since 1970 as stamped by leaders, the running maximum of the log (DESIGN D5).
+    /// The log time: milliseconds since 1970 as stamped by leaders, taken as the running maximum over the log (DESIGN D5).
     pub log_time_ms: u64,
     /// Length of this entry's blob record, if it has one.
     pub blob_len: Option<u32>,
@@ -110,14 +110,14 @@ pub struct Command {
     pub payload: Bytes,
     /// One stored piece record (see `shelf::piece`); at most [`crate::limits::BLOB_BYTES_MAX`].
     pub blob: Option<Bytes>,
-    /// The minimum group level for this command. Below it, the command waits.
+    /// The minimum group level for this command. The command waits while the group is below this level.
     pub level: Level,
 }
 
 /// The answer to a proposal that took effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Applied {
-    /// Its log index.
+    /// The command's log index.
     pub index: LogIndex,
     /// What `apply` returned.
     pub reply: Bytes,
@@ -139,24 +139,24 @@ pub struct QueryReply {
 /// Why a proposal failed.
 #[derive(Clone, Debug, thiserror::Error, PartialEq, Eq)]
 pub enum ProposeError {
-    /// It had no effect and never will. A later retry may succeed.
+    /// The command had no effect and never will. A later retry may succeed.
     #[error("group {group} did not accept the change: {reason}")]
     NotDone {
-        /// The group asked.
+        /// The target group.
         group: GroupId,
         /// The cause, for logging.
         reason: String,
     },
-    /// It would have grown a group with a majority of full shelves (DESIGN D12). It had no effect and never will.
+    /// The command would have grown a group with a majority of full shelves (DESIGN D12). It had no effect and never will.
     #[error("group {group} has no space for it")]
     NoSpace {
-        /// The group asked.
+        /// The target group.
         group: GroupId,
     },
     /// No quorum is reachable. The command may or may not take effect.
     #[error("group {group} lost its majority before it answered: {reason}")]
     Uncertain {
-        /// The group asked.
+        /// The target group.
         group: GroupId,
         /// The cause, for logging.
         reason: String,
@@ -166,7 +166,7 @@ pub enum ProposeError {
     TooLarge {
         /// Size of the part that is too large.
         bytes: usize,
-        /// Its limit.
+        /// The limit for that part.
         limit: usize,
     },
 }
@@ -177,15 +177,15 @@ pub enum ReadError {
     /// No reachable replica answered before the deadline. A later retry may succeed.
     #[error("group {group} cannot be read now: {reason}")]
     Unavailable {
-        /// The group asked.
+        /// The target group.
         group: GroupId,
         /// The cause, for logging.
         reason: String,
     },
-    /// The bytes do not exist: they were freed.
+    /// The blob does not exist, because it was freed.
     #[error("blob {0} does not exist")]
     NoSuchBlob(BlobId),
-    /// No reachable replica has an intact copy. An unavailable one may.
+    /// No reachable replica has an intact copy. An unavailable replica may have one.
     #[error("blob {0} is damaged in all copies")]
     Damaged(BlobId),
 }
@@ -231,7 +231,8 @@ impl Feed {
 /// A piece's summary and plain bytes.
 pub type CheckedPiece = (PieceSummary, Bytes);
 
-/// The client through which a front node writes and reads groups, wherever their replicas are. Each method gives one guarantee.
+/// The client through which a node writes and reads groups for its sessions, wherever the replicas are. Each method gives one
+/// guarantee.
 ///
 /// `within` is the timeout for the whole call, retries included.
 pub trait GroupClient: Send + Sync + 'static {
@@ -248,7 +249,7 @@ pub trait GroupClient: Send + Sync + 'static {
     /// ReadIndex: a token that covers everything that any node acknowledged before the call. Coalesced per group.
     fn read_index(&self, group: GroupId, within: Duration) -> BoxFuture<'_, Result<Token, ReadError>>;
 
-    /// Answers `request` from a replica that has applied `at_least`: the local one if there is one.
+    /// Answers `request` from a replica that has applied `at_least`. Prefers a local replica.
     fn query(
         &self,
         group: GroupId,

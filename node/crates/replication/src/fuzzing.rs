@@ -10,7 +10,7 @@ use crate::record::Record;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::types::{Entry, LogId, StoredMembership, Vote};
 
-/// Kinds of records that [`record()`] knows.
+/// The number of record types that [`record()`] can decode.
 pub const KINDS: u8 = 4;
 
 /// Decodes `bytes` as the record type `kind` modulo [`KINDS`].
@@ -20,10 +20,10 @@ pub const KINDS: u8 = 4;
 pub fn record(kind: u8, bytes: &[u8]) {
     let bytes = Bytes::copy_from_slice(bytes);
     match kind % KINDS {
-        0 => twice::<Vote>(&bytes),
-        1 => twice::<LogId>(&bytes),
-        2 => twice::<StoredMembership>(&bytes),
-        _ => twice::<Entry>(&bytes),
+        0 => check_round_trip::<Vote>(&bytes),
+        1 => check_round_trip::<LogId>(&bytes),
+        2 => check_round_trip::<StoredMembership>(&bytes),
+        _ => check_round_trip::<Entry>(&bytes),
     }
 }
 
@@ -54,7 +54,7 @@ pub fn request(frame: &[u8]) {
             };
             assert_eq!(entries.len(), lengths.len());
             for (entry, (_, blob_len)) in entries.iter().zip(lengths) {
-                twice::<Entry>(&entry.to_record());
+                check_round_trip::<Entry>(&entry.to_record());
                 if let EntryPayload::Normal(command) = &entry.payload
                     && let Some(blob) = &command.blob
                 {

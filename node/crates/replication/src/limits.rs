@@ -11,7 +11,7 @@ pub const REPLICATE_BYTES_MAX: usize = 2 << 20;
 
 const _: () = assert!(PAYLOAD_BYTES_MAX + BLOB_BYTES_MAX < REPLICATE_BYTES_MAX);
 
-/// Bytes of log heads that one read from the disk brings into memory.
+/// Maximum bytes of log entry records, without blobs, that one disk read loads into memory.
 pub const READ_BYTES_MAX: usize = 1 << 20;
 
 /// Maximum entries per state transaction. Bounds the disk space that a view retains, and reply latency.
@@ -25,12 +25,13 @@ pub const COPY_BYTES_MAX: usize = 1 << 20;
 
 /// Maximum rows per snapshot transfer step.
 pub const COPY_ROWS_MAX: usize = 1_024;
-/// Blobs that one transfer step checks for on the receiver. The receiver reads those it has, a few megabytes.
+/// Number of blobs that one transfer step checks for on the receiver. The receiver reads those that it has, which is a few
+/// megabytes.
 pub const COPY_BLOBS_MAX: usize = 64;
 
 /// Bytes that transfers move to or from a shelf before they yield to user traffic.
 pub const PACED_BYTES: usize = 1 << 20;
-/// On a shelf with user traffic, transfers then pause for this multiple of their working time.
+/// On a shelf with user traffic, a transfer that yields pauses for this multiple of its working time.
 pub const PACE_PAUSE_FACTOR: u32 = 3;
 /// Minimum transfer pause, in milliseconds. The disk and the network do most of the work after a step returns.
 pub const PACE_PAUSE_MS_MIN: u64 = 15;
@@ -62,9 +63,9 @@ pub const ELECTION_TIMEOUT_MS_MAX: u64 = 2_000;
 
 /// Heartbeat frames in flight to one node. Later heartbeats are batched into the next frame.
 pub const BEAT_FRAMES_MAX: usize = 4;
-/// Entry frames in flight to one shelf. A second frame would mostly wait there for the first one's sync.
+/// Entry frames in flight to one shelf. A second frame would mostly wait at that shelf for the first frame's sync.
 pub const ENTRY_FRAMES_MAX: usize = 1;
-/// Largest AppendEntries that shares a frame, in bytes. Larger ones would only be copied once more.
+/// Largest AppendEntries request that shares a frame, in bytes. Sharing would only cost larger requests an extra copy.
 pub const SHARED_REQUEST_BYTES_MAX: usize = 16 << 10;
 /// Largest shared frame, in bytes: a tenth of a second at 10 Mbit/s.
 pub const SHARED_FRAME_BYTES_MAX: usize = 128 << 10;
@@ -84,7 +85,8 @@ const _: () = assert!(LEADER_MISSED_MS + HEARTBEAT_MS + HEARTBEAT_MS / 4 < ELECT
 
 /// Heartbeats without a change after which a group becomes quiescent.
 pub const REST_AFTER_BEATS: u32 = 4;
-/// Heartbeat intervals after which a quiescent group briefly sends heartbeats again. Only they prove that openraft still runs.
+/// Heartbeat intervals after which a quiescent group briefly sends heartbeats again. Only heartbeats prove that openraft still
+/// runs.
 pub const REST_BEATS_MAX: u32 = 600;
 /// Timeout for a roll call, and for the heartbeats that end quiescence, in milliseconds.
 pub const ROLL_CALL_MS: u64 = 400;
@@ -100,16 +102,17 @@ pub const SHARED_READ_MS: u64 = 200;
 /// How long a shared exchange waits for a stuck leader, in milliseconds.
 pub const CONFIRM_WITHIN_MS: u64 = 50;
 
-// A read waits for the exchange in flight and then for its own. Five votes of one group take less than 200 bytes.
+// A read waits for the exchange in flight and then for its own exchange. Five votes of one group take less than 200 bytes.
 const _: () = assert!(2 * (CONFIRM_WITHIN_MS + NEAR_MS) < SHARED_READ_MS);
 const _: () = assert!(GROUPS_PER_FRAME_MAX * 200 < crate::quic::limits::VOTE.reply_bytes_max);
 
-/// Outcomes stored in a lane before they overflow into separate rows. More than a sender has in flight in one group.
+/// Outcomes stored in a client session's row before they overflow into separate rows. More than a sender has in flight in one
+/// group.
 pub const LANE_OUTCOMES_MAX: usize = 32;
-/// Largest outcome stored in a lane, in bytes. The lane is rewritten with every batch.
+/// Largest outcome stored in a client session's row, in bytes. That row is rewritten with every batch.
 pub const LANE_REPLY_BYTES_MAX: usize = 256;
 
-/// Entries of one AppendEntries; bytes are bounded by [`REPLICATE_BYTES_MAX`].
+/// Maximum entries per AppendEntries request. Its size is bounded by [`REPLICATE_BYTES_MAX`].
 pub const REPLICATE_ENTRIES_MAX: u64 = 1_024;
 
 /// Queued disk writes above which a leader rejects proposals, in bytes. About one second on a slow disk.
@@ -172,7 +175,7 @@ pub const LOCAL_READ_MS: u64 = 1_000;
 
 /// How long a long poll for events waits at another node, in milliseconds.
 pub const FOLLOW_MS: u64 = 20_000;
-/// The long-poll time while other polls are queued.
+/// The long-poll timeout while other polls are queued, in milliseconds.
 pub const FOLLOW_CROWDED_MS: u64 = 2_000;
 /// Maximum concurrent long polls per node.
 pub const FOLLOWS_MAX: usize = 512;
@@ -189,32 +192,33 @@ pub const LOG_CHECK_MS: u64 = 10_000;
 /// this runs with every log check, unless a member is unavailable and the shelf still accepts mail.
 pub const FREE_BODIES_MS: u64 = 6 * 3_600_000;
 
-/// How long a starting node waits for the others to report what they saw from its replicas, in milliseconds (DESIGN D10).
+/// How long a starting node waits for the other nodes to report what they saw from its replicas, in milliseconds (DESIGN D10).
 pub const ASK_SEEN_MS: u64 = 2_000;
 
-/// The part of that time which a peer that has itself just started may spend reading retired replicas from its shelves, in
-/// milliseconds.
+/// The part of [`STARTUP_QUERY_TIMEOUT_MS`] that a peer which has itself just started may spend reading the list of retired
+/// replicas from its shelves, in milliseconds.
 pub const READ_GIVEN_UP_MS: u64 = 1_500;
-/// Time after its start by which a node must have read them, in milliseconds. After that, nothing waits for it.
+/// Time after its start by which a node must have read the retired replicas from its shelves, in milliseconds. After this time,
+/// nothing waits for that read.
 pub const READ_SHELVES_MS: u64 = 10_000;
 
 const _: () = assert!(READ_GIVEN_UP_MS < ASK_SEEN_MS && ASK_SEEN_MS < ATTEMPT_MS && ATTEMPT_MS < READ_SHELVES_MS);
 
-/// Maximum lag in entries at which a learner's state is compared with the others'.
+/// Maximum lag in entries at which a learner's state is compared with the state of the other replicas.
 pub const BEHIND_MAX: u64 = 1_000;
 /// How long a digest request waits for committed entries to be applied and the state to be read, in milliseconds. A replica that
 /// is still reading reports that and is polled again.
 pub const DIGEST_MS: u64 = 10_000;
 /// Bytes of state that a digest reads before it yields to user traffic.
 pub const DIGEST_PAGE_BYTES: usize = 4 << 20;
-/// Digests that a replica caches. Requests for older ones have been abandoned.
+/// The number of digests that a replica caches. Requests for older digests have been abandoned.
 pub const DIGESTS_KEPT: usize = 4;
 /// Timeout for committing a membership change, in milliseconds. The change is then re-evaluated.
 pub const MEMBERS_MS: u64 = 10_000;
 
 /// Number of quorum checks before an administrator may recover a group from a minority.
 pub const MAJORITY_LOOKS: u32 = 5;
-/// Interval between these checks, in milliseconds.
+/// Interval between the quorum checks before a recovery, in milliseconds.
 pub const MAJORITY_LOOK_MS: u64 = 1_000;
 /// Terms that a replica skips when its group is recovered from it alone. It exceeds the number of terms that the replica can have
 /// lost or missed.
@@ -222,7 +226,8 @@ pub const TERMS_SKIPPED: u64 = 1 << 20;
 
 /// How long cluster health must be unchanged before leaders are rebalanced, in milliseconds.
 pub const CALM_MS: u64 = 3_000;
-/// Interval between a node's leadership transfers for balance, in milliseconds. It gives a few per second in the cluster.
+/// Interval between a node's leadership transfers for balance, in milliseconds. This results in a few transfers per second in the
+/// cluster.
 pub const SPREAD_EVERY_MS: u64 = 200;
 
 /// How long the next leader has to acknowledge one more entry before a transfer, in milliseconds.

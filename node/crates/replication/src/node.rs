@@ -32,15 +32,15 @@ pub struct ReplicatorConfig {
     pub incarnation: Incarnation,
     /// Every group of the cluster.
     pub groups: Vec<GroupPlan>,
-    /// The shelves of this node. It must read all of them before it knows which replicas are retired.
+    /// The shelves of this node. The node must read all of them before it knows which replicas are retired.
     pub shelves: BTreeSet<ShelfId>,
     /// The source of log time.
     pub clock: Arc<dyn Clock>,
-    /// The highest level that this version supports.
+    /// The highest level that this release supports.
     pub max_level: Level,
 }
 
-/// The components of a node's replication. Each may use the ones listed before it.
+/// The components of a node's replication. Each may use the components listed before it.
 pub struct Node<C: GroupTypes> {
     pub(crate) peers: Arc<Peers<C>>,
     pub(crate) replicas: Arc<Replicas<C>>,
@@ -118,7 +118,7 @@ impl<C: Runtime> Replicator<C> {
         self.node.peers.health().clone()
     }
 
-    /// The status of this node's clock relative to the others.
+    /// The status of this node's clock relative to the other nodes' clocks.
     #[must_use]
     pub fn clock(&self) -> ClockStatus {
         self.node.peers.timeline().status()
@@ -138,7 +138,7 @@ impl<C: Runtime> Replicator<C> {
         self.node.peers.set_low_space_shelves(short_of_room);
     }
 
-    /// The locally led mail groups whose voters are so low on space that they should free what they can.
+    /// The locally led mail groups whose voters are so low on space that the group should free as much as it can.
     #[must_use]
     pub fn led_groups_low_on_space(&self) -> Vec<GroupId> {
         if self.node.peers.health().low_space_shelves.is_empty() {
@@ -187,8 +187,8 @@ impl<C: Runtime> Replicator<C> {
 /// The replicas of this node.
 impl<C: Runtime> Replicator<C> {
     /// Runs local replicas until [`Replicator::stop`], or until their shelf fails. First asks the other nodes, in one batch, what
-    /// they saw from these replicas, and waits at most [`crate::limits::ASK_SEEN_MS`]. The results are in the order of
-    /// `starting`.
+    /// they saw from these replicas, and waits at most [`crate::limits::STARTUP_QUERY_TIMEOUT_MS`]. The results are in the order
+    /// of `specs`.
     pub async fn start_replicas(&self, starting: Vec<ReplicaSpec>) -> Vec<Result<(), StartError>> {
         C::start_replicas(&self.node, starting).await
     }
@@ -196,7 +196,7 @@ impl<C: Runtime> Replicator<C> {
     /// [`Replicator::start_replicas`] for a single replica.
     ///
     /// # Errors
-    /// The shelf is unreadable, its data is not a valid replica, or the replica has less than other nodes saw from it.
+    /// The shelf is unreadable, its data is not a valid replica, or the replica has less data than other nodes saw from it.
     pub async fn start_replica(
         &self,
         store: ReplicaStore,
@@ -232,13 +232,13 @@ impl<C: Runtime> Replicator<C> {
         }
     }
 
-    /// Starts trimming the local replicas' logs to about `keep_bytes` each ([`crate::limits::LOG_KEEP_BYTES`]). The task exits
-    /// when the last handle is dropped.
+    /// Starts trimming the local replicas' logs to about `retention_bytes` each ([`crate::limits::LOG_RETENTION_BYTES`]). The
+    /// task exits when the last handle is dropped.
     pub fn start_log_retention(&self, keep_bytes: u64) {
         self.node.replicas.start_log_retention(keep_bytes);
     }
 
-    /// Whether a replica runs here.
+    /// Whether a replica runs on this node.
     #[must_use]
     pub fn is_running(&self, replica: ReplicaId) -> bool {
         self.node.replicas.get(replica).is_some()
@@ -258,7 +258,8 @@ impl<C: Runtime> Replicator<C> {
         here.map(|replica| replica.applied()).max()
     }
 
-    /// Waits until a local replica of the group has applied more than `before`. Never returns if none runs here. Cancel safe.
+    /// Waits until a local replica of the group has applied more than `previous`. Never returns if this node runs no replica of
+    /// the group. Cancel safe.
     pub async fn wait_applied_beyond(&self, group: GroupId, before: Option<Token>) {
         match self.node.replicas.most_applied_first(group).first() {
             Some(replica) => {
@@ -281,22 +282,22 @@ impl<C: Runtime> Replicator<C> {
         self.node.replicas.bootstrap().await
     }
 
-    /// Records the planned locations of replicas, for groups without a local one, and the retired replicas. From then on this
+    /// Records the planned locations of replicas, for groups without a local replica, and the retired replicas. From then on this
     /// node ignores votes and leader messages from retired replicas.
     pub fn set_placement(&self, groups: Vec<GroupPlan>, given_up: GivenUpReplicas) {
         self.node.replicas.plans.replace(groups);
         self.node.replicas.retired.merge(given_up);
     }
 
-    /// Whether a directory last recovered at this time is the newest one known here. Data from a superseded directory must not be
-    /// acted on.
+    /// Whether a directory that was last recovered at this time is the newest directory known to this node. Data from a
+    /// superseded directory must not be acted on.
     #[must_use]
     pub fn is_newest_directory(&self, recovered_ms: u64) -> bool {
         self.node.replicas.retired.is_newest_directory(recovered_ms)
     }
 
-    /// Asks the other nodes whether local replicas were retired while this node was out of contact, and stops those permanently.
-    /// Call it periodically. It waits for any silent node that is not yet known to be dead.
+    /// Asks the other nodes whether local replicas were retired while this node was out of contact, and stops those replicas
+    /// permanently. Call this method periodically. It waits for any silent node that is not yet known to be dead.
     pub async fn stop_retired(&self) {
         self.node.replicas.stop_retired().await;
     }
@@ -337,7 +338,7 @@ impl<C: Runtime> Replicator<C> {
         self.node.groups.caught_up_members(group)
     }
 
-    /// Makes a replica the only member of a new group. Does nothing if it has a log or a vote already.
+    /// Makes a replica the only member of a new group. Does nothing if the replica already has a log or a vote.
     ///
     /// # Errors
     /// The replica is not running.
@@ -374,7 +375,7 @@ impl<C: Runtime> Replicator<C> {
     /// Makes a survivor the only member and the leader of its group.
     ///
     /// # Errors
-    /// Its shelf fails, or it does not restart.
+    /// The survivor's shelf fails, or the survivor does not restart.
     pub async fn recover_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
         C::recover_alone(&self.node, survivor).await
     }
@@ -382,8 +383,8 @@ impl<C: Runtime> Replicator<C> {
 
 /// Levels.
 impl<C: Runtime> Replicator<C> {
-    /// Raises a group's level by one if it is below `allowed`, the cluster's level. Returns the resulting level, or `None` if
-    /// this node does not lead the group.
+    /// Raises a group's level by one if it is below `cluster_level`. Returns the resulting level, or `None` if this node does not
+    /// lead the group.
     ///
     /// # Errors
     /// The reason for the failure. The group keeps its level, and a later retry may succeed.
@@ -396,7 +397,7 @@ impl<C: Runtime> Replicator<C> {
         self.node.replicas.levels.record_if_unsupported(mark);
     }
 
-    /// Waits until this node encounters a level that its version does not support: as the cluster's level, in a message, or on a
+    /// Waits until this node encounters a level that its release does not support: as the cluster's level, in a message, or on a
     /// shelf. The node rejects such data and needs an upgrade. Cancel safe.
     pub async fn wait_for_unsupported_level(&self) -> LevelMark {
         self.node.replicas.levels.wait_for_unsupported().await
@@ -405,13 +406,13 @@ impl<C: Runtime> Replicator<C> {
 
 /// Backups.
 impl Replicator<TokioTypes> {
-    /// The local member that is first in the group's archiving order. `None` if none runs here.
+    /// The local member that is first in the group's archiving order. `None` if no member runs on this node.
     #[must_use]
     pub fn backup_reader(&self, group: GroupId) -> Option<BackupReader> {
         self.backup_readers(group).into_iter().next()
     }
 
-    /// All members of a group that run on this node, by rank. One may have entries that another has purged.
+    /// All members of a group that run on this node, by rank. One member may have entries that another has purged.
     #[must_use]
     pub fn backup_readers(&self, group: GroupId) -> Vec<BackupReader> {
         let Node {
@@ -445,14 +446,15 @@ impl Replicator<TokioTypes> {
         self.node.requests.propose_noop(group, timeout).await
     }
 
-    /// Makes local replicas retain their whole logs until [`Replicator::hold_logs`] is called, within the same limit. A starting
-    /// node does not yet know what the backup needs.
+    /// Makes local replicas retain their whole logs until [`Replicator::hold_logs`] is called, within the limit described there.
+    /// A starting node does not yet know what the backup needs.
     pub fn hold_all_logs(&self) {
         self.node.replicas.holds.hold_all();
     }
 
     /// Sets how far each group is archived. Until the next call, local replicas retain the log after that entry, within the limit
-    /// [`crate::limits::LOG_HELD_FACTOR`]. A shelf that is filling up does not wait for groups whose archive is `late`.
+    /// [`crate::limits::LOG_BACKUP_RETENTION_FACTOR`]. A shelf that is filling up does not wait for the archive of the
+    /// `lagging_groups`.
     pub fn hold_logs(&self, archived: BTreeMap<GroupId, LogIndex>, late: BTreeSet<GroupId>) {
         self.node.replicas.holds.set_archived(archived, late);
     }

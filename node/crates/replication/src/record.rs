@@ -3,7 +3,7 @@
 //!
 //! Invariants
 //! - Every record begins with its version byte. An unknown version or variant is an error and is never guessed at.
-//! - Fields are numbered. A newer version may add fields, and an older one skips them.
+//! - Fields are numbered. A newer release may add fields, and an older release skips them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,13 +16,13 @@ use crate::types::{
     CommandKind, Entry, LeaderId, LogCommand, LogId, Membership, ReplicaPlace, RequestId, StoredMembership, Vote,
 };
 
-/// The record version that this program writes, and the only one that it reads.
+/// The record version that this release writes, and the only version that it reads.
 const VERSION: u8 = 1;
 
 /// Why a record cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum RecordError {
-    /// A later version wrote it.
+    /// A later release wrote the record.
     #[error("{what} record has a format that this version does not support: {cause}")]
     Newer {
         /// The kind of record.
@@ -70,12 +70,12 @@ pub(crate) trait Record: Sized {
 /// Initial buffer capacity, enough for most rows.
 const ROW_BYTES: usize = 256;
 
-/// Writes the version byte and `row`, then `rest` as it is.
+/// Writes the version byte and `row`, then `trailing_bytes` unchanged.
 pub(crate) fn encode_record<T: Encode<()>>(row: &T, rest: &[u8]) -> Bytes {
     encode_record_parts(row, &[rest])
 }
 
-/// Like [`encode_record`], with the rest in parts. Each part is copied only once, because some hold megabytes.
+/// Like [`encode_record`], with the trailing bytes in parts. Each part is copied only once, because some parts hold megabytes.
 pub(crate) fn encode_record_parts<T: Encode<()>>(row: &T, parts: &[&[u8]]) -> Bytes {
     let rest_len: usize = parts.iter().map(|part| part.len()).sum();
     let mut bytes = Vec::with_capacity(ROW_BYTES + rest_len);
@@ -83,7 +83,7 @@ pub(crate) fn encode_record_parts<T: Encode<()>>(row: &T, parts: &[&[u8]]) -> By
     // Writing to a vector cannot fail.
     minicbor::encode(row, &mut bytes).unwrap_or_else(|error| match error {
         error if error.is_message() => unreachable!("our rows always encode: {error}"),
-        _ => unreachable!("a vector does not fail"),
+        _ => unreachable!("writing to a vector cannot fail"),
     });
     bytes.reserve_exact(rest_len);
     for part in parts {

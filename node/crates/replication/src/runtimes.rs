@@ -15,7 +15,7 @@ use crate::types::{GroupTypes, TokioTypes};
 
 /// Non-generic entry points into openraft for one runtime.
 pub trait Runtime: GroupTypes {
-    /// Answers one frame of `from`.
+    /// Handles one request frame from node `from` and returns the reply.
     fn answer(node: &Node<Self>, from: NodeId, frame: Bytes) -> BoxFuture<'_, Bytes>;
 
     /// See [`crate::Replicator::start_replicas`].

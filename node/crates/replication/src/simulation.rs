@@ -42,7 +42,7 @@ pub async fn sleep(duration: Duration) {
     SimTypes::sleep(duration).await;
 }
 
-/// Waits for `future` no longer than `within` of virtual time.
+/// Waits for `future` for at most `limit` of virtual time.
 pub async fn timeout<T>(within: Duration, future: impl Future<Output = T> + Send) -> Option<T> {
     SimTypes::timeout(within, future).await.ok()
 }
@@ -56,7 +56,7 @@ pub fn elapsed() -> Duration {
 /// Requests whose answers safety depends on. A simulator drops them to disable the corresponding safety rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SafetyRequest {
-    /// What other nodes saw from a starting replica.
+    /// Asks for the last vote and entry that other nodes saw from a starting replica.
     Seen,
     /// The digest of a replica's state.
     Digest,
@@ -94,7 +94,7 @@ pub fn group(request: &Bytes) -> Option<GroupId> {
     }
 }
 
-/// Rewrites a request into a format that only later versions support.
+/// Rewrites a request into a format that only later releases support.
 #[must_use]
 pub fn with_newer_version(request: &Bytes) -> Bytes {
     let mut frame = request.to_vec();

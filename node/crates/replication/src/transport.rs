@@ -2,7 +2,8 @@
 //!
 //! Invariants of every transport
 //! - A reply comes from the node that was called, and `from` is the calling node. Both identities are authenticated.
-//! - A call ends within its timeout, with the reply or with an error that may leave open whether the request arrived.
+//! - A call ends within its timeout, with the reply or with an error. After some errors it is unknown whether the request
+//!   arrived.
 //! - Frames of a more urgent class never wait behind those of a less urgent one.
 
 use std::time::Duration;

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A Raft node is a replica. A [`ReplicaId`] is never reused, so an id that lost its log never runs again (DESIGN D2).
-//! - A blob is sent beside its entry. `blob_len` shows that an entry has one, even if the bytes are detached.
+//! - A blob is sent alongside its entry. `blob_len` shows that an entry has a blob, even if the bytes are detached.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -75,11 +75,11 @@ pub struct LogCommand {
     pub request: RequestId,
     /// The leader's clock when it proposed, in milliseconds since 1970.
     pub log_time_ms: u64,
-    /// What `apply` sees.
+    /// The bytes that are passed to `apply`.
     pub payload: Bytes,
-    /// Length of the piece record that belongs to this entry, if one does.
+    /// The length of the entry's piece record, if the entry has one.
     pub blob_len: Option<u32>,
-    /// That record, unless it is detached.
+    /// The piece record, unless it is detached.
     pub blob: Option<Bytes>,
 }
 
@@ -142,7 +142,7 @@ pub(crate) type LeaderId = AdvLeaderId<u64, ReplicaId>;
 pub(crate) type Vote = openraft::Vote<LeaderId>;
 /// A Raft log position and the leader that wrote it.
 pub(crate) type LogId = openraft::LogId<LeaderId>;
-/// Voters and learners, maybe joint.
+/// Voters and learners, possibly in a joint configuration.
 pub(crate) type Membership = openraft::Membership<ReplicaId, ReplicaPlace>;
 /// Voters and learners with the entry that set them.
 pub(crate) type StoredMembership = openraft::StoredMembership<LeaderId, ReplicaId, ReplicaPlace>;

@@ -1,6 +1,7 @@
 //! Checks that this process still has permission to use an open shelf.
 //!
-//! Open files outlive a change of permissions. Without this check the database would notice one only when it needs a new file.
+//! Open files remain usable after permissions change. Without this check the database would notice the change only when it needs
+//! a new file.
 
 use nix::errno::Errno;
 use nix::fcntl::{AT_FDCWD, AtFlags};

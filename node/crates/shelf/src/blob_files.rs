@@ -1,4 +1,4 @@
-//! Reports the garbage in each blob file of a database, and copies pieces out of a file. `blob_garbage.rs` decides when.
+//! Reports the garbage in each blob file of a database, and copies pieces out of a file. `blob_garbage.rs` decides when to copy.
 //!
 //! Invariants
 //! - A copy never changes the value of a key. A write to that key after the copy began cancels the copy.
@@ -16,14 +16,14 @@ use crate::engine::{Batch, BatchOp, Column};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::rocks_engine::{Db, family};
 
-const QUERY_OPERATION: &str = "ask for blob files";
+const QUERY_OPERATION: &str = "query blob files";
 
 /// One blob file.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct BlobFile {
     pub(crate) number: u64,
     pub(crate) bytes: u64,
-    /// Bytes that no key refers to any more, as far as compactions have detected.
+    /// Bytes that no key refers to any more, to the extent that compactions have detected them.
     pub(crate) garbage_bytes: u64,
 }
 
@@ -55,7 +55,7 @@ impl BlobFiles {
         }
     }
 
-    /// Cancels the copy of a key that `batch` changes. The caller holds the result until the batch is written.
+    /// Cancels the copy of a key that `batch` changes. The caller holds the returned guard until the batch is written.
     pub(crate) fn before_write(&self, batch: &Batch) -> Option<MutexGuard<'_, Option<Vec<u8>>>> {
         let mut ops = batch.ops().iter().filter(|op| column_of(op) == Column::Blob).peekable();
         ops.peek()?;
@@ -87,7 +87,7 @@ impl BlobFiles {
         }
     }
 
-    /// The sums over all files. Much cheaper than [`BlobFiles::list`].
+    /// Returns the totals over all files. Much cheaper than [`BlobFiles::list`].
     pub(crate) fn usage(&self) -> Result<BlobUsage, ShelfError> {
         let dir = self.db.path();
         let fs_stats =
@@ -124,9 +124,9 @@ impl BlobFiles {
         Ok(change)
     }
 
-    /// Whether a snapshot still sees the database as it was before this change.
+    /// Whether a snapshot still sees the database as it was before the sequence number `sequence`.
     pub(crate) fn has_snapshot_before(&self, change: u64) -> Result<bool, ShelfError> {
-        // 0 means that there is none.
+        // 0 means that no snapshot exists.
         Ok((1..change).contains(&self.numeric_property("rocksdb.oldest-snapshot-sequence")?))
     }
 

@@ -1,14 +1,14 @@
 //! Garbage collection: reclaims the space of deleted bodies by copying the live pieces out of their blob files.
 //!
-//! RocksDB could copy them during compactions. But one unreadable piece would then stop all writes, again after every reopen.
-//! `docs/developer/shelves.md` has the steps of a round, and what a crash leaves.
+//! RocksDB could copy the pieces during compactions, but one unreadable piece would then stop all writes, and would do so again
+//! after every reopen. `docs/developer/shelves.md` describes the steps of a round, and the state after a crash.
 //!
 //! Invariants
 //! - A damaged piece is reported and stays where it is. At worst, the space of its file is not reclaimed.
-//! - Collection begins when a quarter is garbage, or when garbage exceeds the space left until the shelf counts as full. It ends
-//!   at half of that threshold.
+//! - Collection begins when a quarter of the blob bytes are garbage, or when garbage exceeds the space left until the shelf
+//!   counts as full. Collection ends at half of that threshold.
 //! - A round is bounded, and rounds do not overlap: the old files stay until a round ends, and the disk may be nearly full.
-//! - A collector copies out of each file once.
+//! - A collector copies out of each file at most once.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -33,7 +33,8 @@ use crate::shelf::Shelf;
 pub enum CollectStep {
     /// There is more to do.
     More,
-    /// This piece cannot be read. If the caller replaces it before the next step, its file is deleted with the others.
+    /// This piece cannot be read. If the caller replaces the piece before the next step, its file is deleted with the round's
+    /// other files.
     Damaged(DamagedPiece),
     /// There is nothing to reclaim now.
     Idle,
@@ -53,11 +54,11 @@ pub struct Collector {
 
 #[derive(Default)]
 struct Round {
-    /// Files that the round has not started.
+    /// Files that the round has not started to copy.
     files: Vec<u64>,
     /// Remaining keys of the current file.
     keys: std::vec::IntoIter<BlobKey>,
-    /// The lowest and the highest key so far.
+    /// The lowest and the highest key that the round has seen.
     span: Option<(BlobKey, BlobKey)>,
     /// The database's sequence number when all copies were done.
     copied_at: Option<u64>,
@@ -80,7 +81,7 @@ impl Shelf {
 }
 
 impl Collector {
-    /// Does the next step, then waits for the rate limit and for other work on the shelf. Blocks.
+    /// Runs the next step, then waits for the rate limit and for other work on the shelf. Blocks.
     ///
     /// # Errors
     /// If the shelf is closed or has failed. After any other error, the next call retries the step.
@@ -138,7 +139,7 @@ impl Collector {
 }
 
 impl Round {
-    /// Goes on to the next file, which has these keys.
+    /// Advances to the next file, which has these keys.
     fn begin_file(&mut self, keys: Vec<BlobKey>) {
         self.files.pop();
         for &key in &keys {
@@ -148,7 +149,7 @@ impl Round {
         self.keys = keys.into_iter();
     }
 
-    /// Copies pieces until the page is full or one is damaged. Returns their bytes, and the damaged one.
+    /// Copies pieces until the page is full or a piece is damaged. Returns the number of bytes copied, and the damaged piece.
     fn copy_page(&mut self, core: &Core, files: &BlobFiles) -> Result<(usize, Option<DamagedPiece>), ShelfError> {
         let (mut bytes, mut damaged) = (0, None);
         while let Some(key) = self.keys.as_slice().first()
@@ -173,10 +174,10 @@ fn keys_of(core: &Core, files: &BlobFiles, number: u64) -> Result<Vec<BlobKey>, 
     let path = files.path(number);
     match File::open(&path).and_then(blob_records::keys) {
         Ok(keys) => Ok(keys),
-        // Its last piece was deleted meanwhile.
+        // The file's last piece was deleted in the meantime.
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
         Err(error) => match ShelfError::io(&core.label, "read blob file", path.display(), &error) {
-            // A scrub replaces its pieces. Do not delay the other files for that.
+            // A scrub will replace this file's pieces. Do not delay the other files until then.
             error if error.is_damaged_blob() => Ok(Vec::new()),
             error => Err(error),
         },

@@ -1,7 +1,8 @@
 //! Recovers from a misread header of a blob file.
 //!
-//! The header's compression byte has no checksum, and RocksDB caches it with the open file. After one misread, `Get` and iterators
-//! fail on every blob of that file and keep the cached header. Only `MultiGet` drops it and reads it again.
+//! The header's compression byte has no checksum, and RocksDB caches it with the open file. After one misread, `Get` and
+//! iterators fail on every blob of that file and keep the cached header. Only `MultiGet` drops the cached header and reads it
+//! again.
 
 use std::ops::ControlFlow;
 
@@ -17,7 +18,7 @@ pub(crate) fn may_be_misread(error: &ShelfError) -> bool {
 /// Finds the first blob key of `range`, even if its blob cannot be read. `MultiGet` needs the key, and a failed iterator does not
 /// return it.
 ///
-/// It is the largest key below which the range is empty, which takes one seek for each bit.
+/// Searches for the largest key below which the range is empty, which takes one seek for each bit of the key.
 pub(crate) fn first_key(
     range: &KeyRange,
     scan: impl Fn(&KeyRange, &mut RowVisitor<'_>) -> Result<(), ShelfError>,

@@ -1,9 +1,10 @@
 //! Reads the keys of a RocksDB blob file, skipping any damage.
 //!
-//! A record has the lengths of key and value (8 bytes each), an expiry (8), a masked CRC-32C of these (4) and one of the rest (4),
-//! all little-endian. Key and value follow.
+//! A record has the lengths of key and value (8 bytes each), an expiry (8), a masked CRC-32C of these fields (4) and a masked
+//! CRC-32C of the key and value (4), all little-endian. Key and value follow.
 //!
-//! Invariant: a key from here is only a hint. It may be wrong or deleted, so the caller asks the database for its value.
+//! Invariant: a key returned by this module is only a hint. It may be wrong or deleted, so the caller asks the database for its
+//! value.
 
 use std::io::{self, BufReader, Read, Seek, SeekFrom};
 
@@ -14,7 +15,7 @@ use crate::log_records::has_checksum;
 
 /// Replica, generation and log index.
 pub(crate) type BlobKey = [u8; PREFIX_BYTES + 8];
-/// A record up to its value.
+/// The bytes of a record before its value.
 type Head = [u8; 32 + size_of::<BlobKey>()];
 
 /// The keys of all records whose heads can be read, in the order of the file. Stops after [`BAD_SECTORS_MAX`] failed reads.
@@ -27,7 +28,7 @@ pub(crate) fn keys(file: impl Read + Seek) -> io::Result<Vec<BlobKey>> {
             Ok(()) => {
                 let record = parse(&head);
                 keys.extend(record.map(|(key, _)| key));
-                // Where no record begins, the next one may begin at any byte.
+                // If no record begins at this offset, the next record may begin at any later byte.
                 let step = record.map_or(1, |(_, value_bytes)| head.len() as u64 + u64::from(value_bytes));
                 file.seek_relative(step.cast_signed() - (head.len() as u64).cast_signed())?;
                 at += step;

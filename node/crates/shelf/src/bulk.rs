@@ -14,7 +14,7 @@ use crate::limits::BULK_SENDS_MAX;
 pub struct BulkProgress {
     /// Bytes transferred since bulk work last yielded to users.
     pub bytes: usize,
-    /// The time that this took.
+    /// The time that transferring those bytes took.
     pub elapsed: Duration,
     /// How much longer users count as active.
     pub users_active_for: Duration,
@@ -38,7 +38,7 @@ impl Default for Bulk {
 }
 
 impl Bulk {
-    /// Waits for the lock for one step. Dropping the guard releases it. Cancel safe.
+    /// Acquires the lock for one bulk step. Dropping the guard releases the lock. Cancel safe.
     pub fn lock_step(&self) -> impl Future<Output = OwnedMutexGuard<BulkProgress>> + Send + 'static + use<> {
         self.work.clone().lock_owned()
     }

@@ -1,7 +1,7 @@
 //! The marker file of a clean shutdown. It records the number of the shelf's last batch.
 //!
 //! Invariants
-//! - It is written after everything else is durable, and durably removed before an opened shelf accepts work.
+//! - The file is written after everything else is durable, and durably removed before an opened shelf accepts work.
 
 use std::io;
 use std::path::Path;
@@ -13,7 +13,7 @@ use crate::record;
 
 pub(crate) const FILE: &str = "clean-stop";
 
-/// Returns the last batch of a clean shutdown, if the file exists and is intact. A damaged file proves nothing.
+/// Returns the number of the last batch before a clean shutdown, if the file exists and is intact. A damaged file is ignored.
 pub(crate) fn read(label: &ShelfLabel, dir: &Path) -> Result<Option<u64>, ShelfError> {
     const READ: &str = "read clean stop";
     let read = || {
@@ -24,7 +24,7 @@ pub(crate) fn read(label: &ShelfLabel, dir: &Path) -> Result<Option<u64>, ShelfE
         let body = record::unseal(label, READ, FILE.as_bytes(), &bytes.into()).ok();
         Ok(body.and_then(|body| Some(u64::from_be_bytes(body.as_ref().try_into().ok()?))))
     };
-    // Read twice: without marks, one misread would make the shelf doubtful.
+    // Read twice: if no high-water marks exist, one misread would make the shelf doubtful.
     read()?.map_or_else(read, |batch| Ok(Some(batch)))
 }
 

@@ -1,5 +1,5 @@
-//! The one writer of a shelf's logs and votes: takes what is queued, writes it as one batch, syncs once, then completes
-//! the callbacks (DESIGN D4).
+//! The only writer of a shelf's logs and votes. It takes the queued operations, writes them as one batch, syncs once, then
+//! completes the callbacks (DESIGN D4).
 //!
 //! Invariants
 //! - A callback gets `Ok` only after a sync that began after its operation had been written.
@@ -37,7 +37,8 @@ use crate::reread::RereadEngine;
 use crate::scrub::DamagedPiece;
 use crate::watch::{CallTracker, WatchedEngine};
 
-/// Called once with whether an operation is durable. Runs on the committer's thread, so it must only forward the result.
+/// A callback that is called once with the result of making an operation durable. Runs on the committer's thread, so it must only
+/// forward the result.
 pub type Completion = Box<dyn FnOnce(Result<(), ShelfError>) + Send>;
 
 /// An operation in the queue.
@@ -46,7 +47,7 @@ pub(crate) struct QueuedOp {
     /// The operation's sequence number within its replica.
     pub(crate) number: u64,
     pub(crate) op: Op,
-    /// `None` when nobody waits for it to be durable.
+    /// `None` when no caller waits for the operation to be durable.
     pub(crate) done: Option<Completion>,
 }
 
@@ -67,7 +68,7 @@ struct Inbox {
 /// The state that all handles of an open shelf share.
 pub(crate) struct Core {
     pub(crate) label: ShelfLabel,
-    /// Taken out when the shelf closes, so that the database can be dropped while handles are still around.
+    /// Removed when the shelf closes, so that the database can be dropped while handles still exist.
     engine: RwLock<Option<Arc<dyn Engine>>>,
     inbox: Mutex<Inbox>,
     changed: Condvar,
@@ -142,7 +143,7 @@ impl Core {
         self.engine.write().take()
     }
 
-    /// Whether nobody holds the engine any more.
+    /// Whether all references to the engine have been dropped.
     pub(crate) fn is_released(&self) -> bool {
         self.weak_engine.strong_count() == 0
     }
@@ -164,7 +165,7 @@ impl Core {
     pub(crate) fn check_open(&self) -> Result<(), ShelfError> {
         self.check()?;
         if self.inbox().closing {
-            return Err(self.closed("go on"));
+            return Err(self.closed("continue operation"));
         }
         Ok(())
     }
@@ -186,8 +187,8 @@ impl Core {
         self.inbox.lock()
     }
 
-    /// Queues an operation. The caller holds the replica's lock, which fixes the order. So on failure the callback is returned,
-    /// and the caller runs it after unlocking.
+    /// Queues an operation. The caller holds the replica's lock, which determines the order of operations. On failure the
+    /// callback is therefore returned, and the caller runs it after unlocking.
     pub(crate) fn enqueue(&self, queued: QueuedOp) -> Result<(), (Option<Completion>, ShelfError)> {
         let mut inbox = self.inbox();
         // `fail` sets the failure before it drains the queue. Anything queued after that would never be completed.
@@ -216,7 +217,8 @@ impl Core {
         Ok(())
     }
 
-    /// Writes and syncs a batch, bypassing the queue. The batch gets a number, so that the marks reveal its loss. Blocks.
+    /// Writes and syncs a batch, bypassing the queue. The batch gets a number, so that the high-water marks reveal if it is lost.
+    /// Blocks.
     pub(crate) fn write_synced(&self, batch: &Batch) -> Result<(), ShelfError> {
         let engine = self.engine()?;
         let written = self.write_next(engine.as_ref(), batch.clone());
@@ -231,7 +233,7 @@ impl Core {
         self.engine()?.sync().map_err(|error| self.fail(error))
     }
 
-    /// In a simulation: writes what is queued. Otherwise the thread does.
+    /// In a simulation, writes the queued operations. Otherwise does nothing, because the committer's thread writes them.
     pub(crate) fn write_inline(&self) {
         let Some(pending) = &self.inline else { return };
         while let Some(written) = self.write_from_queue() {
@@ -239,7 +241,7 @@ impl Core {
         }
     }
 
-    /// In a simulation: syncs what is written and completes its callbacks. Returns whether there was anything to do.
+    /// In a simulation, syncs the written batches and completes their callbacks. Returns whether any callback was waiting.
     pub(crate) fn pump(&self) -> bool {
         let Some(pending) = &self.inline else { return false };
         let written = std::mem::take(&mut *pending.lock());
@@ -326,7 +328,7 @@ impl Core {
         Ok(bytes + self.write_numbered(engine.as_ref(), batch)?)
     }
 
-    /// Writes one batch with the next number in it (DESIGN D10).
+    /// Writes one batch, and includes the next batch number in it (DESIGN D10).
     fn write_numbered(&self, engine: &dyn Engine, batch: Batch) -> Result<usize, ShelfError> {
         if batch.is_empty() {
             Ok(0)
@@ -393,7 +395,8 @@ impl Core {
         error
     }
 
-    /// Handles a failed read of required data: damage or a lost link fails the shelf. Returns the error to report.
+    /// Handles a failed read of required data: damage or a broken connection to the disk fails the shelf. Returns the error to
+    /// report.
     pub(crate) fn handle_read_error(&self, error: ShelfError) -> ShelfError {
         match error.class() {
             ErrorClass::Medium | ErrorClass::Link => self.fail(error),

@@ -7,7 +7,7 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::Path;
 
-/// Writes `dir/name`, replacing what was there.
+/// Writes `dir/name`, replacing any existing file.
 ///
 /// # Errors
 /// Any I/O error. The file is then either the old one or the new one.
@@ -18,7 +18,7 @@ pub fn write_file(dir: &Path, name: &str, bytes: &[u8]) -> io::Result<()> {
     })
 }
 
-/// Like [`write_file`], but passes the file to `hold` before it gets its final name. Returns the result of `hold`.
+/// Like [`write_file`], but passes the file to `hold` before the file gets its final name. Returns the result of `hold`.
 pub(crate) fn write_file_held<T>(
     dir: &Path,
     name: &str,
@@ -40,7 +40,7 @@ pub(crate) fn rename(dir: &Path, from: &Path, to: &Path) -> io::Result<()> {
     sync_dir(dir)
 }
 
-/// Moves something from one directory to another, durably.
+/// Moves a file or directory to another directory, durably.
 pub(crate) fn move_to(from: &Path, to: &Path) -> io::Result<()> {
     fs::rename(from, to)?;
     for dir in [to.parent(), from.parent()].into_iter().flatten() {
@@ -49,7 +49,7 @@ pub(crate) fn move_to(from: &Path, to: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Removes `dir/name` durably; it may be gone already.
+/// Removes `dir/name` durably. A missing file is not an error.
 pub(crate) fn remove_file(dir: &Path, name: &str) -> io::Result<()> {
     match fs::remove_file(dir.join(name)) {
         Ok(()) => sync_dir(dir),
@@ -63,7 +63,7 @@ pub(crate) fn sync_file(path: &Path) -> io::Result<()> {
     File::open(path)?.sync_data()
 }
 
-/// Makes the names in `dir` durable.
+/// Makes the directory entries of `dir` durable.
 pub(crate) fn sync_dir(dir: &Path) -> io::Result<()> {
     File::open(dir)?.sync_all()
 }

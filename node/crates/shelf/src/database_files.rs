@@ -51,7 +51,7 @@ pub(crate) fn current_manifest(current: &[u8]) -> Option<u64> {
     Kind::Manifest.number(str::from_utf8(current).ok()?.strip_suffix('\n')?)
 }
 
-/// The sorted names in a directory, by one listing.
+/// Lists a directory once and returns the sorted names.
 pub(crate) fn list(dir: &Path) -> io::Result<Vec<String>> {
     let mut names = Vec::new();
     for entry in fs::read_dir(dir)? {
@@ -71,7 +71,7 @@ pub(crate) fn list_twice(dir: &Path) -> io::Result<Vec<String>> {
     Ok(names)
 }
 
-/// Whether making a hard or symbolic link failed because the file system has none.
+/// Whether creating a hard or symbolic link failed because the file system does not support links.
 pub(crate) fn has_no_links(error: &io::Error) -> bool {
     let errno = error.raw_os_error().map(Errno::from_raw);
     matches!(

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - An entry's head and its blob go into the same batch, so neither exists without the other.
-//! - A truncation removes exactly the entries it cuts off, with their blobs; nothing else refers to them.
+//! - A truncation removes exactly the entries it cuts off, with their blobs; nothing else refers to those blobs.
 //! - A purge removes entries, and only those blobs that purged entries had freed.
 
 use std::ops::ControlFlow;
@@ -41,7 +41,7 @@ pub(crate) enum Op {
 const OP_BYTES: usize = 64;
 
 impl Op {
-    /// Roughly the bytes that it writes.
+    /// The approximate number of bytes that the operation writes.
     pub(crate) fn bytes(&self) -> usize {
         OP_BYTES
             + match self {
@@ -142,7 +142,7 @@ fn purge(
 }
 
 /// Switches to the staged rows and drops the old ones. Entries past `upto` stay in the log, so their blobs are copied to the new
-/// generation. A plain copy suffices because this is rare: a snapshot is installed where the log was behind.
+/// generation. A plain copy suffices because such entries are rare: a snapshot is installed on a replica whose log was behind.
 ///
 /// A damaged blob is quarantined and marked as lost. The next reader or scrub fetches it from another replica.
 fn install(

@@ -1,8 +1,8 @@
-//! The lowest layer: ordered bytes in five columns, written in batches and made durable by an explicit sync.
+//! The lowest layer: an ordered key-value store with five columns, written in batches and made durable by an explicit sync.
 //!
 //! Invariants of every implementation (checked by one conformance suite)
 //! - A batch is applied wholly or not at all, also across a crash.
-//! - After a crash the survivors are a prefix of the batches in the order in which they were written.
+//! - After a crash the surviving batches are a prefix of all batches in the order in which they were written.
 //! - When `sync` returns `Ok`, every batch whose `write` had returned before the call survives a crash.
 //! - [Unlogged](Engine::write_unlogged) blobs are not atomic: a crash may lose any of them until they are flushed.
 //! - A read returns the bytes that were written or an error, never other bytes. The exception is [`Engine::get_unchecked`], which
@@ -19,7 +19,7 @@ use mail_model::LevelMark;
 
 use crate::error::ShelfError;
 
-/// The column families of a shelf. Their numbers are stored nowhere, their names are (see `docs/developer/formats.md`).
+/// The column families of a shelf. Their names are stored on disk, but their numbers are not (see `docs/developer/formats.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Column {
     /// Log entries without their blobs, purge markers, records of freed blobs.
@@ -55,7 +55,7 @@ impl Column {
     }
 }
 
-/// One step of a [`Batch`].
+/// One operation of a [`Batch`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BatchOp {
     /// Sets a value.
@@ -92,7 +92,7 @@ pub struct Batch {
     bytes: usize,
 }
 
-/// Estimated overhead of one step beyond its key and value, so that batches of tiny steps are bounded too.
+/// Estimated overhead of one operation beyond its key and value, so that batches of tiny operations are bounded too.
 const OP_OVERHEAD_BYTES: usize = 24;
 
 impl Batch {
@@ -126,25 +126,25 @@ impl Batch {
         self.ops.push(BatchOp::DeleteRange { column, from, to });
     }
 
-    /// Adds the steps of `other` after those of `self`.
+    /// Appends the operations of `other` to those of `self`.
     pub fn append(&mut self, other: Batch) {
         self.bytes += other.bytes;
         self.ops.extend(other.ops);
     }
 
-    /// The steps in order.
+    /// The operations in order.
     #[must_use]
     pub fn ops(&self) -> &[BatchOp] {
         &self.ops
     }
 
-    /// Whether there is nothing to do.
+    /// Whether the batch has no operations.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.ops.is_empty()
     }
 
-    /// Roughly the bytes that writing this takes.
+    /// The approximate number of bytes that writing the batch takes.
     #[must_use]
     pub fn approximate_bytes(&self) -> usize {
         self.bytes
@@ -215,7 +215,7 @@ pub trait Engine: Send + Sync {
     /// After an error nothing is known about the batch; the shelf must be closed.
     fn write(&self, batch: &Batch) -> Result<(), ShelfError>;
 
-    /// Makes everything written before durable.
+    /// Makes all earlier writes durable.
     ///
     /// # Errors
     /// After an error, no write since the last successful sync may be assumed durable, and a retry does not help: the shelf must
@@ -229,7 +229,7 @@ pub trait Engine: Send + Sync {
     /// As [`Engine::write`].
     fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError>;
 
-    /// Makes all blobs durable that were written before.
+    /// Makes all previously written blobs durable.
     ///
     /// # Errors
     /// As [`Engine::sync`].
@@ -238,19 +238,19 @@ pub trait Engine: Send + Sync {
     /// The newest value of `key`.
     ///
     /// # Errors
-    /// When it cannot be read or fails its checksum.
+    /// If the value cannot be read or fails its checksum.
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError>;
 
     /// Reads the newest value of `key` without verifying its checksum. The result is for diagnosis, and must never be served.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// If the value cannot be read.
     fn get_unchecked(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError>;
 
     /// The newest values of `keys`, in their order.
     ///
     /// # Errors
-    /// When one of them cannot be read or fails its checksum.
+    /// If any value cannot be read or fails its checksum.
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError>;
 
     /// A view of all columns as they are now.
@@ -266,7 +266,7 @@ pub trait Engine: Send + Sync {
     /// Durably overwrites the level mark.
     ///
     /// # Errors
-    /// After an error either mark may be there; the shelf must be closed.
+    /// After an error either the old or the new mark may be on disk; the shelf must be closed.
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError>;
 
     /// Bytes of memory that hold unflushed writes. Never blocks. 0 for an engine without files.
@@ -290,7 +290,7 @@ pub trait Engine: Send + Sync {
     /// skipped. Does nothing for an engine without files.
     ///
     /// # Errors
-    /// When something cannot be written.
+    /// If a write fails.
     fn reclaim(&self) -> Result<bool, ShelfError> {
         Ok(true)
     }
@@ -306,18 +306,18 @@ pub trait Engine: Send + Sync {
     }
 }
 
-/// All columns as they were at one instant. Holding it keeps old data on disk; it holds the engine open.
+/// All columns as they were at one instant. Holding a snapshot keeps old data on disk and keeps the engine open.
 pub trait EngineSnapshot: Send + Sync {
     /// The value of `key`.
     ///
     /// # Errors
-    /// When it cannot be read or fails its checksum.
+    /// If the value cannot be read or fails its checksum.
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError>;
 
     /// The values of `keys`, in their order.
     ///
     /// # Errors
-    /// When one of them cannot be read or fails its checksum.
+    /// If any value cannot be read or fails its checksum.
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError>;
 
     /// Visits the rows of `range` in ascending order of keys.

@@ -45,7 +45,7 @@ pub enum ErrorClass {
     Stalled,
     /// This is the wrong shelf, or it is in use, or the system is out of file descriptors or memory.
     Refused,
-    /// Data, or a whole shelf, that only a newer program can read. It is valid, and is left unchanged.
+    /// Data, or a whole shelf, that only a newer release can read. The data is valid, and is left unchanged.
     Newer,
     /// The shelf was closed, or has failed before; the detail says why.
     Closed,
@@ -171,7 +171,7 @@ pub struct ShelfError {
 }
 
 impl ShelfError {
-    /// An error of `class` met in `operation` ("write batch", "read log").
+    /// Creates an error of `class` that occurred during `operation` ("write batch", "read log").
     #[must_use]
     pub fn new(label: &ShelfLabel, class: ErrorClass, operation: &'static str, detail: impl std::fmt::Display) -> Self {
         Self {

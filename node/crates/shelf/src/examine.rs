@@ -1,10 +1,10 @@
 //! Diagnoses a closed shelf. Checks that two uncached reads agree, and that written data reads back.
 //!
-//! From inside a database, a link that corrupts data looks the same as a bad disk. This module reads and compares plain files to
-//! distinguish them (DESIGN D9). `verdict.rs` draws the conclusions.
+//! From inside a database, a disk connection that corrupts data looks the same as a bad disk. This module reads and compares
+//! plain files to distinguish the two (DESIGN D9). `verdict.rs` draws the conclusions.
 //!
 //! Invariants
-//! - Only the probe file is written. Nothing is written on a shelf that belongs to another node, or that only a newer program can
+//! - Only the probe file is written. Nothing is written on a shelf that belongs to another node, or that only a newer release can
 //!   read.
 //! - A required file that is missing counts as a link error until proven otherwise: an empty mount point is not damage.
 //!
@@ -26,7 +26,8 @@ use crate::open_rollback;
 use crate::renew;
 
 const PROBE: &str = "probe";
-/// The file of a requested probe. It has its own name, since an examination may run concurrently.
+/// The file that a requested probe writes. It differs from the examination's probe file, since an examination may run
+/// concurrently.
 const REQUESTED_PROBE: &str = "probe-asked";
 const IDENTITY_STEP: &str = "read the identity twice";
 const WRITE_STEP: &str = "write, sync and read a file";
@@ -96,7 +97,7 @@ impl Examination {
         !self.findings.is_empty() && self.findings.iter().all(|finding| finding.error.is_some())
     }
 
-    /// Whether this program must not write to the shelf.
+    /// Whether this release must not write to the shelf.
     fn must_not_write(&self) -> bool {
         let mut identity = self.findings.iter().filter(|finding| finding.step == IDENTITY_STEP);
         identity.any(|finding| matches!(finding.class(), Some(ErrorClass::Refused | ErrorClass::Newer)))
@@ -146,8 +147,8 @@ impl From<ShelfError> for StepError {
     }
 }
 
-/// Examines a closed shelf. If part of it seems damaged, repeats the examination, since an intermittent link briefly looks the
-/// same. Blocks, indefinitely if the disk hangs.
+/// Examines a closed shelf. If part of the shelf seems damaged, repeats the examination, since an intermittent link briefly looks
+/// like damage. Blocks, indefinitely if the disk hangs.
 #[must_use]
 pub fn examine(config: &ShelfConfig) -> Examination {
     let first = examine_once(config);
@@ -206,7 +207,7 @@ pub fn probe(config: &ShelfConfig, is_open: bool) -> Examination {
     examination
 }
 
-/// The database directory that the next open uses. It has another name after an interrupted open or renewal.
+/// The database directory that the next open uses. The directory has a different name after an interrupted open or renewal.
 fn database_dir(shelf: &Path) -> PathBuf {
     let names = [open_rollback::BEFORE, DATABASE, renew::NEW];
     let existing = names
@@ -216,7 +217,7 @@ fn database_dir(shelf: &Path) -> PathBuf {
     existing.unwrap_or_else(|| shelf.join(DATABASE))
 }
 
-/// Checks what determines the live files: the identity, the directory listing, CURRENT and the manifest.
+/// Checks the metadata that determines the live files: the identity, the directory listing, CURRENT and the manifest.
 pub(crate) fn check_metadata(config: &ShelfConfig) -> Examination {
     let database = database_dir(&config.dir);
     let mut examination = Examination::default();
@@ -256,7 +257,7 @@ pub(crate) fn require_intact_metadata(config: &ShelfConfig) -> Result<(), ShelfE
         .find_map(|finding| Some((finding, finding.class()?)));
     let Some((finding, class)) = failure else { return Ok(()) };
     let label = ShelfLabel::new(&config.name, config.epoch);
-    Err(ShelfError::new(&label, class, "look at shelf", finding))
+    Err(ShelfError::new(&label, class, "examine shelf", finding))
 }
 
 /// Lists a directory twice. Both listings must agree and include CURRENT.
@@ -264,7 +265,7 @@ fn check_listing(database: &Path) -> Result<Vec<String>, StepError> {
     let first = database_files::list_twice(database)?;
     if !first.iter().any(|name| name == CURRENT) {
         return Err(StepError::link(format!(
-            "{} names and no {CURRENT} among them",
+            "the listing has {} files, but no {CURRENT}",
             first.len()
         )));
     }
@@ -285,11 +286,11 @@ fn check_manifest(database: &Path, names: &[String]) -> Result<(), StepError> {
     // Both CURRENT and the listing were read twice with the same result, so one of them is damaged.
     Err(StepError {
         class: ErrorClass::Medium,
-        detail: format!("{CURRENT} names {name:?}, which is not there"),
+        detail: format!("{CURRENT} names {name:?}, which does not exist"),
     })
 }
 
-/// The write-ahead logs of a database, as far as they are listed.
+/// The write-ahead logs that appear in the listing of a database.
 fn logs(database: &Path) -> Vec<String> {
     let mut names = database_files::list(database).unwrap_or_default();
     names.retain(|name| Kind::Log.number(name).is_some());

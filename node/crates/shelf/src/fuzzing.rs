@@ -13,14 +13,14 @@ use crate::record::{self, EntryRecord, MarkerRecord, ReplicaRecord, ScrubRow};
 use crate::write_ahead_log::WriteAheadLog;
 use crate::{high_water, key, piece};
 
-/// Kinds of records that [`record()`] knows.
+/// The number of record kinds that [`record()`] supports.
 pub const KINDS: u8 = 9;
 
 macro_rules! twice {
     ($record:ty, $bytes:expr) => {
         if let Ok(value) = minicbor::decode::<$record>($bytes) {
             let once = minicbor::to_vec(&value).expect("encoding to a vector cannot fail");
-            let value: $record = minicbor::decode(&once).expect("what was written can be read");
+            let value: $record = minicbor::decode(&once).expect("an encoded record decodes");
             assert_eq!(
                 minicbor::to_vec(&value).expect("encoding to a vector cannot fail"),
                 once
@@ -38,11 +38,11 @@ pub fn record(kind: u8, bytes: &[u8]) {
         0 => twice!(EntryRecord<'_>, bytes),
         1 => twice!(MarkerRecord, bytes),
         2 => twice!(ReplicaRecord, bytes),
-        3 => a_piece(&Bytes::copy_from_slice(bytes)),
-        4 => sealed(bytes),
+        3 => check_piece(&Bytes::copy_from_slice(bytes)),
+        4 => check_sealed(bytes),
         5 => twice!(ScrubRow, bytes),
         7 => twice!(LogLengths, bytes),
-        8 => a_log(bytes),
+        8 => check_log(bytes),
         _ => {
             let _ = (high_water::decode_slot(bytes, ShelfId([0; 16])), key::last_index(bytes));
         }
@@ -70,9 +70,9 @@ fn check_piece(record: &Bytes) {
         "decode and verify disagree"
     );
     let Ok((summary, plain)) = read else { return };
-    assert_eq!(summary, piece::summary(record).expect("it was read"));
+    assert_eq!(summary, piece::summary(record).expect("the piece was decoded"));
     assert_eq!(plain.len(), summary.plain_len as usize);
-    let again = piece::encode(&plain, summary.place).expect("what was read fits");
+    let again = piece::encode(&plain, summary.place).expect("a decoded piece fits the size limit");
     assert_eq!(again.summary, summary);
 }
 
@@ -81,7 +81,7 @@ fn check_sealed(bytes: &[u8]) {
     let label = ShelfLabel::new("fuzzed", 0);
     let (key, body) = bytes.split_at(bytes.len() / 2);
     let value = record::seal(key, body);
-    let opened = record::unseal(&label, "fuzz", key, &value).expect("it was sealed under this key");
+    let opened = record::unseal(&label, "fuzz", key, &value).expect("the value was sealed under this key");
     assert_eq!(&opened[..], body);
     assert!(record::unseal(&label, "fuzz", &[key, b"x"].concat(), &value).is_err());
     let _ = record::unseal(&label, "fuzz", b"", &Bytes::copy_from_slice(bytes));

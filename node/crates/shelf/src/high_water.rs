@@ -1,10 +1,10 @@
-//! High-water marks: the last batch that a shelf acknowledged, recorded outside it (DESIGN D10).
+//! High-water marks: the number of the last batch that a shelf acknowledged, recorded outside that shelf (DESIGN D10).
 //!
 //! RocksDB recovers the longest intact prefix of its log and does not report what it dropped. So the number of the last
 //! acknowledged batch is written to other disks. A shelf that recovers less than that has lost acknowledged writes.
 //!
 //! Invariants
-//! - No write waits for a mark: a late or missing one only weakens detection.
+//! - No write waits for a mark: a late or missing mark only weakens the detection of lost writes.
 //! - Each location has its own thread, which writes only the latest number. So a hung location delays nothing else.
 //! - Marks alternate between two slots and are synced, so a torn write leaves the previous mark.
 //! - No file stays open between two marks. So a failed disk can be unmounted, and its replacement gets the next mark.
@@ -80,20 +80,22 @@ fn read_slots(file: &File, shelf: ShelfId) -> io::Result<[Option<(u64, u64)>; 2]
 #[derive(Clone, Debug)]
 pub(crate) struct MarkLocation {
     pub(crate) dir: PathBuf,
-    /// Set if the directory is another shelf: the highest level at which it gets marks. Above that, only newer programs may write
-    /// to it. It must also be a shelf at the time of writing, so that nothing is written into a bare mount point.
+    /// Set if the directory is another shelf: the highest level of that shelf at which marks are written to it. Above that level,
+    /// only newer releases may write to it. The directory must also be a shelf at the time of writing, so that nothing is written
+    /// into a bare mount point.
     pub(crate) max_shelf_level: Option<Level>,
 }
 
-/// Returns the highest mark of `shelf` in any of `places`. A location that times out is skipped, so that a hung sibling does not
-/// keep this shelf closed. The timeout is longer while no mark is found, since the shelf's data would be distrusted without one.
+/// Returns the highest mark of `shelf` in any of `locations`. A location that times out is skipped, so that a hung sibling shelf
+/// does not keep this shelf closed. The timeout is longer while no mark is found, since the shelf's data would be distrusted
+/// without a mark.
 pub(crate) fn highest_mark(label: &ShelfLabel, shelf: ShelfId, places: Vec<MarkLocation>) -> Option<u64> {
     let (sender, receiver) = mpsc::channel();
     for place in places {
         let (sender, label) = (sender.clone(), label.clone());
         let thread = std::thread::Builder::new().name(format!("{}-marks", label.name));
         let read = move || {
-            // Twice, since a misread slot counts as a torn one.
+            // Read twice, since a misread slot looks like a torn slot.
             for _ in 0..2 {
                 // The receiver is gone after the timeout.
                 let _ = sender.send(read_mark(&label, shelf, &place.dir));
@@ -112,7 +114,7 @@ pub(crate) fn highest_mark(label: &ShelfLabel, shelf: ShelfId, places: Vec<MarkL
         } else {
             FIRST_MARK_WAIT
         };
-        // Ends with an error once all have answered or the time is up.
+        // Returns an error once all threads have answered or the timeout has expired.
         match receiver.recv_timeout(wait.saturating_sub(began.elapsed())) {
             Ok(mark) => highest = highest.max(mark),
             Err(_) => return highest,
@@ -151,10 +153,10 @@ impl MarkFile {
         if let Some(max_level) = place.max_shelf_level {
             let refused = |why| Err(io::Error::new(io::ErrorKind::NotFound, why));
             if !identity::exists(&place.dir) {
-                return refused("there is no shelf");
+                return refused("the directory is not a shelf");
             }
             if level::is_newer(&place.dir, max_level) {
-                return refused("only a newer program may write there");
+                return refused("only a newer release may write to this shelf");
             }
         }
         let path = mark_path(&place.dir, shelf);
@@ -210,7 +212,7 @@ pub(crate) struct HighWater {
 
 impl HighWater {
     /// Starts one thread per location to write `acknowledged`. A missing location causes a warning and gets no marks until it
-    /// appears: it may be a sibling whose disk is not mounted.
+    /// appears: it may be a sibling shelf whose disk is not mounted.
     pub(crate) fn start(
         label: &ShelfLabel,
         shelf: ShelfId,
@@ -256,7 +258,7 @@ impl MarkWriter {
         loop {
             let latest = self.acknowledged.load(Ordering::Acquire);
             if written != Some(latest) {
-                // May hang on a dead disk, hence on a thread of its own.
+                // This write may hang on a dead disk, which is why each location has its own thread.
                 match MarkFile::open(&self.place, shelf).and_then(|mut file| file.write(latest)) {
                     Ok(()) => (written, failing) = (Some(latest), false),
                     Err(error) if !failing => {
@@ -423,7 +425,7 @@ mod tests {
             );
         }
 
-        // Its mount point is empty, and must stay empty.
+        // The sibling's mount point is empty, and must stay empty.
         fs::rename(&at, &away).expect("moved");
         fs::create_dir(&at).expect("made");
         acknowledged.store(4, Ordering::Release);

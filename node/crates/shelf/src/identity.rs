@@ -3,8 +3,8 @@
 //! Invariants
 //! - Opening never creates an identity: an empty mount point, where a disk failed to mount, stays empty and is refused. Only a
 //!   directory that an administrator has [`reserve`]d becomes a shelf.
-//! - The identity file gets its name last, so a directory that has one is a complete shelf.
-//! - It is rewritten only to raise its format, which locks out older programs.
+//! - The identity file is renamed into place last, so a directory that has an identity file is a complete shelf.
+//! - The file is rewritten only to raise its format, which locks out older releases.
 //! - The file holds two copies of the identity, and either one is enough.
 
 use std::fs::{self, DirBuilder, File};
@@ -24,15 +24,15 @@ use crate::record;
 
 const FILE: &str = "holdfast-shelf";
 const UNFINISHED: &str = "holdfast-shelf.new";
-/// Directory of the database below that of the shelf.
+/// The name of the database directory inside the shelf's directory.
 pub(crate) const DATABASE: &str = "db";
 
-/// The layout of everything else on the shelf, raised when an older program must not touch it.
+/// The format version of everything else on the shelf. It is raised when an older release must not touch the shelf.
 ///
 /// | format | what is new |
 /// |---|---|
 /// | 1 | all that release 66f3db8 knows |
-/// | 2 | the file `level`: programs that do not check it must not open the shelf |
+/// | 2 | the file `level`: releases that do not check it must not open the shelf |
 const FORMAT: u32 = 2;
 
 /// The ids of a shelf and of its owner.
@@ -71,7 +71,7 @@ pub(crate) fn exists(dir: &Path) -> bool {
 /// Reads the identity of the shelf in `dir`.
 ///
 /// # Errors
-/// `Refused` if there is none, `Newer` if its format is newer, `Medium` if it is damaged, or an I/O error.
+/// `Refused` if there is no identity, `Newer` if its format is newer, `Medium` if it is damaged, or an I/O error.
 pub fn read(label: &ShelfLabel, dir: &Path) -> Result<ShelfIdentity, ShelfError> {
     let record = read_record(label, dir)?;
     Ok(ShelfIdentity {
@@ -101,7 +101,7 @@ fn read_record(label: &ShelfLabel, dir: &Path) -> Result<IdentityRecord, ShelfEr
     let record: IdentityRecord = unseal(label, READ, &Bytes::from(bytes))?;
     if record.format > FORMAT {
         let detail = format_args!(
-            "the shelf has format {}, this program knows {FORMAT}: install a newer release",
+            "the shelf has format {}, this release supports {FORMAT}: install a newer release",
             record.format
         );
         return Err(ShelfError::new(label, ErrorClass::Newer, READ, detail));
@@ -109,7 +109,7 @@ fn read_record(label: &ShelfLabel, dir: &Path) -> Result<IdentityRecord, ShelfEr
     Ok(record)
 }
 
-/// Decodes either of the two copies in the file, or the single copy that older programs wrote.
+/// Decodes either of the two copies in the file, or the single copy that older releases wrote.
 fn unseal(label: &ShelfLabel, operation: &'static str, bytes: &Bytes) -> Result<IdentityRecord, ShelfError> {
     record::unseal_either(label, operation, FILE.as_bytes(), bytes)
         .or_else(|_| record::unseal_record(label, operation, FILE.as_bytes(), bytes))
@@ -138,8 +138,8 @@ pub(crate) fn check(
 
 /// An exclusive lock on a shelf, against this process and others. Dropping it unlocks.
 pub(crate) struct ShelfLock {
-    /// The identity file. If this opening replaced it, also the old file, which another opener may just have found. Empty if the
-    /// file system has no locks; the database has its own lock.
+    /// The locked identity file. If this opening replaced the file, also the old file, which another process may just have
+    /// opened. Empty if the file system has no locks; the database has its own lock.
     files: Vec<Flock<File>>,
 }
 
@@ -159,7 +159,7 @@ pub(crate) fn lock(label: &ShelfLabel, dir: &Path) -> Result<ShelfLock, ShelfErr
     }
 }
 
-/// `None` where the file system has no locks.
+/// Locks the file. Returns `None` if the file system has no locks.
 fn lock_file(file: File) -> std::io::Result<Option<Flock<File>>> {
     match Flock::lock(file, FlockArg::LockExclusiveNonblock) {
         Ok(file) => Ok(Some(file)),
@@ -168,8 +168,8 @@ fn lock_file(file: File) -> std::io::Result<Option<Flock<File>>> {
     }
 }
 
-/// Raises the identity of an opened shelf to the current format, so that older programs refuse the shelf. Extends the shelf's
-/// `lock` to the new file before that file gets its name.
+/// Raises the identity of an opened shelf to the current format, so that older releases refuse the shelf. Extends the shelf's
+/// `lock` to the new file before that file is renamed into place.
 pub(crate) fn raise_format(label: &ShelfLabel, dir: &Path, lock: &mut ShelfLock) -> Result<(), ShelfError> {
     let found = read_record(label, dir)?;
     if found.format == FORMAT {
@@ -183,7 +183,7 @@ pub(crate) fn raise_format(label: &ShelfLabel, dir: &Path, lock: &mut ShelfLock)
     let locked = crashsafe::write_file_held(dir, FILE, &bytes, lock_file);
     lock.files
         .extend(locked.map_err(|error| ShelfError::io(label, "raise format", dir.display(), &error))?);
-    tracing::info!(shelf = %label.name, from = found.format, to = FORMAT, "older programs cannot use this shelf any more");
+    tracing::info!(shelf = %label.name, from = found.format, to = FORMAT, "older releases cannot use this shelf any more");
     Ok(())
 }
 
@@ -197,7 +197,7 @@ pub fn reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
         Err(error) if error.kind() != std::io::ErrorKind::AlreadyExists => {
             Err(ShelfError::io(label, "make directory", dir.display(), &error))
         }
-        // An `init` may be running there, so nothing is removed or rewritten.
+        // An `init` may be running in this directory, so nothing is removed or rewritten.
         _ if is_reserved(dir) => Ok(()),
         _ => mark_unfinished(label, dir),
     }
@@ -206,7 +206,7 @@ pub fn reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
 /// Checks that `dir` is empty or missing, as [`reserve`] requires. Changes nothing.
 ///
 /// # Errors
-/// As those of [`reserve`].
+/// The same as for [`reserve`].
 pub fn check_reservable(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     if exists(dir) {
         let detail = format_args!("{} has a shelf already", dir.display());
@@ -223,7 +223,7 @@ pub fn is_reserved(dir: &Path) -> bool {
 
 const INIT: &str = "init shelf";
 
-/// Notes that an `init` has begun, and removes the database of an earlier one.
+/// Records that an `init` has begun, and removes the database of an earlier `init`.
 pub(crate) fn begin(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     mark_unfinished(label, dir)?;
     match fs::remove_dir_all(dir.join(DATABASE)) {
@@ -249,7 +249,7 @@ fn check_empty(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     }
     let names: Vec<String> = names.iter().map(|name| name.to_string_lossy().into_owned()).collect();
     let is_unfinished = names.iter().any(|name| name == UNFINISHED);
-    // Also accept their temporary files.
+    // Also accept the temporary files of these names.
     let ours = |name: &&String| match name.strip_suffix(".tmp").unwrap_or(name) {
         "lost+found" | UNFINISHED => true,
         DATABASE | clean_stop::FILE => is_unfinished,
@@ -262,7 +262,7 @@ fn check_empty(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     Ok(())
 }
 
-/// Writes the identity: from now on this is a shelf.
+/// Writes the identity, which makes the directory a shelf.
 pub(crate) fn finish(label: &ShelfLabel, dir: &Path, identity: &ShelfIdentity) -> Result<(), ShelfError> {
     let record = IdentityRecord {
         format: FORMAT,

@@ -5,7 +5,7 @@
 //!
 //! Invariants
 //! - Incident numbers increase by one, and are unique within an opening.
-//! - At most [`INCIDENTS_KEPT`] incidents and `MENDED_KEPT` repair times are retained.
+//! - At most [`INCIDENTS_MAX`] incidents and `REPAIR_TIMES_MAX` repair times are retained.
 
 use std::collections::VecDeque;
 use std::time::{Duration, SystemTime};
@@ -32,7 +32,7 @@ pub struct Incident {
     pub column: Column,
     /// The error, with the operation and, if known, the file ([`ShelfError::file`]).
     pub error: ShelfError,
-    /// How it ended.
+    /// The result of the retries.
     pub outcome: Reread,
 }
 
@@ -80,14 +80,14 @@ impl Incidents {
         self.last.send_replace(number);
     }
 
-    /// Returns the incidents with a number above `seen`.
+    /// Returns the incidents with a number above `last_seen`.
     pub(crate) fn after(&self, seen: u64) -> Vec<Incident> {
         let log = self.log.lock();
         let later = log.incidents.iter().filter(|incident| incident.number > seen);
         later.cloned().collect()
     }
 
-    /// Like [`Incidents::after`], but waits until there is one. Cancel safe.
+    /// Like [`Incidents::after`], but waits until there is such an incident. Cancel safe.
     pub(crate) async fn wait_after(&self, seen: u64) -> Vec<Incident> {
         // The sender lives as long as `self`.
         let _ = self.last.subscribe().wait_for(|last| *last > seen).await;

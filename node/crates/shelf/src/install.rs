@@ -4,12 +4,12 @@
 //! - The replica is unchanged until the switch. Staged rows are stored under the next generation, which nothing reads.
 //! - The switch is one batch, ordered with the replica's log operations. It updates the generation, removes the old rows, and
 //!   copies the blobs of entries past the snapshot.
-//! - Staged rows belong to one snapshot. Blobs may come from earlier snapshots with the same entries. No blob stays that the
-//!   snapshot does not refer to.
+//! - Staged rows belong to one snapshot. Blobs may come from earlier snapshots with the same entries. Blobs that the snapshot
+//!   does not refer to are removed.
 //! - Only one step runs at a time, and none while a complete snapshot waits for its switch.
 //! - Blobs bypass the write-ahead log, and are flushed before the switch is queued. Rows are synced with the switch.
-//! - A crash before that may lose any of the blobs, and the last rows. So staging restarts from what is left each time the shelf
-//!   is opened.
+//! - A crash before the switch may lose any of the blobs, and the last rows. So each time the shelf is opened, staging restarts
+//!   from the data that survived.
 
 use std::collections::BTreeSet;
 use std::ops::{ControlFlow, Range};
@@ -29,7 +29,7 @@ use crate::record::{self, ReplicaRecord, ReplicaState};
 use crate::replica::ReplicaStore;
 use crate::state::StateView;
 
-/// One step of staging a snapshot. The next step waits until this is dropped. All calls block.
+/// One step of staging a snapshot. The next step waits until this value is dropped. All calls block.
 pub struct Staging<'s> {
     store: &'s ReplicaStore,
     generation: Generation,
@@ -44,8 +44,8 @@ pub struct StagedSnapshot {
 }
 
 impl ReplicaStore {
-    /// Begins to stage the snapshot named by `tag`. Data already staged for it stays. Of another snapshot only the blobs stay,
-    /// and the caller selects those that it needs ([`Staging::retain_blobs`]). Blocks.
+    /// Begins to stage the snapshot named by `tag`. Data already staged for this snapshot is kept. If another snapshot was being
+    /// staged, only its blobs are kept, and the caller selects those that it needs ([`Staging::retain_blobs`]). Blocks.
     ///
     /// # Errors
     /// `Refused` while a snapshot waits to be installed, or an engine error.
@@ -85,7 +85,7 @@ impl ReplicaStore {
             return Err(ShelfError::new(
                 &self.core.label,
                 ErrorClass::Refused,
-                "gather snapshot",
+                "stage snapshot",
                 detail,
             ));
         }
@@ -178,8 +178,8 @@ impl Staging<'_> {
         core.engine()?.write_unlogged(&batch).map_err(|error| core.fail(error))
     }
 
-    /// Drops the staged blobs in a range of entries that `wanted` rejects, given index and record. Returns the remaining indexes.
-    /// At an unreadable blob, drops the rest of the range.
+    /// Drops the staged blobs in a range of entries that `should_retain` rejects, given index and record. Returns the remaining
+    /// indexes. At an unreadable blob, drops the remainder of the range.
     ///
     /// # Errors
     /// An engine error, which fails the shelf.

@@ -105,9 +105,9 @@ impl Inventory {
 
 /// Describes durable data that is missing.
 pub(crate) enum MissingData {
-    /// The manifest lacks its last edits: the state may have holes.
+    /// The manifest lacks its last edits, so the state may have gaps.
     Edits(String),
-    /// The state is an older one.
+    /// The database has reverted to an older state.
     OlderState(String),
 }
 
@@ -153,8 +153,8 @@ impl<'r> Reader<'r> {
         Ok((manifest, copy))
     }
 
-    /// Returns the logs from `oldest` on, and their last sequence number. A power failure may lose the end of one log and leave
-    /// the next, of which nothing was acknowledged. Logs after such a gap are returned empty.
+    /// Returns the logs from `oldest` on, and their last sequence number. A power failure may lose the end of one log but
+    /// preserve the next log, none of whose writes was acknowledged. Logs after such a gap are returned empty.
     fn write_ahead_logs(&self, oldest: u64) -> Result<(Vec<MemoryLog>, u64), ShelfError> {
         let mut numbers: Vec<_> = self.files.keys().filter_map(|name| Kind::Log.number(name)).collect();
         numbers.retain(|number| *number >= oldest);
@@ -219,7 +219,7 @@ impl<'r> Reader<'r> {
         Ok(bytes)
     }
 
-    /// Reads a file again, from the disk, and compares.
+    /// Reads a file again, from the disk, and compares it with `bytes`.
     fn confirm(&self, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
         let path = self.dir.join(name);
         let again = crashsafe::sync_file(&path).and_then(|()| disk_bytes::digest(&path));

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A panic ends only its own job.
-//! - While a job waits and a thread is idle, one thread is being woken. So no job waits behind a hung one.
+//! - While a job waits and a thread is idle, one thread is being woken. So no job waits behind a hung job.
 //! - Closing lets queued jobs finish. Failing drops them, and does not wait for a thread that hangs on the disk.
 
 use std::collections::VecDeque;
@@ -23,13 +23,13 @@ struct Jobs {
     waiting: VecDeque<Job>,
     closing: bool,
     threads: usize,
-    /// Parked threads. The last one has run last: its stack and its allocator's cache are still warm.
+    /// Parked threads. The last in the list ran most recently, so its stack and its allocator's cache are still warm.
     idle: Vec<Thread>,
-    /// A thread was woken and has not checked the queue yet. It wakes the next one if needed.
+    /// A thread was woken and has not checked the queue yet. That thread wakes the next thread if needed.
     is_waking: bool,
 }
 
-/// Unlocks the queue, and wakes a thread if a job needs one.
+/// Unlocks the queue, and wakes an idle thread if a job is waiting.
 fn wake_thread(mut jobs: MutexGuard<'_, Jobs>) {
     if !jobs.is_waking
         && !jobs.waiting.is_empty()

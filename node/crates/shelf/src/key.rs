@@ -4,8 +4,8 @@
 //! Invariants
 //! - Keys of a replica start with its id and a generation, big-endian, so that all rows of one generation of one
 //!   replica are one range in every column.
-//! - Generation 0 holds what outlives installs: log and vote. Applied state, blobs and the records of freed blobs are stored
-//!   under the install generation, which starts at 1.
+//! - Generation 0 holds the data that survives snapshot installs: log and vote. Applied state, blobs and the records of freed
+//!   blobs are stored under the install generation, which starts at 1.
 
 use mail_model::{LogIndex, ReplicaId};
 
@@ -14,7 +14,7 @@ use crate::engine::{KeyRange, prefix_end};
 /// Counts the snapshots installed into a replica. 0 is reserved for the log and the vote.
 pub(crate) type Generation = u32;
 
-/// Rows that outlive installs.
+/// The generation of rows that survive snapshot installs.
 pub(crate) const PERMANENT_GENERATION: Generation = 0;
 /// The generation of a replica that has never installed a snapshot.
 pub(crate) const FIRST_GENERATION: Generation = 1;
@@ -70,7 +70,7 @@ impl Prefix {
         key
     }
 
-    /// A range of state keys, moved under the prefix.
+    /// Prepends the prefix to both ends of a range of state keys.
     pub(crate) fn range(self, range: &KeyRange) -> KeyRange {
         let to = range.to.as_ref().map_or_else(|| self.end(), |to| self.join(to));
         KeyRange::new(self.join(&range.from), to)
@@ -83,7 +83,7 @@ impl Prefix {
 
     /// First key past the prefix.
     pub(crate) fn end(self) -> Vec<u8> {
-        // Only the last generation of the last replica id has no successor, and ids are given from 1 upwards.
+        // Only the last generation of the last replica id has no successor, and ids are assigned from 1 upwards.
         prefix_end(&self.0).unwrap_or_else(|| vec![0xFF; PREFIX_BYTES + 1])
     }
 
@@ -142,32 +142,32 @@ pub(crate) fn index_at(key: &[u8]) -> LogIndex {
     }
 }
 
-/// The record of a replica.
+/// The key of a replica's record.
 pub(crate) fn replica_record(replica: ReplicaId) -> Vec<u8> {
     shelf_key(SHELF_REPLICA, replica)
 }
 
-/// All records of replicas.
+/// The key range of all replica records.
 pub(crate) fn replica_records() -> KeyRange {
     KeyRange::prefix(&[SHELF_REPLICA])
 }
 
-/// The number of the last batch.
+/// The key of the last batch number.
 pub(crate) fn sequence() -> Vec<u8> {
     vec![SHELF_SEQUENCE]
 }
 
-/// The second copy of a replica's vote, in a column of its own, so that one bad block cannot take both.
+/// The key of the second copy of a replica's vote. The copy is in a different column, so that one bad block cannot destroy both.
 pub(crate) fn vote_copy(replica: ReplicaId) -> Vec<u8> {
     shelf_key(SHELF_VOTE_COPY, replica)
 }
 
-/// The progress of the running scrub.
+/// The key of the running scrub's progress.
 pub(crate) fn scrub() -> Vec<u8> {
     vec![SHELF_SCRUB]
 }
 
-/// The result of the last complete scrub.
+/// The key of the last complete scrub's result.
 pub(crate) fn last_scrub() -> Vec<u8> {
     vec![SHELF_LAST_SCRUB]
 }

@@ -1,10 +1,10 @@
 //! The level of a shelf: the highest level of any data that may be on it. The level mark is a small file that is read right after
-//! the identity, because a program that does not know the level would silently misread the rest.
+//! the identity, because a release that does not support the level would silently misread the shelf's other data.
 //!
 //! Invariants
-//! - A raised mark is durable before the first byte of its level is written. It never decreases.
+//! - A raised mark is durable before the first byte of data at that level is written. The mark never decreases.
 //! - A missing file means the first level. If the file is unreadable, the level is unknown and the shelf is refused.
-//! - A shelf at a higher level than this program knows is not modified at all.
+//! - A shelf at a higher level than this release supports is not modified at all.
 
 use std::fs;
 use std::io;
@@ -33,7 +33,7 @@ pub fn read_level(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfErro
     read(label, dir)
 }
 
-/// Returns the mark of the shelf in `dir`, or an error if its level is too high for this program.
+/// Returns the mark of the shelf in `dir`, or an error if its level is too high for this release.
 pub(crate) fn check(label: &ShelfLabel, dir: &Path, max_level: Level) -> Result<LevelMark, ShelfError> {
     let mark = read(label, dir)?;
     if mark.level > max_level {
@@ -43,9 +43,9 @@ pub(crate) fn check(label: &ShelfLabel, dir: &Path, max_level: Level) -> Result<
     Ok(mark)
 }
 
-/// Whether only a newer program can read the shelf in `dir`, as far as the shelf says.
+/// Whether the identity or level mark of the shelf in `dir` says that only a newer release can read it.
 pub(crate) fn is_newer(dir: &Path, max_level: Level) -> bool {
-    // Nobody sees these errors.
+    // The errors are never shown, so the label is empty.
     let label = ShelfLabel::new("", 0);
     let checked = identity::read(&label, dir).and_then(|_| check(&label, dir, max_level));
     checked.is_err_and(|error| error.class() == ErrorClass::Newer)
@@ -54,7 +54,7 @@ pub(crate) fn is_newer(dir: &Path, max_level: Level) -> bool {
 fn read(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
     let path = dir.join(FILE);
     let found = crashsafe::read_file(dir, FILE).and_then(|found| match found {
-        // If a faulty link hid the file, a newer shelf would pass for an old one. So check the listing too.
+        // If a faulty link hid the file, a newer shelf would be mistaken for an old one. So check the listing too.
         None if is_listed(dir)? => Err(io::Error::new(
             io::ErrorKind::StaleNetworkFileHandle,
             "the file is listed but cannot be found",
@@ -75,9 +75,9 @@ fn read(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
     let mark = record::unseal_either(label, READ, FILE.as_bytes(), &Bytes::from(bytes));
     mark.map_err(|error| match error.class() {
         ErrorClass::Newer => error,
-        // Do not assume the first level: the file exists only for higher levels, and an older program would be let in. Do not
-        // report damage either: that ends in renewing the shelf, whose other data may be intact. Only an administrator knows
-        // which programs used it.
+        // Do not assume the first level: the file exists only for higher levels, and an older release could then open the shelf.
+        // Do not report damage either: that leads to renewing the shelf, whose other data may be intact. Only an administrator
+        // knows which releases used the shelf.
         _ => {
             let detail = format_args!(
                 "{} is damaged in both copies. Install the release that used the shelf last, or a newer one, and remove the file",
@@ -127,8 +127,8 @@ impl Shelf {
         self.core().level.mark.lock().clone()
     }
 
-    /// Durably records that the shelf will hold data of this level. Programs that do not know the level then refuse to open it.
-    /// Does nothing if the shelf has that level or a higher one. Blocks.
+    /// Durably records that the shelf will hold data of this level. Releases that do not support the level then refuse to open
+    /// the shelf. Does nothing if the shelf has that level or a higher one. Blocks.
     ///
     /// # Errors
     /// An engine error, which fails the shelf. The caller must then write no data of the level.
@@ -140,7 +140,7 @@ impl Shelf {
         }
         core.engine()?.write_level(mark).map_err(|error| core.fail(error))?;
         *core.level.mark.lock() = mark.clone();
-        tracing::info!(shelf = %core.label.name, level = %mark.level, "older programs cannot use this shelf any more");
+        tracing::info!(shelf = %core.label.name, level = %mark.level, "older releases cannot use this shelf any more");
         Ok(())
     }
 }

@@ -10,12 +10,12 @@
 //! - A write that a callback reported as durable survives a power failure.
 //! - After a crash a shelf holds a prefix of what was written to it, in order. Only a snapshot that is not installed yet may lack
 //!   earlier blobs.
-//! - The first failed write or sync ends an opening; nothing is retried in it.
+//! - The first failed write or sync ends an opening; nothing is retried within that opening.
 //!
 //! Must not know: consensus, mail, networks.
 #![cfg_attr(
     not(feature = "rocksdb"),
-    allow(dead_code, reason = "what only a shelf in a directory needs goes with its engine")
+    allow(dead_code, reason = "code for on-disk shelves is unused without the RocksDB engine")
 )]
 
 mod access;

@@ -7,7 +7,7 @@ use std::time::Duration;
 pub const COMMIT_BYTES_MAX: usize = 4 << 20;
 
 /// Maximum bytes of written entries that the tail of one replica caches for readers. Entries that wait for the committer are
-/// retained beyond this limit, since nothing else holds them.
+/// retained beyond this limit, since the tail holds their only readable copy.
 pub const TAIL_BYTES_MAX: usize = 2 << 20;
 
 /// Size of the cache of recently read rows of one replica's applied state: about two thousand rows.
@@ -20,10 +20,10 @@ pub const QUEUE_BYTES_MAX: usize = 512 << 20;
 /// Threads per shelf for reads and for applying. A hung disk can block all of them without affecting other shelves.
 pub const IO_THREADS: usize = 8;
 
-/// Jobs that may wait for an I/O thread of one shelf. When full, a job is refused as stalled.
+/// Maximum number of jobs that wait for an I/O thread of one shelf. When the queue is full, a job is refused as stalled.
 pub const IO_QUEUE_LEN_MAX: usize = 16_384;
 
-/// Maximum bytes of an entry's head. Larger ones are refused before they are queued.
+/// Maximum bytes of an entry's head. Entries with a larger head are refused before they are queued.
 pub const HEAD_BYTES_MAX: usize = 2 << 20;
 
 /// Maximum bytes of an entry's blob.
@@ -41,15 +41,16 @@ pub const SCAN_PAGE_ROWS: usize = 4_096;
 /// Maximum bytes in one page of a scan over a snapshot. See also [`SCAN_PAGE_ROWS`].
 pub const SCAN_PAGE_BYTES: usize = 256 << 10;
 
-/// Freed blobs that one purge deletes, so that its batch stays small. The next purge deletes the rest.
+/// Maximum number of freed blobs that one purge deletes, so that its batch stays small. The next purge deletes the remaining
+/// blobs.
 pub const PURGE_BLOBS_MAX: usize = 20_000;
 
 /// Interval at which the high-water mark is written to each of its locations.
 pub const HIGH_WATER_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Timeout for reading the marks on other disks when a shelf is opened. A disk that does not answer is skipped.
+/// Timeout for reading the high-water marks on other disks when a shelf is opened. A disk that does not answer is skipped.
 pub const MARK_READ_WAIT: Duration = Duration::from_secs(2);
-/// Timeout for reading marks while none has been found. Disks are slow while a machine boots.
+/// Timeout for reading high-water marks while none has been found. Disks are slow while a machine boots.
 pub const FIRST_MARK_WAIT: Duration = Duration::from_secs(30);
 
 /// Retries of a failed read before its error is reported.
@@ -61,7 +62,7 @@ pub const REREAD_PAUSE: Duration = Duration::from_millis(10);
 /// Number of recent misreads that a shelf retains.
 pub const INCIDENTS_KEPT: usize = 100;
 
-/// Repaired pieces per day up to which a shelf's disk may still be healthy. More indicate a failing disk.
+/// Maximum number of repaired pieces per day for a healthy disk. More repairs indicate a failing disk.
 pub const MENDED_PER_DAY_MAX: usize = 5;
 /// Number of recent repair times that a shelf retains.
 pub const MENDED_KEPT: usize = 100;
@@ -72,12 +73,12 @@ pub const PIECES_ASIDE_MAX: usize = 100;
 /// How many times the same damage must be found before a shelf is abandoned.
 pub const SAME_DAMAGE_MAX: usize = 3;
 
-/// The most by which renewal advances a shelf's batch number. No shelf writes this many batches in its lifetime.
+/// The maximum amount by which renewal advances a shelf's batch number. No shelf writes this many batches in its lifetime.
 pub const RENEWAL_BATCHES: u64 = 1 << 40;
 
 /// How long background work pauses while foreground calls wait for the shelf, before it checks again.
 pub const GIVE_WAY_PAUSE: Duration = Duration::from_millis(20);
-/// Number of such pauses after which background work continues anyway.
+/// Number of [`BACKGROUND_YIELD_DELAY`] pauses after which background work continues anyway.
 pub const GIVE_WAY_PAUSES_MAX: u32 = 100;
 
 /// Concurrent bulk sends from one shelf to other nodes. Requests for bodies on behalf of users share the same path.
@@ -85,7 +86,7 @@ pub const BULK_SENDS_MAX: usize = 8;
 
 /// Bytes that a scrub reads before it saves its position and yields to other work.
 pub const SCRUB_PAGE_BYTES: usize = 4 << 20;
-/// Blobs that a scrub reads one by one to find a damaged one, before it tries a scan again.
+/// Maximum number of blobs that a scrub reads individually to find a damaged blob, before it tries a scan again.
 pub const SCRUB_PROBES_MAX: u32 = 65_536;
 
 /// Bytes that a probe writes and reads back to test a shelf.
@@ -94,18 +95,18 @@ pub const PROBE_BYTES: usize = 64 << 10;
 /// Interval at which a closing shelf checks whether its last view has been dropped.
 pub const RELEASE_POLL: Duration = Duration::from_millis(2);
 
-/// Write buffer of the blob column: bodies are written twice (log, blob file), not more often.
+/// Write buffer size of the blob column. Bodies are written only twice: to the write-ahead log and to a blob file.
 pub const BLOB_WRITE_BUFFER_BYTES: usize = 64 << 20;
-/// Write buffer of each other column.
+/// Write buffer size of each other column.
 pub const WRITE_BUFFER_BYTES: usize = 16 << 20;
 /// Size of the Bloom filter of a write buffer of applied state: more than 10 bits for each of about 100,000 rows.
 pub const MEMTABLE_FILTER_BYTES: usize = 160 << 10;
 /// Memory limit for all memtables of one shelf. A shelf that cannot flush stalls at this limit without affecting its siblings.
 pub const MEMTABLE_BYTES_MAX: usize = 256 << 20;
-/// Live write-ahead log of one shelf: bounds the time that reopening takes.
+/// Maximum size of the live write-ahead log of one shelf. It bounds the time that reopening takes.
 pub const WAL_BYTES_MAX: u64 = 256 << 20;
 
-/// Size at which RocksDB starts a new blob file: what garbage collection rewrites at a time.
+/// Size at which RocksDB starts a new blob file. Garbage collection rewrites one such file at a time.
 pub const BLOB_FILE_BYTES: u64 = 256 << 20;
 /// Interval at which a shelf checks how much space deleted bodies use. An account that stores and deletes in a loop creates
 /// garbage as fast as the disk writes.
@@ -113,20 +114,20 @@ pub const GARBAGE_LOOK_EVERY: Duration = Duration::from_secs(2);
 /// Garbage that is tolerated even on a full disk, in thousandths of the disk. Otherwise the collector might copy the whole disk
 /// for a tiny gain.
 pub const GARBAGE_PERMILLE_MIN: u64 = 5;
-/// Interval at which deletions are flushed only to reclaim their space.
+/// Minimum interval between flushes whose only purpose is to reclaim the space of deleted data.
 pub const RECLAIM_EVERY: Duration = Duration::from_secs(60);
 /// Consecutive deletions that trigger the compaction of a table of body keys. Fewer deletions hide at most one write buffer of
 /// garbage.
 pub const DELETIONS_TOGETHER: usize = BLOB_WRITE_BUFFER_BYTES / PIECE_BYTES;
 /// Time limit for dropping files from the page cache after a failed read, if the error names no file.
 pub const FORGET_WITHIN: Duration = Duration::from_secs(1);
-/// Size of the blob files that one round of garbage collection empties.
+/// Total size of the blob files that one round of garbage collection empties.
 pub const GARBAGE_ROUND_BYTES: u64 = 8 * BLOB_FILE_BYTES;
 /// Bytes that garbage collection copies before it syncs and yields to other work.
 pub const GARBAGE_PAGE_BYTES: usize = COMMIT_BYTES_MAX;
 /// How far garbage collection skips ahead in a blob file after a failed read.
 pub const SECTOR_BYTES: u64 = 4_096;
-/// Failed reads after which garbage collection skips the rest of a blob file. Each one may take a disk seconds.
+/// Number of failed reads after which garbage collection skips the remainder of a blob file. Each failed read may take seconds.
 pub const BAD_SECTORS_MAX: u32 = 64;
 /// Files that RocksDB keeps open per shelf.
 pub const OPEN_FILES_MAX: i32 = 1_024;
@@ -143,7 +144,8 @@ pub const FIRST_PAGE_ROWS: usize = 32;
 /// Initial capacity of a page of a scan, in bytes: enough for the rows of one screen of messages.
 pub const FIRST_PAGE_BYTES: usize = 8 << 10;
 
-/// Rows after which a scan resets its start time. This is often enough for slow visitors, and rare enough to cost nothing.
+/// Number of rows after which a scan resets its start time. This is often enough for slow visitors, and rare enough to have
+/// negligible cost.
 pub const ROWS_PER_TOUCH: u32 = 256;
 
 const _: () = assert!(BACKGROUND_FLUSHES * 4 == BACKGROUND_JOBS);

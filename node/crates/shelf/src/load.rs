@@ -24,7 +24,7 @@ pub(crate) fn sequence(label: &ShelfLabel, engine: &dyn Engine) -> Result<u64, S
         return Ok(0);
     };
     let body = record::unseal(label, READ, &key, &value)?;
-    let bytes = <[u8; 8]>::try_from(body.as_ref()).map_err(|_| ShelfError::damage(label, READ, "not 8 bytes"))?;
+    let bytes = <[u8; 8]>::try_from(body.as_ref()).map_err(|_| ShelfError::damage(label, READ, "the value is not 8 bytes long"))?;
     Ok(u64::from_be_bytes(bytes))
 }
 
@@ -105,7 +105,7 @@ fn last_entry(core: &Core, from: &dyn EngineSnapshot, prefix: Prefix) -> Result<
     last
 }
 
-/// Checks that the first entry follows the last purged one. Later holes are detected when they are read.
+/// Checks that the first entry follows the last purged entry. Later gaps are detected when they are read.
 fn check_first_entry(
     core: &Core,
     from: &dyn EngineSnapshot,

@@ -1,7 +1,8 @@
 //! Distinguishes a torn write from damage, at the first invalid fragment of a log.
 //!
-//! A power cut loses whole sectors of what was not synced: the file ends early, or a sector has zeros from some byte to its end.
-//! Later sectors may survive. A torn write may be cut off. Damage may hide acknowledged writes, so the opening refuses it.
+//! A power cut loses whole sectors of unsynced data: the file ends early, or a sector has zeros from some byte to its end. Later
+//! sectors may survive. A torn write may safely be truncated. Damage may hide acknowledged writes, so opening a damaged log
+//! fails.
 //!
 //! Invariant: a state that a power failure can produce is never reported as damage.
 
@@ -20,11 +21,11 @@ const POLYNOMIAL: u32 = 0x82f6_3b78;
 /// The kind of damage in a log. `at` is an offset in its file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Damage {
-    /// The checksum matches if this byte is `right`, which differs from it in one bit.
+    /// The checksum matches if the byte at `at` has the value `right`, which differs from the stored byte in one bit.
     FlippedBit { at: usize, right: u8 },
     /// The fragment has a wrong checksum although all its sectors were written, and the next fragment is valid.
     Overwritten { at: usize },
-    /// The fragment has a valid checksum, but a kind that is never written there.
+    /// The fragment has a valid checksum, but a kind that RocksDB never writes at this position.
     OutOfPlace { at: usize },
 }
 
@@ -40,7 +41,7 @@ impl fmt::Display for Damage {
     }
 }
 
-/// The damage to the bad fragment at `at`; `None` if it may be torn.
+/// Diagnoses the invalid fragment at offset `at`. Returns `None` if the fragment may be a torn write.
 pub(crate) fn diagnose(log: &[u8], at: usize) -> Option<Damage> {
     let (&[c0, c1, c2, c3, l0, l1], rest) = rest_of_block(log, at).split_first_chunk()?;
     let (stored, length) = ([c0, c1, c2, c3], u16::from_le_bytes([l0, l1]));
@@ -76,8 +77,8 @@ fn is_zero(bytes: &[u8]) -> bool {
     bytes.iter().all(|byte| *byte == 0)
 }
 
-/// Which bit of `length` bytes changes their CRC-32C by `difference`, if one does. A CRC is linear, so the change depends only on
-/// how many bits follow the flipped one.
+/// Finds the bit in `length` bytes whose flip changes their CRC-32C by `difference`, if there is one. A CRC is linear, so the
+/// change depends only on how many bits follow the flipped bit.
 fn flipped_bit(difference: u32, length: usize) -> Option<usize> {
     let mut change = 1_u32;
     let bits_behind = (0..8 * length).find(|_| {

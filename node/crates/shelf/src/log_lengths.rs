@@ -5,7 +5,8 @@
 //!
 //! Invariants
 //! - Each length is the end of a record, and is synced before it is recorded. So a power cut leaves no log shorter.
-//! - Lengths are lower bounds. A stale, damaged or missing file only proves less, so programs that do not know it may use the shelf.
+//! - Lengths are lower bounds. A stale, damaged or missing file only weakens detection, so releases that do not know the file may
+//!   use the shelf.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -81,7 +82,7 @@ impl LengthRecorder {
                     continue;
                 };
                 match durable_length(&database.join(name)) {
-                    // A flush has made it obsolete meanwhile.
+                    // A flush has made this log obsolete in the meantime.
                     Err(error) if error.kind() == io::ErrorKind::NotFound => {}
                     length => drop(logs.insert(number, length?)),
                 }

@@ -1,7 +1,7 @@
 //! Reads a replica's log from memory if possible, otherwise from the disk.
 //!
 //! Invariants
-//! - An answer is contiguous and starts at the first existing index of the range.
+//! - The returned entries are contiguous and start at the first existing index of the range.
 //! - A missing or undecodable entry is an error. A missing or unreadable blob is not, since replication can fetch it from another
 //!   replica (DESIGN D3).
 //! - A read that races with a truncation or a purge retries instead of reporting damage.
@@ -71,7 +71,7 @@ struct DiskLog<'a> {
 }
 
 impl DiskLog<'_> {
-    /// Entries of `range`, all of which must exist, as far as the budget goes.
+    /// Reads entries of `range`, all of which must exist, until the budget is exhausted.
     fn read(&self, range: &Range<LogIndex>, budget: &mut Budget, blobs: bool) -> Result<Vec<LogEntry>, ShelfError> {
         let mut entries = Vec::new();
         let mut next = range.start;

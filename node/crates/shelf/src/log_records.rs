@@ -1,9 +1,10 @@
 //! The record format that RocksDB's write-ahead logs and manifests share.
 //!
 //! A log has blocks of 32 KiB. A fragment has a masked CRC-32C (4 bytes), a length (2) and its kind (1), all little-endian, and
-//! lies in one block. A record is one fragment, or several in a row. Fewer than seven bytes at the end of a block are padding.
+//! lies in one block. A record is one fragment, or several consecutive fragments. Fewer than seven bytes at the end of a block
+//! are padding.
 //!
-//! Invariant: a scan stops at the first invalid fragment. RocksDB's own reader silently skips some of those.
+//! Invariant: a scan stops at the first invalid fragment. RocksDB's own reader silently skips some invalid fragments.
 
 use crate::log_damage::{self, Damage};
 
@@ -16,7 +17,7 @@ const FULL: u8 = 1;
 const FIRST: u8 = 2;
 const MIDDLE: u8 = 3;
 const LAST: u8 = 4;
-/// Begins each write-ahead log but the first of an opening.
+/// The record kind that begins each write-ahead log, except the first log of an opening.
 const PREDECESSOR: u8 = 130;
 
 /// A complete record.
@@ -28,7 +29,8 @@ pub(crate) enum Record<'l> {
     Predecessor(&'l [u8]),
 }
 
-/// Passes the records of a log to `visit`, and returns where the last one ends. Anything after that is a torn write.
+/// Passes the records of a log to `visit`, and returns the end offset of the last record. Anything after that offset is a torn
+/// write.
 ///
 /// # Errors
 /// If the log continues with data that a power failure cannot produce.
@@ -156,7 +158,7 @@ pub(crate) mod tests {
 
     #[test]
     fn a_fragment_that_rocksdb_never_writes_there_is_damage() {
-        // 5 is the kind of a recycled log, on which RocksDB's reader never returns.
+        // Kind 5 belongs to recycled logs, and makes RocksDB's reader loop forever.
         for kind in [MIDDLE, LAST, 5] {
             let (mut log, ends) = log_of(&[vec![7; 10]]);
             push_fragment(&mut log, kind, &[7]);

@@ -41,11 +41,12 @@ pub(crate) struct Manifest {
     pub(crate) tables: Sizes,
     /// The tables that were live when the manifest was begun.
     pub(crate) initial_tables: Sizes,
-    /// The blob files that were live when the manifest was begun. Only RocksDB's own bookkeeping knows which are live later.
+    /// The blob files that were live when the manifest was begun. Only RocksDB's own bookkeeping knows which blob files are live
+    /// later.
     pub(crate) initial_blob_files: Sizes,
     /// RocksDB's last sequence number that is in a table.
     pub(crate) last_sequence: u64,
-    /// Of each column, the oldest write-ahead log that may have changes which its tables lack.
+    /// For each column, the oldest write-ahead log that may have changes which the column's tables lack.
     column_logs: BTreeMap<u64, u64>,
     oldest_log: u64,
     part: Part,
@@ -56,7 +57,7 @@ enum Part {
     #[default]
     Snapshot,
     AfterSnapshot,
-    /// The columns whose edit from the open is still expected.
+    /// The columns for which the edit written by the open has not been read yet.
     Edits(BTreeSet<u64>),
 }
 
@@ -92,9 +93,10 @@ impl Manifest {
                 self.part = Part::AfterSnapshot;
             }
             Part::Snapshot => {}
-            // An opening begins with an empty edit. A manifest that replaces an overlong one begins with a flush or a compaction.
+            // A manifest written by an open continues with an empty edit. A manifest that replaces an oversized manifest
+            // continues with a flush or a compaction.
             Part::AfterSnapshot if edit.has_content => self.part = Part::Edits(BTreeSet::new()),
-            // Column 0 is RocksDB's default one, which has no rows.
+            // Column 0 is RocksDB's default column family, which has no rows.
             Part::AfterSnapshot => {
                 self.part = Part::Edits(self.column_logs.keys().copied().filter(|column| *column != 0).collect());
             }
@@ -157,11 +159,11 @@ impl Manifest {
     }
 }
 
-/// The rest of a record.
+/// The unread bytes of a record.
 struct Fields<'r>(&'r [u8]);
 
 impl<'r> Fields<'r> {
-    /// A varint: seven bits a byte, the lowest first.
+    /// Reads a varint: seven bits per byte, least significant first.
     fn number(&mut self) -> Option<u64> {
         let last = self.0.iter().take(10).position(|byte| byte & 0x80 == 0)?;
         let bytes = self.0.split_off(..=last)?.iter().rev();

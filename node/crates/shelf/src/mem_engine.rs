@@ -4,12 +4,12 @@
 //! Invariants
 //! - [`MemDisk`] is the medium, [`MemEngine`] one opening of it. A crash ends the opening: its handles then return errors, so
 //!   that a dead process cannot write.
-//! - Synced batches and a prefix of the later ones survive a crash, as with a write-ahead log. A torn batch is lost entirely,
-//!   because its checksum fails. Only [`Crash::LoseSynced`] breaks this rule: like a damaged log, it also loses the last synced
-//!   batches.
+//! - Synced batches and a prefix of the unsynced batches survive a crash, as with a write-ahead log. A torn batch is lost
+//!   entirely, because its checksum fails. Only [`Crash::LoseSynced`] breaks this rule: like a damaged log, it also loses the
+//!   last synced batches.
 //! - Unlogged blobs survive a crash only after they are flushed.
 //! - The level mark is a separate file that is synced immediately. It survives every crash.
-//! - No clocks, threads or internal randomness: the caller's seed decides.
+//! - No clocks, threads or internal randomness: the caller's seed determines the outcome.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::{Bound, ControlFlow};
@@ -29,17 +29,17 @@ type Columns = [Arc<Rows>; Column::ALL.len()];
 /// Which unsynced batches survive a crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Crash {
-    /// None of them: power was cut before the page cache reached the disk.
+    /// No unsynced batch survives: power was cut before the page cache reached the disk.
     LoseUnsynced,
     /// A prefix chosen by the seed; the batch after it was torn and is gone.
     KeepPrefix {
         /// Decides how many survive.
         seed: u64,
     },
-    /// All of them: the process died, the machine did not.
+    /// All batches survive: the process died, but the machine kept running.
     KeepAll,
-    /// None of them, nor the last batches that were synced: the log on the disk was damaged, and recovery dropped what
-    /// follows the damage.
+    /// No unsynced batch survives, and the last synced batches are lost too: the log on the disk was damaged, and recovery
+    /// dropped everything after the damage.
     LoseSynced {
         /// The number of batches to lose, at most [`UNDOABLE_BATCHES_MAX`].
         batches: usize,
@@ -57,7 +57,7 @@ type Undo = Vec<(Column, Vec<u8>, Option<Bytes>)>;
 pub struct MemFaults {
     /// Writes fail with this class.
     pub fail_writes: Option<ErrorClass>,
-    /// Syncs fail with this class; what they should have made durable is lost at the next crash.
+    /// Syncs fail with this class. The data that they should have made durable is lost at the next crash.
     pub fail_syncs: Option<ErrorClass>,
     /// Reads fail with this class.
     pub fail_reads: Option<ErrorClass>,
@@ -65,7 +65,7 @@ pub struct MemFaults {
     pub misreads: u32,
     /// Syncs return `Ok` and do nothing, like a disk that ignores cache flushes.
     pub lie_about_syncs: bool,
-    /// Syncs do not return; the shelf above does not pump while this is on.
+    /// Syncs do not return: the shelf that uses this disk is not pumped while this fault is enabled.
     pub stalled: bool,
     /// Writes that put anything fail for lack of space. Pure deletes still succeed.
     pub full: bool,
@@ -91,7 +91,7 @@ struct Medium {
     level: LevelMark,
     faults: MemFaults,
     damaged: Vec<(Column, Vec<u8>)>,
-    /// Each snapshot has a clone.
+    /// A reference counter: each snapshot holds a clone.
     snapshots: Arc<()>,
 }
 
@@ -168,19 +168,19 @@ impl MemDisk {
         medium.current = medium.durable.clone();
     }
 
-    /// The highest level of any data that may be on the disk, open or not. A program that does not know it must not open the
-    /// disk.
+    /// The highest level of any data that may be on the disk, open or not. A release that does not support this level must not
+    /// open the disk.
     #[must_use]
     pub fn level(&self) -> LevelMark {
         self.lock().level.clone()
     }
 
-    /// Changes which faults are on.
+    /// Sets the enabled faults.
     pub fn set_faults(&self, faults: MemFaults) {
         self.lock().faults = faults;
     }
 
-    /// The faults that are on.
+    /// The enabled faults.
     #[must_use]
     pub fn faults(&self) -> MemFaults {
         self.lock().faults.clone()
@@ -212,7 +212,7 @@ impl MemDisk {
         self.lock().current[column.index()].keys().cloned().collect()
     }
 
-    /// How many snapshots are open. Each would keep old data on a real disk.
+    /// The number of open snapshots. On a real disk, each would keep old data from being deleted.
     #[must_use]
     pub fn snapshots(&self) -> usize {
         Arc::strong_count(&self.lock().snapshots) - 1
@@ -284,7 +284,7 @@ impl MemEngine {
         &self.label
     }
 
-    /// The medium below.
+    /// The underlying disk.
     #[must_use]
     pub fn disk(&self) -> &MemDisk {
         &self.disk
@@ -303,7 +303,7 @@ impl MemEngine {
         Ok(medium)
     }
 
-    /// Applies a batch to what readers see.
+    /// Applies a batch to the current state, which readers see.
     fn apply_batch(&self, batch: &Batch) -> Result<MutexGuard<'_, Medium>, ShelfError> {
         let mut medium = self.medium("write batch")?;
         let grows = batch.ops().iter().any(|op| matches!(op, BatchOp::Put { .. }));
@@ -412,7 +412,7 @@ impl Engine for MemEngine {
         keys.iter().map(|key| self.get(column, key)).collect()
     }
 
-    /// Reads nothing, as in RocksDB: a disk that fails reads shows only when the snapshot is read.
+    /// Reads nothing, as in RocksDB: a read fault surfaces only when the snapshot is read.
     fn snapshot(&self) -> Result<Arc<dyn EngineSnapshot>, ShelfError> {
         let medium = self.medium("take snapshot")?;
         Ok(Arc::new(MemSnapshot {
@@ -469,7 +469,7 @@ impl EngineSnapshot for MemSnapshot {
     }
 
     fn scan(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        // The rows are taken before any is visited: the visitor may read the shelf again.
+        // The rows are collected before any is visited, because the visitor may read the shelf again.
         let (rows, end) = self.rows(column, range)?;
         visit_all(rows.into_iter(), end, visit)
     }

@@ -21,7 +21,7 @@ const NEW_LINK: &str = "link.tmp";
 
 /// The intact records of one log.
 pub(crate) struct MemoryLog {
-    /// The name of its file.
+    /// The name of the log's file.
     pub(crate) name: String,
     pub(crate) bytes: u64,
     copy: File,
@@ -49,7 +49,7 @@ impl MemoryLog {
         }
     }
 
-    /// Replaces the file by one with the content of the copy.
+    /// Replaces the file with a regular file that has the content of the copy.
     pub(crate) fn write(&self, database: &Path) -> io::Result<()> {
         let mut bytes = vec![0; self.bytes as usize];
         self.copy.read_exact_at(&mut bytes, 0)?;

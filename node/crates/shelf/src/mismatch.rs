@@ -1,6 +1,6 @@
 //! A checksum mismatch in one block of a table, as RocksDB reports it.
 //!
-//! Two equal mismatches mean that two reads returned the same wrong bytes, whichever operation made them.
+//! Two equal mismatches mean that two reads returned the same wrong bytes, regardless of which operations made the reads.
 
 use crate::error::{ErrorClass, ShelfError};
 

@@ -2,12 +2,12 @@
 //!
 //! Invariants
 //! - Only [`init`] creates a shelf. Opening changes nothing before identity and level are checked.
-//! - A shelf that has lost acknowledged writes, or cannot show that it has not, is returned as [`DoubtfulShelf`]. It accepts no work
-//!   until each of its replicas is marked as doubtful.
+//! - A shelf that has lost acknowledged writes, or cannot prove that it has not, is returned as [`DoubtfulShelf`]. It accepts no
+//!   work until each of its replicas is marked as doubtful.
 //! - The clean shutdown marker is durably removed before the shelf accepts work.
 //! - Nothing is deleted before the opened state is verified (`recover.rs`).
-//! - A shelf of an older format is upgraded once its database is open, before it accepts work. Until then the older program can
-//!   still use it.
+//! - A shelf of an older format is upgraded once its database is open, before it accepts work. Until then the older release can
+//!   still use the shelf.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -33,7 +33,7 @@ use crate::shelf::{Shelf, ShutdownResources};
 /// Which shelf to open, and where its high-water marks go.
 #[derive(Clone, Debug)]
 pub struct ShelfConfig {
-    /// The name that the operator gave it, for errors, traces and metrics.
+    /// The name that the operator gave the shelf, for errors, traces and metrics.
     pub name: String,
     /// The shelf's directory.
     pub dir: PathBuf,
@@ -47,12 +47,12 @@ pub struct ShelfConfig {
     pub siblings: Vec<PathBuf>,
     /// Number of this opening within the process: the previous number plus one.
     pub epoch: u64,
-    /// The highest level that this program can read. A shelf above it needs a newer program.
+    /// The highest level that this release can read. A shelf above that level needs a newer release.
     pub max_level: Level,
 }
 
 impl ShelfConfig {
-    /// Checks that the shelf is this node's, and that this program can read it. Changes nothing.
+    /// Checks that the shelf belongs to this node, and that this release can read it. Changes nothing.
     pub(crate) fn check(&self, label: &ShelfLabel) -> Result<(), ShelfError> {
         identity::check(label, &self.dir, self.cluster, self.node)?;
         level::check(label, &self.dir, self.max_level).map(drop)
@@ -77,9 +77,9 @@ impl ShelfConfig {
 pub enum RestartVerdict {
     /// The shelf has all data that it had at its clean shutdown.
     CleanStop,
-    /// The shelf was not shut down cleanly, but has everything up to the highest surviving mark.
+    /// The shelf was not shut down cleanly, but has every batch up to the highest surviving high-water mark.
     Intact {
-        /// The mark.
+        /// The high-water mark.
         mark: u64,
         /// The last batch found.
         recovered: u64,
@@ -91,7 +91,7 @@ pub enum RestartVerdict {
         /// The last batch found.
         recovered: u64,
     },
-    /// The shelf was not shut down cleanly, and no mark survives to compare it with.
+    /// The shelf was not shut down cleanly, and no high-water mark survives to compare it with.
     NoMark {
         /// The last batch found.
         recovered: u64,
@@ -103,7 +103,7 @@ pub enum RestartVerdict {
 impl fmt::Display for RestartVerdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::CleanStop => write!(f, "it has everything, as at its orderly stop"),
+            Self::CleanStop => write!(f, "it has all data that it had at its clean shutdown"),
             Self::Intact { mark, recovered } => {
                 write!(f, "it has {recovered} batches, and acknowledged {mark} at least")
             }
@@ -114,7 +114,7 @@ impl fmt::Display for RestartVerdict {
             Self::NoMark { recovered } => {
                 write!(
                     f,
-                    "it has {recovered} batches, and nothing is left that says how many it acknowledged"
+                    "it has {recovered} batches, and no high-water mark records how many it acknowledged"
                 )
             }
         }
@@ -147,7 +147,7 @@ pub enum OpenOutcome {
 }
 
 /// A shelf that may have lost writes that its replicas acknowledged. It writes no high-water marks and no clean shutdown marker
-/// until each replica is marked as doubtful, since those would make the next open trust it.
+/// until each replica is marked as doubtful, since those files would make the next open trust the shelf.
 pub struct DoubtfulShelf {
     shelf: Shelf,
     verdict: RestartVerdict,
@@ -163,7 +163,7 @@ impl DoubtfulShelf {
         self.verdict
     }
 
-    /// Closes the shelf unchanged. Returns whether every thread released it within `wait`, as [`Shelf::close`] does.
+    /// Closes the shelf unchanged. Returns whether every thread released it within `timeout`, as [`Shelf::close`] does.
     #[must_use]
     pub fn close(self, wait: Duration) -> bool {
         self.shelf.close(wait)
@@ -195,7 +195,7 @@ pub fn init(name: &str, dir: &Path, identity: &ShelfIdentity, pool: &SharedPool)
 /// Stores a backup copy of a small file on a shelf, atomically and durably, unless an identical copy exists.
 ///
 /// # Errors
-/// `Refused` if the directory is not a shelf of this node, `Newer` if only a newer program can read it, or an I/O error.
+/// `Refused` if the directory is not a shelf of this node, `Newer` if only a newer release can read it, or an I/O error.
 pub fn store_copy(config: &ShelfConfig, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
     config.check(&label)?;
@@ -204,13 +204,13 @@ pub fn store_copy(config: &ShelfConfig, name: &str, bytes: &[u8]) -> Result<(), 
         true => Ok(()),
         false => crashsafe::write_file(&config.dir, name, bytes),
     });
-    stored.map_err(|error| ShelfError::io(&label, "keep a copy", config.dir.join(name).display(), &error))
+    stored.map_err(|error| ShelfError::io(&label, "store file copy", config.dir.join(name).display(), &error))
 }
 
 /// Opens a shelf. Blocks for as long as RocksDB takes to replay its log.
 ///
 /// # Errors
-/// `Refused` if the directory is not a shelf of this node or is in use, `Newer` if only a newer program can read it, `Link` if
+/// `Refused` if the directory is not a shelf of this node or is in use, `Newer` if only a newer release can read it, `Link` if
 /// two reads differ, `Medium` if it is damaged, or an I/O error. A failed open loses no data.
 pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, ShelfError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
@@ -256,7 +256,7 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, Shel
             verdict,
         ));
     }
-    // A new shelf that replaces a lost one finds the marks of the old one.
+    // A new shelf that replaces a lost shelf finds the lost shelf's high-water marks, which is not worth an error.
     if clean_stop != Some(0) {
         tracing::error!(shelf = %config.name, ?verdict, "shelf may have lost what it acknowledged");
     }

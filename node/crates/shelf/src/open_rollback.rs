@@ -11,7 +11,7 @@
 //! | `db`, `db.undone` | an open was rolled back | remove `db.undone` |
 //!
 //! Invariants
-//! - `db.before` gets its name last. It contains the files on which two directory listings agreed.
+//! - `db.before` is renamed into place last. It contains the files on which two directory listings agreed.
 //! - A rollback deletes only extra links, and files that the open created.
 //! - `db.before` is durably removed before the shelf accepts work. So if it exists, restoring it loses no acknowledged write.
 
@@ -60,7 +60,8 @@ pub(crate) fn create_links(shelf: &Path, names: impl IntoIterator<Item = impl As
     Ok(true)
 }
 
-/// Linux refuses to link another user's file with the same error as a file system without links.
+/// Whether a file that this process creates can be hard-linked. Linux refuses to link another user's file with the same error
+/// that a file system without links gives.
 fn can_link_own_file(dir: &Path) -> io::Result<bool> {
     let own = dir.join("probe");
     fs::File::create(&own)?;
@@ -89,8 +90,8 @@ pub(crate) fn roll_back(shelf: &Path) -> io::Result<()> {
     remove(shelf, UNDONE)
 }
 
-/// Links into `before` the files that it lacks although they predate the open. Release c425f3e built it from one listing, which
-/// may have been incomplete. An open numbers its new files above all existing ones.
+/// Links into `rollback_dir` the files that it lacks although they predate the open. Release c425f3e built that directory from
+/// one listing, which may have been incomplete. An open numbers its new files above all existing files.
 fn add_missing_links(before: &Path, database: &Path) -> io::Result<()> {
     let linked = database_files::list_twice(before)?;
     let has = |name: &str| linked.binary_search_by(|linked| linked.as_str().cmp(name)).is_ok();

@@ -2,8 +2,8 @@
 //!
 //! Invariants
 //! - [`decode`] returns the bytes that were encoded or an error, never other bytes.
-//! - The values of all pieces of a body give the BLAKE3 of the body ([`root_of`]), so a partial read checks only its
-//!   pieces and the whole still has one hash.
+//! - The values of all pieces of a body combine to the BLAKE3 of the body ([`root_of`]), so a partial read checks only the pieces
+//!   that it reads, while the whole body still has a single hash.
 //! - A value is valid for only one position in the body, because BLAKE3 counts the chunks before a subtree.
 //! - The layout is the one in `docs/developer/formats.md`, version 1.
 //!
@@ -27,13 +27,14 @@ const KEY_UNENCRYPTED: u16 = 0;
 const PLACE_WHOLE: u32 = u32::MAX;
 const HEADER_BYTES: usize = 44;
 
-/// Fast, and most of the gain: mail is text and base64. The front node pays this once per body.
+/// This level is fast and achieves most of the possible compression, since mail is text and base64. The node that receives a body
+/// compresses it once.
 const ZSTD_LEVEL: i32 = 1;
 
 const _: () = assert!(HEADER_BYTES <= PIECE_OVERHEAD_MAX);
 
 thread_local! {
-    // Reused per thread: their tables are large, and cost more to set up than a small message costs to compress.
+    // Reused per thread: the zstd contexts have large tables, which cost more to set up than a small message costs to compress.
     static COMPRESSOR: RefCell<io::Result<Compressor<'static>>> = RefCell::new(Compressor::new(ZSTD_LEVEL));
     static DECOMPRESSOR: RefCell<io::Result<Decompressor<'static>>> = RefCell::new(Decompressor::new());
 }
@@ -50,11 +51,11 @@ pub enum PiecePosition {
 /// The metadata of a piece.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PieceSummary {
-    /// Its position in the body.
+    /// The piece's position in the body.
     pub place: PiecePosition,
     /// Bytes of plain text, at most [`PIECE_BYTES`].
     pub plain_len: u32,
-    /// Its BLAKE3 hash or chaining value. See [`PiecePosition`].
+    /// The piece's BLAKE3 hash or chaining value. See [`PiecePosition`].
     pub value: [u8; 32],
 }
 
@@ -70,15 +71,15 @@ pub struct EncodedPiece {
 /// The error for an invalid record or list of pieces.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PieceError {
-    /// Shorter than its header.
+    /// The record is shorter than its header.
     #[error("piece record is cut short at {0} bytes")]
     Short(usize),
-    /// Written by a newer version.
+    /// The record was written by a newer release.
     #[error("piece record has {what} {value}, which this program does not know")]
     Unknown {
-        /// Which field.
+        /// The name of the field.
         what: &'static str,
-        /// Its value.
+        /// The field's value.
         value: u32,
     },
     /// The plain length exceeds the limit, or differs from the decoded length.
@@ -93,18 +94,18 @@ pub enum PieceError {
     /// No intact copy existed when this record was written.
     #[error("the piece was lost in all copies before this one was made")]
     Lost,
-    /// More than [`PIECE_BYTES`] were given for one piece, or a part without bytes.
+    /// More than [`PIECE_BYTES`] were given for one piece, or a [`PiecePosition::Part`] is empty.
     #[error("a piece of {0} bytes cannot be encoded")]
     Size(usize),
-    /// Pieces that do not make one body: wrong order, a gap, a short piece in the middle.
+    /// The pieces do not form one body: they are in the wrong order, have a gap, or include a short piece in the middle.
     #[error("piece {0} does not fit its body")]
     Sequence(usize),
 }
 
-/// Encodes one piece. Compresses unless that gains less than a sixteenth.
+/// Encodes one piece. Compresses it unless compression saves less than a sixteenth.
 ///
 /// # Errors
-/// [`PieceError::Size`] for more than [`PIECE_BYTES`], or a part without bytes.
+/// [`PieceError::Size`] for more than [`PIECE_BYTES`], or an empty [`PiecePosition::Part`].
 pub fn encode(plain: &[u8], place: PiecePosition) -> Result<EncodedPiece, PieceError> {
     let plain_len = u32::try_from(plain.len()).ok().filter(|_| plain.len() <= PIECE_BYTES);
     let plain_len = plain_len.ok_or(PieceError::Size(plain.len()))?;
@@ -162,7 +163,7 @@ fn value_of(plain: &[u8], place: PiecePosition) -> Option<[u8; 32]> {
 /// Reads the header of a record, without checking the bytes that follow.
 ///
 /// # Errors
-/// If the record is truncated, newer than this program or [`lost`], or its length exceeds the limit.
+/// If the record is truncated, from a newer release or [`lost`], or its length exceeds the limit.
 pub fn summary(record: &[u8]) -> Result<PieceSummary, PieceError> {
     header(record).map(|(_, summary)| summary)
 }
@@ -211,7 +212,7 @@ fn header(mut record: &[u8]) -> Result<(u8, PieceSummary), PieceError> {
 /// the summary, which also detects a valid record in the wrong position.
 ///
 /// # Errors
-/// When the record is damaged, newer than this program, or [`lost`].
+/// If the record is damaged, from a newer release, or [`lost`].
 pub fn decode(record: &Bytes) -> Result<(PieceSummary, Bytes), PieceError> {
     let (codec, summary) = header(record)?;
     let body = record.slice(HEADER_BYTES..);
@@ -246,10 +247,10 @@ pub fn verify(record: &Bytes) -> Result<PieceSummary, PieceError> {
     decode(record).map(|(summary, _)| summary)
 }
 
-/// The BLAKE3 of the body that these pieces make.
+/// The BLAKE3 of the body that these pieces form.
 ///
 /// # Errors
-/// [`PieceError::Sequence`] when they do not make one body.
+/// [`PieceError::Sequence`] if the pieces do not form one body.
 pub fn root_of(pieces: &[PieceSummary]) -> Result<[u8; 32], PieceError> {
     let (last, full) = pieces.split_last().ok_or(PieceError::Sequence(0))?;
     if full.is_empty() {
@@ -279,7 +280,7 @@ fn subtree(pieces: &[PieceSummary]) -> [u8; 32] {
     hazmat::merge_subtrees_non_root(&subtree(&pieces[..left]), &subtree(&pieces[left..]), Mode::Hash)
 }
 
-/// How many of `count` pieces, at least two, make the left subtree: the largest power of two below `count`.
+/// The number of pieces in the left subtree of `count` pieces (at least two): the largest power of two below `count`.
 fn left_pieces(count: usize) -> usize {
     count.next_power_of_two() / 2
 }
@@ -292,11 +293,11 @@ pub struct PieceSplitter {
 }
 
 impl PieceSplitter {
-    /// Takes the next bytes and returns the pieces that they complete. A full piece is held back until a byte follows
-    /// it, since the last piece of a body is encoded differently if it is the only one.
+    /// Takes the next bytes and returns the pieces that they complete. A full piece is held back until a byte follows it, since
+    /// the last piece of a body is encoded differently if it is the body's only piece.
     ///
     /// # Errors
-    /// None for bodies below 2^50 bytes.
+    /// Never fails for bodies below 2^50 bytes.
     pub fn push(&mut self, mut bytes: &[u8]) -> Result<Vec<EncodedPiece>, PieceError> {
         let mut pieces = Vec::new();
         while !bytes.is_empty() {
@@ -312,10 +313,10 @@ impl PieceSplitter {
         Ok(pieces)
     }
 
-    /// The last piece, of a body that has ended: the whole body if it is the only one.
+    /// Ends the body and returns its last piece, which is encoded as the whole body if it is the only piece.
     ///
     /// # Errors
-    /// None for bodies below 2^50 bytes.
+    /// Never fails for bodies below 2^50 bytes.
     pub fn finish(self) -> Result<EncodedPiece, PieceError> {
         let place = if self.next_number == 0 {
             PiecePosition::Whole

@@ -1,8 +1,9 @@
 //! Quarantine for damaged data: the folder `damaged` of a shelf holds whole databases, single files and single pieces.
 //!
 //! Invariants
-//! - This program never reads, changes or removes anything in it. An administrator does that (DESIGN P7).
-//! - At most [`PIECES_ASIDE_MAX`] single pieces are saved. Later ones are not, since the first are the most informative.
+//! - The node never reads, changes or removes anything in that folder. Only an administrator does (DESIGN P7).
+//! - At most [`QUARANTINED_PIECES_MAX`] single pieces are saved. Later pieces are not saved, since the first are the most
+//!   informative.
 
 use std::fs;
 use std::io;

@@ -3,7 +3,8 @@
 //! Invariants
 //! - A sealed value is: version (1 byte), CRC-32C (4 bytes, little-endian) over version, key and body, then the body. RocksDB
 //!   also checks its blocks, but this checksum additionally covers memory errors and a value under the wrong key.
-//! - A value that cannot be unsealed is damaged, never "missing" (DESIGN D10). A value from a newer program is neither.
+//! - A value that cannot be unsealed is damaged, never "missing" (DESIGN D10). A value from a newer release is neither damaged
+//!   nor missing.
 //! - Field numbers are never reused; old versions stay readable.
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
@@ -80,7 +81,7 @@ pub(crate) fn unseal_record<R: for<'b> Decode<'b, ()>>(
     })
 }
 
-/// Encodes a record twice, for a small file of its own. One bad bit in such a file must not cost the whole shelf.
+/// Encodes a record twice, for a small standalone file. One bad bit in such a file must not make the whole shelf unusable.
 pub(crate) fn seal_twice<R: Encode<()>>(key: &[u8], record: &R) -> Vec<u8> {
     seal_record(key, record).repeat(2)
 }
@@ -226,7 +227,7 @@ mod tests {
         assert_eq!(class_of_version(2), ErrorClass::Newer);
         assert_eq!(class_of_version(0), ErrorClass::Medium, "nobody ever wrote that");
 
-        // A fourth state of a replica.
+        // An unknown fourth replica state.
         let row = seal(b"key", &[0x84, 3, 2, 3, 0xF6]);
         let error = unseal_record::<ReplicaRecord>(&label(), "read", b"key", &row).expect_err("unknown state");
         assert_eq!(error.class(), ErrorClass::Newer, "{error}");

@@ -6,16 +6,17 @@
 //! | 1. Read and check the files ourselves (`inventory.rs`). | nothing has changed |
 //! | 2. Hard-link each file (`open_rollback.rs`). | the links are removed |
 //! | 3. Let RocksDB replay checked copies of the logs (`memory_log.rs`). | the opening is rolled back |
-//! | 4. Compare what RocksDB found with step 1, and with what was acknowledged. | the same |
+//! | 4. Compare what RocksDB found with step 1, and with what was acknowledged. | the opening is rolled back |
 //! | 5. Remove the links. This is the first deletion. | the opening is committed |
 //!
-//! RocksDB holds a process-wide mutex while it opens its lock file. A disk that hung there would block opening and closing all
-//! other shelves. The preceding steps make such a disk hang earlier.
+//! RocksDB holds a process-wide mutex while it opens its lock file. A disk that hung at that point would block opening and
+//! closing all other shelves. The preceding steps make such a disk hang before RocksDB takes the mutex.
 //!
 //! Invariants
 //! - Nothing is retried here: a misread is a link error, and the caller opens again.
 //! - A log is never truncated before an acknowledged batch.
-//! - An intact database that is older than the last acknowledged batch opens. The files that this replaces are quarantined.
+//! - An intact database that is older than the last acknowledged batch can be opened. The files that the open replaces are
+//!   quarantined.
 //! - Only one opening runs at a time, across all processes: the shelf is locked before any cleanup or read.
 
 use std::fs;
@@ -55,9 +56,9 @@ pub(crate) struct Recovery<'r> {
 pub(crate) struct Recovered {
     pub(crate) engine: RocksEngine,
     pub(crate) database_id: Vec<u8>,
-    /// The number of its last batch.
+    /// The number of the database's last batch.
     pub(crate) batch: u64,
-    /// `false` if RocksDB's reading differs from ours, on a file system where that cannot be rolled back.
+    /// `false` if what RocksDB read differs from our inventory, on a file system where the open cannot be rolled back.
     pub(crate) is_verified: bool,
 }
 
@@ -101,7 +102,7 @@ impl Recovery<'_> {
         }
     }
 
-    /// Steps 3 and 4.
+    /// Runs steps 3 and 4 of the table in the module documentation.
     fn open_from_memory(&self, inventory: &Inventory, older: Option<String>) -> Result<Recovered, ShelfError> {
         let database = self.database();
         for log in &inventory.logs {
@@ -120,14 +121,15 @@ impl Recovery<'_> {
                     format_args!("{name} is unreadable after batch {batch}, and {acknowledged} were acknowledged");
                 return Err(ShelfError::damage(self.label, CHECK, detail));
             }
-            // The marks make the shelf doubtful. A new shelf that replaces a lost one also finds them, but has no files to save.
+            // The high-water marks make the shelf doubtful. A new shelf that replaces a lost shelf also finds such marks, but has
+            // no files to save.
             _ if batch < acknowledged && (batch > 0 || !self.was_clean_shutdown) => {
                 self.quarantine_replaced(inventory, &written)?;
             }
             (_, Some(fault)) if batch >= acknowledged => return Err(ShelfError::damage(self.label, CHECK, fault)),
             _ => {}
         }
-        // RocksDB leaves a link that its listing missed.
+        // RocksDB does not delete a link that its directory listing missed.
         for log in &inventory.logs {
             match fs::remove_file(database.join(&log.name)) {
                 Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(self.io(&error)),
@@ -154,7 +156,7 @@ impl Recovery<'_> {
             cut_off().map_err(|error| self.io(&error))?;
         }
         let mut recovered = self.replay(inventory)?;
-        // Twice, since our read of the new manifest may be the wrong one.
+        // Check twice, since our own read of the new manifest may be the misread.
         let same = || self.expect_same_reading(inventory, &recovered.engine);
         let doubt = match same().or_else(|_| same()) {
             Ok(written) => self.expect_blob_files(inventory, &written).map(|()| older)?,

@@ -3,12 +3,12 @@
 //! | found | meaning | action |
 //! |---|---|---|
 //! | `db`, `db.new` | the new database was being created | a renewal recreates it; an opening uses `db` |
-//! | `db.new` alone | the damaged one is quarantined, the new one complete | the next renewal or opening renames it to `db` |
+//! | `db.new` alone | the damaged database is quarantined, the new database is complete | the next renewal or opening renames it to `db` |
 //!
 //! Invariants
 //! - The damaged database is moved, never changed.
-//! - Batch numbers continue far above all recorded ones. So no mark of the old database makes the new one doubtful, not even a
-//!   mark on a sibling that was unreachable.
+//! - Batch numbers continue far above all recorded numbers. So no high-water mark of the old database makes the new database
+//!   doubtful, not even a mark on a sibling shelf that was unreachable.
 
 use std::fs;
 use std::io;
@@ -31,11 +31,11 @@ use crate::rocks_engine::{self, RocksEngine, SharedPool};
 
 pub(crate) const NEW: &str = "db.new";
 
-/// Quarantines the database of a closed shelf, and replaces it with an empty one. The next opening is sound and has no replicas.
-/// Returns the new path of the old database. Blocks.
+/// Quarantines the database of a closed shelf, and replaces it with an empty database. The next opening is trusted and has no
+/// replicas. Returns the new path of the old database. Blocks.
 ///
 /// # Errors
-/// `Refused` if the shelf belongs to another node or is in use, `Newer` if only a newer program can read it, or an I/O error. The
+/// `Refused` if the shelf belongs to another node or is in use, `Newer` if only a newer release can read it, or an I/O error. The
 /// call is safe to retry.
 pub fn renew(config: &ShelfConfig, pool: &SharedPool) -> Result<PathBuf, ShelfError> {
     const RENEW: &str = "renew shelf";

@@ -3,9 +3,9 @@
 //! Invariants
 //! - Changes by `append`, `truncate_after`, `purge` and `save_vote` are visible to readers when the call returns, and durable
 //!   when its callback reports success. They reach the disk in call order.
-//! - The log has no holes: the entries from past the purge marker to the last one are all there, or reading is an error.
+//! - The log has no gaps: all entries from the purge marker to the last entry exist, or reading returns an error.
 //! - Applied state never precedes its log entries on disk: [`ReplicaStore::write_state`] waits for them to be written.
-//! - Blocking calls say so; they belong on the shelf's I/O threads ([`crate::Shelf::run_io`]).
+//! - Blocking calls are documented as such, and belong on the shelf's I/O threads ([`crate::Shelf::run_io`]).
 //!
 //! Must not know: what heads, markers, votes and state mean.
 
@@ -34,7 +34,7 @@ use crate::tail::{Budget, LogEntry, Tail};
 /// The ends of a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogBounds {
-    /// The last purged index, with the marker that replication gave.
+    /// The last purged index, with the marker that replication supplied.
     pub purged: Option<(LogIndex, Bytes)>,
     /// The last entry's index and head; `None` when no entry is left.
     pub last: Option<(LogIndex, Bytes)>,
@@ -50,9 +50,9 @@ pub(crate) struct Inner {
     /// Number of the last operation written.
     pub(crate) written: u64,
     pub(crate) purged: Option<(LogIndex, Bytes)>,
-    /// The last entry, unless all are purged or cut off.
+    /// The last entry, unless all entries are purged or truncated.
     pub(crate) last: Option<LogIndex>,
-    /// Counts purges, truncations and installs, so that a reader can detect a race with one.
+    /// Counts purges, truncations and installs, so that a reader can detect that it raced with one of them.
     pub(crate) log_edits: u64,
     pub(crate) vote: Option<Bytes>,
     pub(crate) retired: bool,
@@ -135,7 +135,7 @@ impl Replica {
         self.changed.notify_all();
     }
 
-    /// An install is about to be written.
+    /// Records that an install is about to be written.
     pub(crate) fn mark_installing(&self) {
         self.lock().is_switching = true;
     }
@@ -398,7 +398,7 @@ impl ReplicaStore {
     /// The stored bytes of the blob that the entry at `index` carried, also after that entry was purged. Blocks.
     ///
     /// # Errors
-    /// When they cannot be read or fail their checksum.
+    /// If the blob cannot be read or fails its checksum.
     pub fn blob(&self, index: LogIndex) -> Result<Option<Bytes>, ShelfError> {
         Ok(self.blobs(&[index])?.pop().flatten())
     }
@@ -406,7 +406,7 @@ impl ReplicaStore {
     /// Several blobs in one read, in the order of `indexes`. Blocks.
     ///
     /// # Errors
-    /// When one of them cannot be read or fails its checksum.
+    /// If any blob cannot be read or fails its checksum.
     pub fn blobs(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, ShelfError> {
         let engine = self.core.engine()?;
         loop {
@@ -424,7 +424,7 @@ impl ReplicaStore {
             for (at, value) in missing.into_iter().zip(engine.multi_get(Column::Blob, &keys)?) {
                 found[at] = value;
             }
-            // An install may have moved the blobs while we looked.
+            // An install may have moved the blobs during the read.
             if self.replica.is_current(generation) {
                 return Ok(found);
             }
@@ -438,8 +438,8 @@ impl ReplicaStore {
     /// If the write fails, which fails the shelf.
     pub fn restore_blob(&self, index: LogIndex, record: Bytes) -> Result<(), ShelfError> {
         let key = Prefix::new(self.replica.id, self.replica.generation()).blob(index);
-        // Several readers may have hit the same damage. Without the lock, a second one would count it again and quarantine the
-        // good bytes.
+        // Several readers may have hit the same damage. Without the lock, a second reader would count the damage again and
+        // quarantine the repaired bytes.
         let _guard = self.replica.repair_lock.lock();
         if self.has_blob(&key, &record)? {
             return Ok(());
@@ -460,7 +460,7 @@ impl ReplicaStore {
     fn has_blob(&self, key: &[u8], record: &Bytes) -> Result<bool, ShelfError> {
         let engine = self.core.engine()?;
         let is_same = |found: Result<Option<Bytes>, _>| found.is_ok_and(|found| found.as_ref() == Some(record));
-        // Unchecked first: a checked read of damage is slow, and counts as an incident.
+        // Read unchecked first: a checked read of a damaged blob is slow, and counts as an incident.
         Ok(is_same(engine.get_unchecked(Column::Blob, key)) && is_same(engine.get(Column::Blob, key)))
     }
 
@@ -557,8 +557,8 @@ impl ReplicaStore {
         Ok(())
     }
 
-    /// Writes applied state (from [`crate::StateTxn::finish`]) once the entry at `after`, the last one that it reflects, is
-    /// written. Does not sync, since the log provides durability. Blocks.
+    /// Writes applied state (from [`crate::StateTxn::finish`]) once the entry at `after`, the last entry that the state reflects,
+    /// is written. Does not sync, since the log provides durability. Blocks.
     ///
     /// # Errors
     /// If the write fails, which fails the shelf.

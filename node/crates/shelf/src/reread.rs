@@ -5,10 +5,11 @@
 //!
 //! Invariants
 //! - A caller gets the bytes that were written, or an error. A misread only costs time.
-//! - A checksum mismatch is reported as such only if every attempt gave the same one. Attempts that differ are a link error.
+//! - A checksum mismatch is reported as such only if every attempt gave the same mismatch. Attempts that differ are a link error.
 //! - A visitor sees every row exactly once, however often a scan restarts.
-//! - An unreadable log, unreadable state or a lost link fails the shelf, since work cannot continue without them. A damaged blob
-//!   does not, since other replicas have it. Nor does a vote, which has a second copy (`load.rs`).
+//! - An unreadable log, unreadable state or a broken connection to the disk fails the shelf, since work cannot continue. A
+//!   damaged blob does not fail the shelf, since other replicas have the blob. Nor does a damaged vote, which has a second copy
+//!   (`load.rs`).
 //!
 //! Must not know: files, what rows mean.
 
@@ -30,7 +31,7 @@ use crate::mismatch::Mismatch;
 #[derive(Clone)]
 pub(crate) struct RereadEngine {
     pub(crate) engine: Arc<dyn Engine>,
-    /// The shelf that records the incidents, and that fails on a fatal one.
+    /// The shelf that records the incidents, and that is failed by a fatal incident.
     pub(crate) core: Weak<Core>,
 }
 

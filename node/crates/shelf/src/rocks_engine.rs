@@ -59,7 +59,7 @@ impl SharedPool {
         Ok(pool)
     }
 
-    /// Sizes the threads for another number of shelves.
+    /// Resizes the thread pools for a new number of shelves.
     pub fn resize(&self, shelves: usize) {
         let mut env = self.env.clone();
         let shelves = i32::try_from(shelves).unwrap_or(i32::MAX / BACKGROUND_JOBS);
@@ -109,10 +109,11 @@ pub(crate) fn create(label: &ShelfLabel, dir: &Path, pool: &SharedPool) -> Resul
 }
 
 impl RocksEngine {
-    /// Opens a database that [`create`] made. RocksDB trusts its own reading of the files: [`crate::open`] checks that.
+    /// Opens a database that [`create`] made. RocksDB trusts what it reads from the files, so [`crate::open`] verifies the
+    /// result.
     ///
     /// # Errors
-    /// When it is not there, in use, damaged, or cannot be reached, or when its log ends in the middle of a record.
+    /// If the database is missing, in use, damaged or unreachable, or if its log ends in the middle of a record.
     pub fn open(label: &ShelfLabel, dir: &Path, pool: &SharedPool) -> Result<Self, ShelfError> {
         let memtables = memtables();
         let options = database_options(label, pool, &memtables)?;
@@ -172,7 +173,7 @@ impl RocksEngine {
     }
 }
 
-/// The family of a column. Every open database has all of them, or opening would have failed.
+/// The column family of a column. Every open database has all column families, or opening would have failed.
 pub(crate) fn family<'d>(label: &ShelfLabel, db: &'d Db, column: Column) -> Result<&'d ColumnFamily, ShelfError> {
     let missing = || ShelfError::new(label, ErrorClass::Bug, "find column", column.name());
     db.cf_handle(column.name()).ok_or_else(missing)
@@ -191,7 +192,7 @@ impl Engine for RocksEngine {
 
     fn flush_blobs(&self) -> Result<(), ShelfError> {
         self.flush_blob_column()?;
-        // Only the manifest knows of blobs that are in no write-ahead log.
+        // Blobs that bypassed the write-ahead log are recorded only in the manifest.
         self.owner
             .as_ref()
             .map_or(Ok(()), |home| home.lengths.record_manifest())
@@ -279,7 +280,7 @@ impl Engine for RocksEngine {
         let Ok(blobs) = family(&self.label, &self.db, Column::Blob) else {
             return;
         };
-        // RocksDB does not count what a range deletes.
+        // RocksDB does not count the keys that a range deletion removes.
         let mut options = CompactOptions::default();
         options.set_exclusive_manual_compaction(false);
         let (from, to) = (Some(&deleted.from), deleted.to.as_ref());

@@ -14,8 +14,8 @@ use crate::rocks_engine::SharedPool;
 
 /// Options that the bindings have no setter for are given as text.
 ///
-/// Each log records the length of the previous one (`track_and_verify_wals`). A power failure may lose the end of one log and
-/// leave the next, or a listing may miss a log, and the recovered state must have no hole.
+/// Each log records the length of the previous log (`track_and_verify_wals`). A power failure may lose the end of one log but
+/// preserve the next, or a listing may miss a log, and the recovered state must have no gap.
 ///
 /// An opening must not append to the old manifest (`reuse_manifest_on_open`), or `open_rollback.rs` could not roll it back.
 ///
@@ -46,7 +46,7 @@ pub(crate) fn database_options(
     options.set_env(&pool.env);
     options.set_paranoid_checks(true);
     options.set_wal_recovery_mode(DBRecoveryMode::AbsoluteConsistency);
-    // A recycled log file holds old records past its end, which recovery could take for new ones.
+    // A recycled log file holds old records past its end, which recovery could mistake for new records.
     options.set_recycle_log_file_num(0);
     options.set_track_and_verify_wals_in_manifest(true);
     options.set_max_total_wal_size(WAL_BYTES_MAX);
@@ -56,10 +56,10 @@ pub(crate) fn database_options(
     // With several threads, which damaged table is reported would vary. A verdict needs the same error to recur.
     options.set_max_file_opening_threads(1);
     options.set_skip_stats_update_on_db_open(true);
-    // Bodies that arrived together are adjacent. The kernel reads ahead on such runs, unless it is advised of random access.
+    // Bodies that arrived together are adjacent. The kernel reads ahead on such sequences, unless it is advised of random access.
     options.set_advise_random_on_open(false);
     options.set_bytes_per_sync(1 << 20);
-    // A copy of a group is synced once it is complete. That sync must not have to write all of it.
+    // A copy of a group is synced once it is complete. That sync must not have to write the whole copy.
     options.set_wal_bytes_per_sync(1 << 20);
     options.set_max_log_file_size(16 << 20);
     options.set_keep_log_file_num(4);
@@ -67,7 +67,7 @@ pub(crate) fn database_options(
 }
 
 pub(crate) fn columns(label: &ShelfLabel, pool: &SharedPool) -> Result<Vec<ColumnFamilyDescriptor>, ShelfError> {
-    // RocksDB insists on its default family; nothing is stored in it.
+    // RocksDB requires its default column family; nothing is stored in it.
     let default = ColumnFamilyDescriptor::new("default", Options::default());
     let ours = Column::ALL.iter().map(|column| {
         let options = column_options(*column, pool).map_err(|error| ShelfError::rocks(label, "set options", &error))?;
@@ -92,7 +92,8 @@ fn column_options(column: Column, pool: &SharedPool) -> Result<Options, rocksdb:
     }
     if column == Column::Blob {
         options.set_write_buffer_size(BLOB_WRITE_BUFFER_BYTES);
-        // Bodies go to blob files, written once and left alone by compaction; the front node has compressed them.
+        // Bodies go to blob files, which are written once and not rewritten by compaction. The node that received the bodies has
+        // already compressed them.
         options.set_enable_blob_files(true);
         options.set_min_blob_size(0);
         options.set_blob_file_size(BLOB_FILE_BYTES);
@@ -100,7 +101,7 @@ fn column_options(column: Column, pool: &SharedPool) -> Result<Options, rocksdb:
         // Deletions free no space until they are compacted with the rows they delete, and a full shelf triggers no other
         // compaction.
         options.add_compact_on_deletion_collector_factory(DELETIONS_TOGETHER, DELETIONS_TOGETHER, 0.75);
-        // A compaction that meets a damaged body would stop all writes. `blob_garbage.rs` collects instead.
+        // A compaction that hits a damaged body would stop all writes. `blob_garbage.rs` collects the garbage instead.
         options.set_enable_blob_gc(false);
     }
     Ok(options)
@@ -182,7 +183,7 @@ mod tests {
         std::fs::read_to_string(newest.expect("written")).expect("reads")
     }
 
-    /// Asserts that one section of that file has these lines.
+    /// Asserts that one section of the OPTIONS file has these lines.
     fn assert_has(options: &str, section: &str, wanted: &[&str]) {
         let (_, lines) = options.split_once(&format!("[{section}]")).expect("it is there");
         let lines: Vec<_> = lines.lines().skip(1).map(str::trim).collect();
@@ -224,12 +225,12 @@ mod tests {
         assert_has(&options_in_use(), "DBOptions", &["advise_random_on_open=false"]);
     }
 
-    /// After a downgrade, an older library reads these files, and it reports unknown features as damage. So change a value here
-    /// only if the oldest program that a downgrade may return to can read the result.
+    /// After a downgrade, an older RocksDB reads these files, and it reports unknown features as damage. So change a value here
+    /// only if the oldest release that a downgrade may return to can read the result.
     #[test]
     fn file_format_options_stay_compatible_with_older_programs() {
         let options = options_in_use();
-        // Another library may have new options that change files: they belong to the lists above.
+        // Another RocksDB version may have new options that change the file formats. Add those options to the lists above.
         assert_has(&options, "Version", &["rocksdb_version=11.8.1"]);
         assert_has(&options, "DBOptions", DATABASE_FORMAT_OPTIONS);
         for column in Column::ALL {

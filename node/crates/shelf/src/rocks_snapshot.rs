@@ -6,7 +6,7 @@
 //! Invariants
 //! - The future is suspended only while it waits for a request: one poll answers one request.
 //! - Reads of one snapshot are serialized. A visitor runs between pages, with no lock held.
-//! - A scan that fails has visited every row before the one that cannot be read.
+//! - A scan that fails has visited every row before the unreadable row.
 
 use std::future::{Future, poll_fn};
 use std::ops::ControlFlow;
@@ -43,9 +43,9 @@ enum Response {
 /// Rows in one buffer: scans copy, but do not allocate per row.
 struct Page {
     bytes: Vec<u8>,
-    /// Ends of key and value of each row.
+    /// The end offsets of each row's key and value.
     rows: Vec<(usize, usize)>,
-    /// Whether the range goes on after this page, or why the next row cannot be read.
+    /// Whether the range continues after this page, or the error for the next row.
     more: Result<bool, ShelfError>,
 }
 

@@ -5,10 +5,11 @@
 //! write-ahead log (an opening reads it), blobs of retired replicas and of snapshots being staged, or quarantined files.
 //!
 //! Invariants
-//! - A damaged blob is reported, and the scrub continues after it. Any other damage fails the shelf. A blob from a newer program
+//! - A damaged blob is reported, and the scrub continues after it. Any other damage fails the shelf. A blob from a newer release
 //!   does not count as damaged.
-//! - After each page, it pauses for a limited time while other calls wait for the shelf.
-//! - Its saved position advances only after the repairs of a page. So damage is counted once, and as repaired only if it was.
+//! - After each page, the scrub pauses for a limited time while other calls wait for the shelf.
+//! - The saved position advances only after the repairs of a page. So damage is counted once, and is counted as repaired only if
+//!   the repair happened.
 
 use std::ops::ControlFlow;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -35,20 +36,20 @@ pub struct ScrubReport {
     pub ended: SystemTime,
     /// Rows read.
     pub rows: u64,
-    /// Their bytes, keys included.
+    /// Bytes read, keys included.
     pub bytes: u64,
     /// Damaged pieces found.
     pub damaged: u64,
-    /// How many of those were repaired or are no longer referenced, as reported to [`Scrub::record_repair`].
+    /// How many of the damaged pieces were repaired or are no longer referenced, as reported to [`Scrub::record_repair`].
     pub repaired: u64,
 }
 
 /// A piece that is corrupt at every read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DamagedPiece {
-    /// The replica that holds it.
+    /// The replica that holds the piece.
     pub replica: ReplicaId,
-    /// The entry that carried it.
+    /// The entry that carried the piece.
     pub index: LogIndex,
 }
 
@@ -61,7 +62,7 @@ pub enum ScrubStep {
     Finished(ScrubReport),
 }
 
-/// A running scrub. After it is dropped, the next one resumes at the same position.
+/// A running scrub. After it is dropped, the next scrub resumes at the same position.
 pub struct Scrub {
     shelf: Shelf,
     bytes_per_second: u64,
@@ -149,7 +150,7 @@ fn read_row(core: &Core, key: Vec<u8>) -> Result<Option<ScrubRow>, ShelfError> {
     read.transpose().map_err(|error| core.handle_read_error(error))
 }
 
-/// The columns in scrub order. The last one is read replica by replica.
+/// The columns in scrub order. The last column is read replica by replica.
 const COLUMNS: [Column; 5] = [Column::Shelf, Column::Vote, Column::Log, Column::State, Column::Blob];
 
 /// A key range that a scrub reads from start to end. A position is the number of the column in [`COLUMNS`], then the key.
@@ -187,9 +188,10 @@ impl Scrub {
     /// Reads the next page, then waits for the rate limit and for other work on the shelf. Blocks.
     ///
     /// # Errors
-    /// When the shelf is closed or has failed, for instance because of what was found.
+    /// If the shelf is closed or has failed, for instance because of damage that the scrub found.
     pub fn step(&mut self) -> Result<ScrubStep, ShelfError> {
-        // Save the position only now, when the last page's damage is repaired. After an earlier crash, the damage is found again.
+        // Save the position only now, when the last page's damage is repaired. If the node crashes before this point, the damage
+        // is found again.
         self.save_row(key::scrub())?;
         let (began, bytes_before) = (Instant::now(), self.row.bytes);
         let parts = self.ranges()?;
@@ -293,7 +295,7 @@ fn check(replica: ReplicaId, key: &[u8], record: &[u8]) -> Option<DamagedPiece> 
     let index = key::last_index(key)?;
     match piece::verify(&Bytes::copy_from_slice(record)) {
         Ok(_) => None,
-        // Do not replace it, since it may be valid. Continue with the next piece.
+        // Do not replace the piece, since it may be valid. Continue with the next piece.
         Err(error @ PieceError::Unknown { .. }) => {
             tracing::error!(%replica, %index, %error, "scrub skipped a piece in an unknown format");
             None
@@ -302,8 +304,8 @@ fn check(replica: ReplicaId, key: &[u8], record: &[u8]) -> Option<DamagedPiece> 
     }
 }
 
-/// A scan stops at an unreadable blob without reporting its key. So this reads blobs one by one from there, until one is damaged.
-/// Returns the key after it.
+/// A scan stops at an unreadable blob without reporting its key. So this function reads blobs individually from `first`, until a
+/// blob is unreadable. Returns the key after that blob.
 fn find_damaged(
     core: &Core,
     (replica, prefix): (ReplicaId, Prefix),

@@ -3,7 +3,7 @@
 //! Invariants
 //! - The first failed write or sync fails the shelf: every later call gets that error. Data on disk is left unchanged.
 //! - Closing and failing never wait for a thread that hangs on the disk. Such threads are abandoned.
-//! - A replica id is used once: one that was retired is never opened again (DESIGN D2).
+//! - A replica id is used once: a retired replica is never opened again (DESIGN D2).
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -39,11 +39,11 @@ use crate::watch::InFlight;
 /// One row of a shelf's list of replicas.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredReplica {
-    /// Its id, which is never reused.
+    /// The replica's id, which is never reused.
     pub id: ReplicaId,
-    /// The group whose replica it is.
+    /// The replica's group.
     pub group: GroupId,
-    /// Whether it may run.
+    /// Whether the replica may run.
     pub state: ReplicaState,
 }
 
@@ -52,7 +52,7 @@ pub(crate) struct ShutdownResources {
     /// The directory for the clean shutdown marker.
     pub(crate) dir: PathBuf,
     pub(crate) lengths: Arc<LengthRecorder>,
-    /// The threads that write marks. They stop when this is dropped.
+    /// The threads that write high-water marks. They stop when this is dropped.
     pub(crate) _marks: HighWater,
 }
 
@@ -123,7 +123,7 @@ impl Shelf {
         Self::start_numbered(label, engine, 0)
     }
 
-    /// As [`Shelf::start`], numbering batches above `at_least`.
+    /// Like [`Shelf::start`], but numbers batches above `min_sequence`.
     pub(crate) fn start_numbered(
         label: ShelfLabel,
         engine: Arc<dyn Engine>,
@@ -162,8 +162,8 @@ impl Shelf {
         })
     }
 
-    /// In a simulation: syncs what is written and completes its callbacks. Returns whether there was anything to do.
-    /// Always `false` on a shelf with threads.
+    /// In a simulation, syncs the written batches and completes their callbacks. Returns whether any callback was waiting. Always
+    /// `false` on a shelf with threads.
     pub fn pump(&self) -> bool {
         self.core().pump()
     }
@@ -182,7 +182,7 @@ impl Shelf {
     /// dropping the future does not stop it. Works under any executor.
     ///
     /// # Errors
-    /// The error of `call`. If the shelf fails first, returns that error without waiting for `call`.
+    /// The error of `call`. If the shelf fails first, returns the shelf's error without waiting for `call`.
     pub fn run_io<T, F>(&self, call: F) -> impl Future<Output = Result<T, ShelfError>> + Send + 'static + use<T, F>
     where
         T: Send + 'static,
@@ -234,7 +234,7 @@ impl Shelf {
         }
     }
 
-    /// Yields to foreground calls: pauses while any are waiting, at most [`GIVE_WAY_PAUSES_MAX`] times. Blocks.
+    /// Yields to foreground calls: pauses while any are waiting, at most [`BACKGROUND_YIELDS_MAX`] times. Blocks.
     ///
     /// # Errors
     /// If the shelf is closing or has failed, so that background work stops.
@@ -292,13 +292,13 @@ impl Shelf {
         self.core().incidents.after(0)
     }
 
-    /// Waits for incidents with a number above `seen`, and returns them. Cancel safe.
+    /// Waits for incidents with a number above `last_seen`, and returns them. Cancel safe.
     pub async fn incidents_after(&self, seen: u64) -> Vec<Incident> {
         let core = self.core().clone();
         core.incidents.wait_after(seen).await
     }
 
-    /// Makes all that is written durable, applied state included. Blocks.
+    /// Makes all written data durable, applied state included. Blocks.
     ///
     /// # Errors
     /// If the sync fails, which fails the shelf.
@@ -310,12 +310,12 @@ impl Shelf {
     /// limited. Blocks.
     ///
     /// # Errors
-    /// When something cannot be written.
+    /// If a write fails.
     pub fn reclaim(&self) -> Result<bool, ShelfError> {
         self.core().engine()?.reclaim()
     }
 
-    /// Number of damaged pieces repaired within the last day. More than [`crate::limits::MENDED_PER_DAY_MAX`] indicate a failing
+    /// Number of damaged pieces repaired within the last day. More than [`crate::limits::REPAIRS_PER_DAY_MAX`] indicate a failing
     /// disk.
     #[must_use]
     pub fn repaired_recently(&self) -> usize {
@@ -343,7 +343,7 @@ impl Shelf {
     pub async fn failed(&self) -> ShelfError {
         let core = self.core().clone();
         let mut failed = core.failed.subscribe();
-        // The sender lives in `core`, so waiting ends with a failure only.
+        // The sender lives in `core`, so the wait ends only when the shelf fails.
         let _ = failed.wait_for(|failed| *failed).await;
         core.check().err().unwrap_or_else(|| core.closed("wait for failure"))
     }
@@ -365,13 +365,13 @@ impl Shelf {
         self.core().acknowledged.load(Ordering::Acquire)
     }
 
-    /// The number behind [`Shelf::high_water`].
+    /// The shared counter that [`Shelf::high_water`] reads.
     pub(crate) fn acknowledged(&self) -> Arc<AtomicU64> {
         self.core().acknowledged.clone()
     }
 
-    /// Durably marks all active replicas as doubtful. Call it only before any replica is open. It must be one batch: its number
-    /// is above the marks, so the next opening is sound.
+    /// Durably marks all active replicas as doubtful. Call it only before any replica is open. The change must be one batch: that
+    /// batch's number is above the high-water marks, so the next opening trusts the shelf.
     pub(crate) fn mark_all_doubtful(&self) -> Result<(), ShelfError> {
         let (core, mut batch) = (self.core(), Batch::new());
         for replica in self.replicas()? {
@@ -393,8 +393,8 @@ impl Shelf {
         *self.handle.shutdown_resources.lock() = Some(at_stop);
     }
 
-    /// Stops accepting work, commits what is queued, and releases the engine. Returns whether every thread and view released it
-    /// within `wait`. Only then may this process open the same shelf again.
+    /// Stops accepting work, commits what is queued, and releases the engine. Returns whether every thread and view released the
+    /// engine within `timeout`. Only then may this process open the same shelf again.
     #[must_use]
     pub fn close(&self, wait: Duration) -> bool {
         let deadline = Instant::now() + wait;
@@ -406,7 +406,7 @@ impl Shelf {
         }
         let at_stop = self.handle.shutdown_resources.lock().take();
         let Some(engine) = core.take_engine() else {
-            // An earlier call took it out, and its thread may still wait for the last view.
+            // An earlier call removed the engine, and that call's thread may still be waiting for the last view.
             return ended && core.wait_released(deadline);
         };
         // The last sync and closing RocksDB may hang like any other call, so do not wait for them past the deadline.
@@ -519,8 +519,8 @@ impl Shelf {
         self.set_state("doubt replica", id, ReplicaState::Doubtful)
     }
 
-    /// Durably lets a doubtful replica run again. The caller must ensure that nothing relies on its earlier promises any more.
-    /// Blocks.
+    /// Durably lets a doubtful replica run again. The caller must ensure that nothing relies on the replica's earlier votes and
+    /// acknowledgements any more. Blocks.
     ///
     /// # Errors
     /// `Refused` if the replica does not exist or is retired, or an engine error.
@@ -538,7 +538,7 @@ impl Shelf {
         let open = self.open_replicas().get(&id).cloned();
         if let Some(replica) = open {
             replica.lock().retired = state == ReplicaState::Retired;
-            // An install that is queued writes the record, too.
+            // A queued install also writes the replica's record.
             self.store_of(replica).wait_drained()?;
         }
         let row = row()?;
@@ -549,7 +549,7 @@ impl Shelf {
         core.write_synced(&batch)
     }
 
-    /// Deletes the log, state and blobs of a retired replica; the record that its id is used up stays. Blocks.
+    /// Deletes the log, state and blobs of a retired replica. The replica's record stays, so that its id is not reused. Blocks.
     ///
     /// # Errors
     /// `Refused` if the replica is not retired, or an engine error.
@@ -604,7 +604,7 @@ impl Shelf {
 
 /// Records a clean shutdown, drops the engine, and waits until the last view has released it.
 fn release(core: &Core, engine: Arc<dyn Engine>, at_stop: Option<&ShutdownResources>) {
-    // The disk may have been unmounted a moment ago. An empty mount point stays empty.
+    // The disk may have been unmounted a moment ago. An empty mount point must stay empty.
     if let Some(at_stop) = at_stop.filter(|at_stop| identity::exists(&at_stop.dir)) {
         let sequence = core.sequence();
         let recorded = engine

@@ -2,8 +2,7 @@
 //!
 //! Invariants
 //! - Keys here are relative to a replica and its install generation; nothing reaches another replica's rows.
-//! - A transaction reads its own writes and otherwise the one view that it began with, so what `apply` sees depends on
-//!   the log alone.
+//! - A transaction reads its own writes and otherwise the view that it began with, so what `apply` sees depends only on the log.
 //! - Nothing is written before [`StateTxn::finish`]; then everything is one batch.
 
 use std::collections::BTreeMap;
@@ -47,7 +46,7 @@ impl StateView {
     /// The value of `key`.
     ///
     /// # Errors
-    /// When it cannot be read or fails its checksum.
+    /// If the value cannot be read or fails its checksum.
     pub fn get(&self, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         let key = self.prefix.join(key);
         let Some((replica, version)) = &self.cache else {
@@ -64,7 +63,7 @@ impl StateView {
     /// The values of `keys`, in their order, in one read.
     ///
     /// # Errors
-    /// When one of them cannot be read or fails its checksum.
+    /// If any value cannot be read or fails its checksum.
     pub fn multi_get<K: AsRef<[u8]>>(&self, keys: &[K]) -> Result<Vec<Option<Bytes>>, ShelfError> {
         let keys: Vec<_> = keys.iter().map(|key| self.prefix.join(key.as_ref())).collect();
         self.snapshot.multi_get(Column::State, &keys)
@@ -92,10 +91,10 @@ impl StateView {
         })
     }
 
-    /// The stored bytes of a blob that this state refers to, also while later entries free it.
+    /// The stored bytes of a blob that this state refers to, even if later entries have freed the blob.
     ///
     /// # Errors
-    /// When they cannot be read or fail their checksum.
+    /// If the blob cannot be read or fails its checksum.
     pub fn blob(&self, index: LogIndex) -> Result<Option<Bytes>, ShelfError> {
         self.snapshot.get(Column::Blob, &self.prefix.blob(index))
     }
@@ -133,7 +132,7 @@ pub struct StateTxn<'v> {
 }
 
 impl<'v> StateTxn<'v> {
-    /// Begins with the entry at `index`, on top of `view`, which must hold everything before it.
+    /// Begins with the entry at `index`, on top of `view`, which must reflect all earlier entries.
     #[must_use]
     pub fn new(view: &'v StateView, index: LogIndex) -> Self {
         Self {
@@ -146,7 +145,7 @@ impl<'v> StateTxn<'v> {
         }
     }
 
-    /// Goes on with the entry at `index`; changes so far stay visible.
+    /// Advances to the entry at `index`. The changes so far stay visible.
     pub fn set_index(&mut self, index: LogIndex) {
         self.index = index;
     }
@@ -157,10 +156,10 @@ impl<'v> StateTxn<'v> {
         self.index
     }
 
-    /// The value of `key`, own writes included.
+    /// The value of `key`, including this transaction's writes.
     ///
     /// # Errors
-    /// When it cannot be read or fails its checksum.
+    /// If the value cannot be read or fails its checksum.
     pub fn get(&self, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         match self.overlay.get(key) {
             Some(own) => Ok(own.clone()),
@@ -203,7 +202,7 @@ impl<'v> StateTxn<'v> {
         self.overlay_bytes
     }
 
-    /// Visits the rows of `range` in ascending order, own writes included.
+    /// Visits the rows of `range` in ascending order, including this transaction's writes.
     ///
     /// # Errors
     /// When a row cannot be read or fails its checksum.
@@ -211,7 +210,7 @@ impl<'v> StateTxn<'v> {
         self.merge(range, visit, false)
     }
 
-    /// Visits the rows of `range` in descending order, own writes included.
+    /// Visits the rows of `range` in descending order, including this transaction's writes.
     ///
     /// # Errors
     /// When a row cannot be read or fails its checksum.
@@ -219,7 +218,7 @@ impl<'v> StateTxn<'v> {
         self.merge(range, visit, true)
     }
 
-    /// Merges two ordered sources. `own` runs ahead of the stored rows; an own row hides a stored one with its key.
+    /// Merges the overlay with the stored rows, in key order. An overlay row hides the stored row with the same key.
     fn merge(&self, range: &KeyRange, visit: &mut RowVisitor<'_>, reverse: bool) -> Result<(), ShelfError> {
         if range.to.as_ref().is_some_and(|to| *to <= range.from) {
             return Ok(());

@@ -31,9 +31,9 @@ const ROW_OVERHEAD_BYTES: usize = 96;
 pub(crate) struct CacheVersion(u64);
 
 struct Row {
-    /// `None` for a row that is known not to be there.
+    /// `None` for a row that is known to be absent.
     value: Option<Bytes>,
-    /// The era in which it was last used.
+    /// The era in which the row was last used.
     last_used_era: u64,
 }
 
@@ -44,12 +44,12 @@ struct Rows {
     is_writing: bool,
     /// The cached rows, by full key.
     by_key: HashMap<Vec<u8>, Row, RandomState>,
-    /// An era ends when half of the bytes have been used in it.
+    /// The current era. An era ends when rows totalling half of the cache size have been used in it.
     era: u64,
     era_bytes: usize,
 }
 
-/// Bytes that a row takes, roughly.
+/// The approximate number of bytes that a cached row occupies.
 fn cost(key: &[u8], value: Option<&Bytes>) -> usize {
     ROW_OVERHEAD_BYTES + key.len() + value.map_or(0, Bytes::len)
 }

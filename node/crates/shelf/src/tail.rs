@@ -1,8 +1,8 @@
 //! The newest entries of one replica's log, in memory. Readers see them before they reach the disk.
 //!
 //! Invariants
-//! - Entries are contiguous. Every entry that the committer has not written yet is here.
-//! - An entry below the first one here has been written, or is gone.
+//! - Entries are contiguous. Every entry that the committer has not written yet is in the tail.
+//! - An entry below the tail's first entry has been written or removed.
 
 use std::collections::VecDeque;
 
@@ -14,12 +14,12 @@ use crate::limits::TAIL_BYTES_MAX;
 /// One entry of a replica's log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogEntry {
-    /// Its index in the log.
+    /// The entry's index in the log.
     pub index: LogIndex,
     /// Everything except the blob, as replication encoded it. Opaque here.
     pub head: Bytes,
-    /// The stored record of a body piece, kept apart from the entry. A reader that did not ask for blobs gets `None`;
-    /// one that did gets `None` when the bytes are missing or unreadable and must be fetched from another replica.
+    /// The stored record of a body piece, kept apart from the entry. A reader that did not ask for blobs gets `None`. A reader
+    /// that asked for blobs gets `None` when the bytes are missing or unreadable and must be fetched from another replica.
     pub blob: Option<Bytes>,
     /// Length of the blob that this entry carries, even if `blob` is `None`.
     pub blob_len: Option<u32>,
@@ -55,7 +55,7 @@ impl LogEntry {
 
 struct Slot {
     entry: LogEntry,
-    /// The queued operation that writes it.
+    /// The number of the queued operation that writes the entry.
     op: u64,
 }
 
@@ -74,7 +74,7 @@ impl Tail {
         self.slot(index).map(|slot| &slot.entry)
     }
 
-    /// The operation that writes the entry at `index`; `None` when it is not here.
+    /// The operation that writes the entry at `index`; `None` if the entry is not in the tail.
     pub(crate) fn op_of(&self, index: LogIndex) -> Option<u64> {
         self.slot(index).map(|slot| slot.op)
     }
@@ -84,7 +84,7 @@ impl Tail {
         self.slots.get(usize::try_from(offset).ok()?)
     }
 
-    /// Adds the next entry; the caller has checked that it is the next one.
+    /// Adds the next entry. The caller has checked that its index follows the last entry.
     pub(crate) fn push(&mut self, entry: LogEntry, op: u64) {
         assert!(
             self.slots
@@ -95,7 +95,7 @@ impl Tail {
         self.slots.push_back(Slot { entry, op });
     }
 
-    /// Drops what follows `after`; everything for `None`.
+    /// Drops the entries after `after`, or all entries for `None`.
     pub(crate) fn truncate_after(&mut self, after: Option<LogIndex>) {
         while self.slots.back().is_some_and(|slot| Some(slot.entry.index) > after) {
             self.drop_slot(VecDeque::pop_back);
@@ -122,7 +122,7 @@ impl Tail {
         }
     }
 
-    /// Entries from `from` to before `to`: at least one if it is here, then as many as fit into `budget` bytes.
+    /// Returns entries of `from..to`: at least one if the tail has it, then as many as fit into `budget`.
     pub(crate) fn collect(&self, from: LogIndex, to: LogIndex, budget: &mut Budget, with_blobs: bool) -> Vec<LogEntry> {
         let mut entries = Vec::new();
         let mut index = from;

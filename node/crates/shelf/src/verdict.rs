@@ -4,7 +4,7 @@
 //! Invariants
 //! - A shelf is abandoned only for the same checksum mismatch in two openings, for other damage that was identical
 //!   [`SAME_DAMAGE_MAX`] times, or for missing acknowledged writes. Errors that vary are attributed to the link.
-//! - A shelf that only a newer program can read waits for that program, regardless of other symptoms.
+//! - A shelf that only a newer release can read waits for that release, regardless of other symptoms.
 //! - A shelf is opened only after an examination that found no problem.
 //! - The same evidence gives the same verdict: this module uses no clock and no disk.
 
@@ -35,9 +35,9 @@ pub enum Verdict {
     NoSpace,
     /// The operating system denies access.
     NoPermission,
-    /// Only a newer program can read what is there. Nothing is known to be wrong with it.
+    /// Only a newer release can read the shelf. No data is known to be damaged.
     NewerProgram,
-    /// None of these.
+    /// No other verdict applies.
     Unknown,
 }
 
@@ -81,24 +81,24 @@ impl fmt::Display for Verdict {
 pub enum RecoveryEvent {
     /// The shelf failed while it was open.
     Failed(ShelfError),
-    /// It was examined.
+    /// The shelf was examined.
     Examined(Examination),
-    /// It could not be opened.
+    /// The shelf could not be opened.
     OpenFailed(ShelfError),
-    /// It was opened.
+    /// The shelf was opened.
     Opened(RestartVerdict),
 }
 
 /// The next action for a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NextAction {
-    /// Examine it, at increasing intervals.
+    /// Examine the shelf, at increasing intervals.
     Examine,
-    /// Open it.
+    /// Open the shelf.
     Open,
-    /// It is open and has what it acknowledged: use it.
+    /// Use the shelf: it is open and has all acknowledged writes.
     Use,
-    /// It is damaged: its replicas must be rebuilt from other copies.
+    /// Abandon the shelf: it is damaged, and its replicas must be rebuilt from other copies.
     GiveUp,
 }
 
@@ -109,7 +109,7 @@ pub struct Judgement {
     pub verdict: Verdict,
     /// The next action.
     pub next: NextAction,
-    /// The evidence that decided, for an administrator.
+    /// The deciding evidence, as text for an administrator.
     pub reason: String,
 }
 
@@ -118,7 +118,7 @@ pub struct Judgement {
 pub fn judge(incidents: &[Incident], trials: &[RecoveryEvent]) -> Judgement {
     let evidence = Evidence { incidents, trials };
     match trials.last() {
-        // In use, and it misreads.
+        // The shelf is in use, but has misreads.
         None if !incidents.is_empty() => evidence.judge_misreads(),
         None => new_judgement(Verdict::Unknown, NextAction::Examine, "nothing was tried yet"),
         Some(RecoveryEvent::Failed(error)) => new_judgement(
@@ -176,7 +176,7 @@ impl Evidence<'_> {
         new_judgement(verdict, NextAction::Use, because.unwrap_or_default())
     }
 
-    /// Returns the damage that has failed one opening after another. A failing link may give the same error text, so a failure
+    /// Returns the damage that has failed several consecutive openings. A failing link may give the same error text, so a failure
     /// counts only if the next examination found no problem.
     fn recurring_damage(&self) -> Option<String> {
         let is_fine_next = |at: usize| {
@@ -203,8 +203,8 @@ impl Evidence<'_> {
     /// Whether the checksum mismatch of `error` has recurred after a reopen.
     ///
     /// A link that flips bits for long enough repeats an error by chance. So one of two conditions must hold. Either every
-    /// uncached read gave this mismatch. Or it failed two openings in use and nothing else was ever wrong, which covers
-    /// compactions, since they read only once.
+    /// uncached read gave this mismatch, or the mismatch failed the shelf in two openings and no other problem was ever seen. The
+    /// second condition covers compactions, which read only once.
     fn is_confirmed(&self, error: &ShelfError) -> bool {
         let Some(mismatch) = Mismatch::from_error(error) else {
             return false;
@@ -290,7 +290,8 @@ impl Evidence<'_> {
         if !matches!(error.class(), ErrorClass::Medium | ErrorClass::Bug) {
             return new_judgement(Verdict::from_class(error.class()), NextAction::Examine, text);
         }
-        // The series may include clean examinations between opens that fail alike. Any other event ends it.
+        // The series may include clean examinations between opens that fail with the same error class. Any other event ends the
+        // series.
         let series = self.trials.iter().rev().take_while(|trial| match trial {
             RecoveryEvent::OpenFailed(other) => other.class() == error.class(),
             RecoveryEvent::Examined(found) => found.all_passed(),
@@ -300,7 +301,7 @@ impl Evidence<'_> {
             RecoveryEvent::OpenFailed(error) => Some(error),
             _ => None,
         });
-        // The last few are enough if they are all the same.
+        // The last few errors are enough if they are all the same.
         let recurs = |count| is_recurring(error, errors.clone().take(count), count);
         if self.is_confirmed(error) || recurs(SAME_DAMAGE_MAX) || recurs(errors.clone().count()) {
             return new_judgement(self.damage_verdict(), NextAction::GiveUp, text);
@@ -308,7 +309,7 @@ impl Evidence<'_> {
         new_judgement(Verdict::Unknown, NextAction::Examine, text)
     }
 
-    /// Whether a failed read was right when it was repeated.
+    /// Whether any failed read succeeded on retry.
     fn has_misread(&self) -> bool {
         let mut outcomes = self.incidents.iter().map(|incident| incident.outcome);
         outcomes.any(|outcome| matches!(outcome, Reread::RightAt(_)))
@@ -329,7 +330,7 @@ impl Evidence<'_> {
             RecoveryEvent::Failed(error) | RecoveryEvent::OpenFailed(error) => Some(error),
             RecoveryEvent::Examined(_) | RecoveryEvent::Opened(_) => None,
         });
-        // An examination reads no table, so nothing has shown that block to be right.
+        // An examination reads no table, so nothing has shown that the mismatching block is intact.
         if last.is_some_and(|error| self.was_wrong_each_time(error)) {
             return Verdict::Unknown;
         }
@@ -532,7 +533,7 @@ mod tests {
         ShelfError::damage(&ShelfLabel::new("s", 1), operation, detail)
     }
 
-    /// The outcome if every reading has given the error `steady`.
+    /// The outcome if every read attempt has returned `persistent_error`.
     fn outcome_after(steady: &ShelfError, trials: &[RecoveryEvent]) -> (Verdict, NextAction) {
         let incidents = crate::incident::Incidents::default();
         incidents.record(Column::State, steady.clone(), Reread::WrongEachTime);
@@ -676,7 +677,7 @@ mod tests {
         ]
     }
 
-    /// How many trials had the same result as the last one, including itself.
+    /// Counts the events that had the same result as the last event, including the last event.
     fn same_as_last(trials: &[RecoveryEvent]) -> usize {
         let said = |trial: &RecoveryEvent| match trial {
             RecoveryEvent::Failed(error) | RecoveryEvent::OpenFailed(error) => Some(error.to_string()),

@@ -1,7 +1,8 @@
-//! Start times of engine calls in flight, so that a watchdog above can tell a slow shelf from a hung one (DESIGN D11).
+//! Start times of engine calls in flight, so that a watchdog in a higher layer can distinguish a slow shelf from a hung shelf
+//! (DESIGN D11).
 //!
 //! Invariants
-//! - Every call of the engine below goes through here; a call that never returns stays visible for ever.
+//! - Every call to the wrapped engine goes through this module; a call that never returns stays visible forever.
 //! - Time spent in a scan's visitor is not attributed to the disk.
 
 use std::collections::BTreeMap;
@@ -21,9 +22,9 @@ use crate::limits::ROWS_PER_TOUCH;
 /// A call that has not returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct InFlight {
-    /// Which call.
+    /// The name of the operation.
     pub operation: &'static str,
-    /// For how long it has been running.
+    /// How long the call has been running.
     pub age: Duration,
 }
 
@@ -125,7 +126,7 @@ impl Engine for WatchedEngine {
         self.engine.write_unlogged(blobs)
     }
 
-    /// Not watched: a good disk may take seconds for it, and no client waits for it.
+    /// Not watched: a healthy disk may take seconds to flush, and no client waits for the flush.
     fn flush_blobs(&self) -> Result<(), ShelfError> {
         self.engine.flush_blobs()
     }
@@ -136,7 +137,7 @@ impl Engine for WatchedEngine {
     }
 
     fn get_unchecked(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        let _call = self.watch.enter("read what is damaged");
+        let _call = self.watch.enter("read unchecked");
         self.engine.get_unchecked(column, key)
     }
 

@@ -7,13 +7,13 @@ use crate::log_records::Record;
 /// The state after some records of a write-ahead log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct WriteAheadLog {
-    /// The first log of an opening has none.
+    /// `None` for the first log of an opening.
     pub(crate) predecessor: Option<Predecessor>,
-    /// RocksDB's sequence number of its last change; 0 if it has none.
+    /// RocksDB's sequence number of the log's last change; 0 if the log has no changes.
     pub(crate) last_sequence: u64,
 }
 
-/// The log before another one, as it was when that one was begun.
+/// The number and length of the previous log, at the time when the current log was started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Predecessor {
     pub(crate) number: u64,
@@ -21,8 +21,9 @@ pub(crate) struct Predecessor {
 }
 
 impl WriteAheadLog {
-    /// Applies the next record. `None` if it is too short. Both kinds begin with little-endian numbers: a predecessor with its number
-    /// and length (8 bytes each), a batch with the number of its first change (8) and the count of its changes (4).
+    /// Applies the next record. Returns `None` if the record is too short. Both kinds of record begin with little-endian numbers:
+    /// a predecessor with its number and length (8 bytes each), a batch with the number of its first change (8) and the count of
+    /// its changes (4).
     pub(crate) fn apply(&mut self, record: Record<'_>) -> Option<()> {
         let (Record::Predecessor(bytes) | Record::Data(bytes)) = record;
         let (number, rest) = bytes.split_first_chunk()?;

@@ -44,9 +44,9 @@ pub struct Config {
 /// The client's credentials: an account name and its secret.
 #[derive(Clone, Debug)]
 pub enum Login {
-    /// By PLAIN or LOGIN.
+    /// A password, sent with PLAIN or LOGIN.
     Password(String, Secret),
-    /// By XOAUTH2, with an access token.
+    /// An access token, sent with XOAUTH2.
     Token(String, Secret),
 }
 
@@ -63,7 +63,7 @@ pub enum Tls {
     Active,
 }
 
-/// What the caller does next. Before each step it sends [`Client::take_output`].
+/// What the caller does next. Before each step the caller sends the bytes from [`Client::take_output`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
     /// Read, and call [`Client::receive`]. The duration is the timeout for all outstanding replies.
@@ -91,7 +91,7 @@ pub struct Client {
     output: BytesMut,
     /// Commands without a reply, oldest first.
     due: VecDeque<Due>,
-    /// How many of the newest commands in `due` are still in `output`.
+    /// How many of the newest commands in `pending_commands` are still in `output`.
     unsent: usize,
     /// Whether the server may still hold a transaction that got no message.
     needs_reset: bool,
@@ -165,7 +165,7 @@ impl Client {
         std::mem::take(&mut self.output).freeze()
     }
 
-    /// Takes bytes from the server.
+    /// Processes bytes from the server.
     pub fn receive(&mut self, mut bytes: &[u8]) {
         while !bytes.is_empty() && !matches!(self.phase, Phase::Handshake | Phase::Failed(_)) {
             match self.reader.read(&mut bytes) {

@@ -47,7 +47,7 @@ pub(crate) enum Command {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum BadCommand {
     Unknown,
-    /// Another protocol, perhaps directed here by a web page. The following input must not be read.
+    /// The line belongs to another protocol, and was perhaps sent by a web page. The following input must not be read.
     OtherProtocol,
     ControlCharacter,
     HelloArgument,

@@ -3,7 +3,8 @@
 //! Invariants: only CR LF `.` CR LF ends the data. Line endings pass unchanged, including bare ones, so `line_ends.rs` sees what
 //! the client sent. Removing a dot never joins a CR to an LF, because the dot always follows an LF.
 //!
-//! After a bare LF, some clients double a dot and some do not. There, one of two dots is removed, and a single dot is kept.
+//! After a bare LF, some clients double a dot and some do not. So after a bare LF one of two dots is removed, and a single dot is
+//! kept.
 
 use memchr::memchr2;
 

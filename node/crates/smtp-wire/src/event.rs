@@ -17,15 +17,15 @@ pub enum Event {
     Hello(Hello),
     /// *Question*: may this sender begin a transaction?
     Mail(MailRequest),
-    /// *Question*: is this recipient accepted? It has parameters only if DSN is offered.
+    /// *Question*: is this recipient accepted? The recipient has DSN parameters only if DSN is offered.
     Rcpt(ForwardPath, RecipientDsn),
     /// *Question*: can a message be stored now? Its bytes follow.
     DataStart,
     /// The next bytes of the message.
     Chunk(Bytes),
-    /// The message is rejected, and the bytes received so far must be discarded. The state machine discards the rest and replies
-    /// for every recipient itself, which ends the transaction. No [`DataStart`](Event::DataStart) precedes this event if the
-    /// declared size of the first chunk is too large.
+    /// The message is rejected, and the bytes received so far must be discarded. The state machine discards the remainder of the
+    /// message and replies for every recipient itself, which ends the transaction. No [`DataStart`](Event::DataStart) precedes
+    /// this event if the declared size of the first chunk is too large.
     DataRefused(Fault),
     /// *Question*: the message is complete. Call [`conclude`](crate::Server::conclude) once for SMTP and submission. For LMTP,
     /// call it once per accepted recipient, in the order of RCPT.

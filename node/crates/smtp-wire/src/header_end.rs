@@ -1,8 +1,9 @@
 //! Inserts the empty line after the header (RFC 5322 2.1) into messages that lack it.
 //!
-//! Many scripts send only body text, or body text directly after the Subject. Without an empty line all of it would be header,
-//! and mail clients would show nothing. So an empty line is inserted before the first line that cannot be part of a header. A
-//! line that is followed by a field or by the empty line is exempt: it is a badly folded continuation of the preceding field.
+//! Many scripts send only body text, or body text directly after the Subject. Without an empty line the whole message would be
+//! header, and mail clients would show nothing. So an empty line is inserted before the first line that cannot be part of a
+//! header. A line that is followed by a field or by the empty line is exempt: it is a badly folded continuation of the preceding
+//! field.
 //!
 //! A leading mbox line, `From ann Mon Nov  2`, becomes the field X-Mailbox-Line. Otherwise it would follow our Received field and
 //! end the header for the next server.
@@ -17,14 +18,14 @@ const LINE_END: &[u8] = b"\r\n";
 /// How the first line of a message in an mbox begins.
 const MAILBOX_LINE_STARTS: [&[u8]; 2] = [b"From ", b">From "];
 const MAILBOX_LINE_FIELD: &[u8] = b"X-Mailbox-Line: ";
-/// Some programs write it before the first field.
+/// Some programs write a byte order mark before the first field.
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
 /// Repairs the end of the header in one streamed message.
 #[derive(Clone, Debug)]
 pub(crate) struct HeaderEnd {
     at: At,
-    /// Buffered input that may begin the body: at most two lines, neither longer than [`LINE_BYTES_ADVISED`].
+    /// Buffered input that may begin the body: at most two lines, neither longer than [`RECOMMENDED_LINE_BYTES_MAX`].
     held: Bytes,
 }
 
@@ -143,7 +144,7 @@ fn is_mailbox_line(line: &[u8]) -> bool {
     MAILBOX_LINE_STARTS.iter().any(|start| line.starts_with(start))
 }
 
-/// Classifies the line at the start of `bytes`. `is_all` means that no more input follows.
+/// Classifies the line at the start of `bytes`. `is_final` means that no more input follows.
 fn kind(bytes: &[u8], is_first: bool, is_all: bool) -> Kind {
     let known_later = if is_all { Kind::Other } else { Kind::Unknown };
     let (Some(&first), second) = (bytes.first(), bytes.get(1)) else {

@@ -1,9 +1,9 @@
 //! Counts the Received fields of a streamed message (RFC 5321 6.3).
 
-/// Counts up to the empty line that ends the header.
+/// Counts Received fields up to the empty line that ends the header.
 #[derive(Clone, Debug)]
 pub(crate) struct HopCounter {
-    /// How much of `NAME` the current line has matched. `None` once it can no longer match.
+    /// How much of `RECEIVED_PREFIX` the current line has matched. `None` once the line can no longer match.
     matched: Option<usize>,
     is_line_empty: bool,
     is_over: bool,

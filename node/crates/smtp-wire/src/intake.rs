@@ -41,9 +41,9 @@ impl Fault {
 pub struct MessageFacts {
     /// The stored size in octets.
     pub bytes: u64,
-    /// The number of Received fields that it arrived with.
+    /// The number of Received fields that the message arrived with.
     pub received_fields: u32,
-    /// Lines longer than [`LINE_BYTES_ADVISED`].
+    /// The number of lines longer than [`RECOMMENDED_LINE_BYTES_MAX`].
     pub long_lines: u64,
 }
 
@@ -140,7 +140,7 @@ impl MessageValidator {
         }
     }
 
-    /// Octets so far.
+    /// The number of octets received so far.
     pub(crate) fn bytes(&self) -> u64 {
         self.bytes
     }

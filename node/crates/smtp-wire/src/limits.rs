@@ -29,25 +29,26 @@ pub const REPLY_LINE_BYTES_MAX: usize = 512;
 /// Longest reply text in octets. Longer text is truncated.
 pub const REPLY_TEXT_BYTES_MAX: usize = 4_096;
 
-/// Recipients of one transaction (RFC 5321 4.5.3.1.8 asks for 100 at least); further ones get 452 4.5.3.
+/// Maximum recipients of one transaction (RFC 5321 4.5.3.1.8 requires at least 100). Further recipients get 452 4.5.3.
 pub const RECIPIENTS_MAX: usize = 1_000;
 
-/// Rejected recipients per connection. This disconnects clients that guess addresses.
+/// Maximum rejected recipients per connection. This limit disconnects clients that guess addresses.
 pub const REFUSED_RECIPIENTS_MAX: u32 = 100;
 
-/// Transactions of one connection; the next MAIL gets 421.
+/// Maximum transactions of one connection; the next MAIL gets 421.
 pub const TRANSACTIONS_MAX: u32 = 10_000;
 
-/// Malformed or out-of-sequence commands per connection, then 421.
+/// Maximum malformed or out-of-sequence commands per connection, after which the server replies 421.
 pub const ERRORS_MAX: u32 = 20;
 
-/// Unknown commands per connection, then 421. Low, because they come from programs that speak another protocol.
+/// Maximum unknown commands per connection, after which the server replies 421. The limit is low, because such commands come from
+/// programs that speak another protocol.
 pub const UNKNOWN_COMMANDS_MAX: u32 = 5;
 
-/// Failed logins per connection, then 421.
+/// Maximum failed logins per connection, after which the server replies 421.
 pub const AUTH_FAILURES_MAX: u32 = 3;
 
-/// Consecutive commands that lead to no message (EHLO, RSET, NOOP, VRFY, HELP), then 421.
+/// Maximum consecutive commands that lead to no message (EHLO, RSET, NOOP, VRFY, HELP), after which the server replies 421.
 pub const FRUITLESS_COMMANDS_MAX: u32 = 1_000;
 
 /// Maximum CRs before an LF that count as one line ending. Each redundant newline conversion adds one.
@@ -85,7 +86,8 @@ pub const FINAL_REPLY_TIME_MAX: Duration = Duration::from_secs(30);
 /// The SMTP client's timeout for a greeting, or for the replies to its commands (RFC 5321 4.5.3.2).
 pub const REPLY_WITHIN: Duration = Duration::from_mins(5);
 
-/// The SMTP client's timeout for the reply to a whole message. Giving up earlier would send it twice (RFC 5321 4.5.3.2.6).
+/// The SMTP client's timeout for the reply to a whole message. Giving up earlier could deliver the message twice (RFC 5321
+/// 4.5.3.2.6).
 pub const FINAL_REPLY_WITHIN: Duration = Duration::from_mins(10);
 
 /// Longest reply that the client reads, in octets, all lines together.
@@ -103,7 +105,7 @@ pub const RECIPIENTS_SENT_MAX: usize = 100;
 /// Octets of a message that the client buffers before it writes them or sends them as a chunk.
 pub const SENT_AT_ONCE_BYTES: usize = 64 << 10;
 
-/// Chunks that the client sends ahead of their replies, if the server has PIPELINING.
+/// Maximum chunks that the client sends without waiting for their replies, if the server supports PIPELINING.
 pub const CHUNKS_UNANSWERED_MAX: usize = 32;
 
 const _: () = assert!(COMMAND_BYTES_MAX >= 512 + 26 + 500);

@@ -54,7 +54,7 @@ fn read_inside(input: &[u8]) -> Result<(Path, &[u8]), BadPath> {
     Ok((Path::Mailbox(mailbox), rest))
 }
 
-/// `@a,@b:` in front of the mailbox.
+/// Skips a source route, `@a,@b:`, in front of the mailbox.
 fn skip_source_route(input: &[u8]) -> Result<&[u8], BadPath> {
     if !input.starts_with(b"@") {
         return Ok(input);
@@ -83,7 +83,7 @@ fn read_local(input: &[u8]) -> Result<(String, &[u8]), BadPath> {
     Ok((String::from_utf8(local).map_err(|_| BadPath)?, rest))
 }
 
-/// What follows an opening quote, up to the closing one.
+/// Reads the text after an opening quote, up to the closing quote.
 fn read_quoted(input: &[u8]) -> Result<(Vec<u8>, &[u8]), BadPath> {
     let mut local = Vec::new();
     let mut bytes = input.iter().enumerate();

@@ -5,15 +5,15 @@ use std::fmt;
 /// The protocol of a connection as RFC 3848 names it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Protocol {
-    /// LMTP.
+    /// The connection uses LMTP.
     pub is_lmtp: bool,
     /// The client sent EHLO. LMTP always counts as extended.
     pub is_extended: bool,
-    /// TLS.
+    /// The connection uses TLS.
     pub is_encrypted: bool,
-    /// AUTH.
+    /// The client has logged in with AUTH.
     pub is_authenticated: bool,
-    /// SMTPUTF8 (RFC 6531 4.3).
+    /// The transaction uses SMTPUTF8 (RFC 6531 4.3).
     pub is_utf8: bool,
 }
 

@@ -1,5 +1,5 @@
 //! All replies that the server sends, in one place for consistent wording (RFC 5321 4.2.2, RFC 3463). The state machine's own
-//! replies come first, then those that the session sends for the cluster.
+//! replies come first, then the replies that the session sends on behalf of the cluster.
 
 use line_wire::Fault;
 
@@ -242,7 +242,7 @@ pub(crate) fn locked_out() -> Reply {
     )
 }
 
-/// Instead of a greeting: this client, or the node, has too many connections.
+/// Sent instead of a greeting when this client, or the node, has too many connections.
 #[must_use]
 pub fn too_many_connections() -> Reply {
     Reply::new(421, Detail(7, 0), "too many connections, try later")
@@ -354,7 +354,7 @@ pub fn from_not_owned() -> Reply {
     Reply::new(550, Detail(7, 1), "you may not send as the address in the From field")
 }
 
-/// A header of a submitted message is too large to be completed.
+/// The header of a submitted message is too large for the server to add the missing fields.
 #[must_use]
 pub fn header_too_large() -> Reply {
     Reply::new(552, Detail(3, 4), "the header of the message is too large")
@@ -400,7 +400,7 @@ pub fn not_checked() -> Reply {
     Reply::new(451, Detail(7, 1), "not checked for now, try later")
 }
 
-/// Nothing was committed, or it is not known in time whether it was; the client keeps the message.
+/// Nothing was committed, or the outcome of the commit was not known in time. The client keeps the message.
 #[must_use]
 pub fn try_later() -> Reply {
     Reply::new(451, Detail(3, 0), "not stored for now, try later")

@@ -7,7 +7,7 @@ use bytes::{BufMut, BytesMut};
 
 use crate::limits::{REPLY_LINE_BYTES_MAX, REPLY_TEXT_BYTES_MAX};
 
-/// Code, hyphen, enhanced code at its longest (`5.999.999`), space and CR LF.
+/// The bytes of a reply line besides its text: code, hyphen, the longest enhanced code (`5.999.999`), space and CR LF.
 const LINE_OVERHEAD_BYTES: usize = 4 + 10 + 2;
 const TEXT_BYTES_MAX: usize = REPLY_LINE_BYTES_MAX - LINE_OVERHEAD_BYTES;
 
@@ -32,7 +32,7 @@ impl Reply {
         Self { code, detail, lines }
     }
 
-    /// A reply without an enhanced code: the greeting, those to HELO, EHLO and LHLO, and 3xx (RFC 2034 4).
+    /// A reply without an enhanced code: the greeting, the replies to HELO, EHLO and LHLO, and 3xx replies (RFC 2034 4).
     pub(crate) fn plain(code: u16, text: &str) -> Self {
         let lines = lines_of(text);
         Self {
@@ -73,7 +73,7 @@ impl Reply {
         self.lines.join(" ")
     }
 
-    /// Appends the wire form, CR LF at its end.
+    /// Appends the wire form, including the final CR LF.
     pub fn write_to(&self, output: &mut BytesMut) {
         let enhanced = self.enhanced();
         for (at, line) in self.lines.iter().enumerate() {
@@ -105,7 +105,7 @@ fn lines_of(text: &str) -> Vec<String> {
     lines
 }
 
-/// Puts `line`, which is ASCII, into `lines`, broken at spaces where it is too long.
+/// Appends `line`, which is ASCII, to `lines`, and wraps it at spaces if it is too long.
 fn wrap(mut line: &str, lines: &mut Vec<String>) {
     while line.len() > TEXT_BYTES_MAX {
         let at = line[..TEXT_BYTES_MAX]

@@ -79,18 +79,18 @@ enum Question {
     Rcpt,
     StartData,
     StartChunk(Chunk),
-    /// Replies that are still due after the data.
+    /// The number of replies that must still be sent after the data.
     Final(usize),
     Auth,
     StartTls,
 }
 
-/// From an accepted MAIL to the end of its message, or RSET.
+/// The state from an accepted MAIL until the end of its message, or until RSET.
 #[derive(Debug, Default)]
 struct Transaction {
     /// The number of accepted recipients.
     recipients: usize,
-    /// The message validator, from when data may begin.
+    /// The message validator. Set once message data may begin.
     intake: Option<MessageValidator>,
     /// Why the message has failed. Kept until the transaction ends, for BDAT chunks that are in flight (RFC 3030 2).
     failure: Option<Reply>,
@@ -260,8 +260,8 @@ impl Server {
         Ok(())
     }
 
-    /// Answers [`DataEnd`](Event::DataEnd), for the next recipient where the profile has a reply for each. Returns how
-    /// many answers are still due. The only place where the end of a message is answered with 250.
+    /// Answers [`DataEnd`](Event::DataEnd). In a profile with one reply per recipient, answers for the next recipient. Returns
+    /// how many answers are still required. This is the only place where the end of a message is answered with 250.
     ///
     /// # Errors
     /// Fails if that question is not pending.

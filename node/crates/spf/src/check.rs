@@ -70,7 +70,7 @@ impl<D: Dns> Evaluation<'_, D> {
         }
     }
 
-    /// Sections 4.3 to 4.5.
+    /// Fetches the SPF record of `domain` (sections 4.3 to 4.5).
     async fn record_of(&self, domain: &str) -> Evaluated<Option<String>, D> {
         if !is_valid_name(domain) || !domain.contains('.') {
             return Ok(None);

@@ -5,7 +5,7 @@
 //!
 //! Invariants
 //! - A record is parsed completely before any term is evaluated. One syntax error makes the whole record a permanent error.
-//! - `limits` bounds the DNS queries of one check, for any records.
+//! - `limits` bounds the number of DNS queries in one check, whatever the records contain.
 //!
 //! Must not know: sockets and clocks. The caller supplies the resolver and its timeout.
 
@@ -43,7 +43,7 @@ pub trait Dns: Sync {
 pub struct Sender<'a> {
     /// The address of the client.
     pub client: IpAddr,
-    /// The name in its HELO.
+    /// The name in the client's HELO.
     pub hello: &'a str,
     /// The local part in MAIL FROM; `postmaster` for mail from `<>`.
     pub local: &'a str,
@@ -56,7 +56,7 @@ pub struct Sender<'a> {
 pub struct Decision {
     /// The result.
     pub qualifier: Qualifier,
-    /// The term that matched, as it is written. `None` if none did, which is neutral.
+    /// The term that matched, as written in the record. `None` if no term matched, which gives a neutral result.
     pub term: Option<String>,
     /// Whether a macro used the local part, so that another sender in the domain may get a different result.
     pub depends_on_local_part: bool,

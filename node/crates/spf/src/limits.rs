@@ -1,10 +1,10 @@
 //! The limits of one SPF check.
 
-/// Terms that may cause DNS lookups, including those of included records (RFC 7208 section 4.6.4).
+/// Maximum terms that may cause DNS lookups, including terms of included records (RFC 7208 section 4.6.4).
 pub const SPF_TERMS_MAX: usize = 10;
-/// Terms whose DNS lookups may return nothing (void lookups).
+/// Maximum terms whose DNS lookups may return nothing (void lookups).
 pub const SPF_VOID_TERMS_MAX: usize = 2;
-/// Hosts that an MX or PTR answer may name for one term.
+/// Maximum hosts that an MX or PTR answer may name for one term.
 pub const SPF_HOSTS_MAX: usize = 10;
 /// Largest SPF record in bytes. Its macros can expand to several hundred times that size.
 pub const SPF_RECORD_BYTES_MAX: usize = 8 << 10;

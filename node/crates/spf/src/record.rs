@@ -7,7 +7,7 @@ use crate::macros::MacroString;
 /// The result when a mechanism matches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Qualifier {
-    /// `+`, or none.
+    /// `+`, or no qualifier.
     Pass,
     /// `-`.
     Fail,
@@ -30,7 +30,7 @@ pub(crate) struct Directive<'t> {
     pub(crate) mechanism: Mechanism<'t>,
 }
 
-/// A mechanism without a name applies to the domain of its record.
+/// A mechanism without a domain name applies to the domain of its record.
 pub(crate) enum Mechanism<'t> {
     All,
     Include(MacroString<'t>),
@@ -82,7 +82,7 @@ impl<'t> Record<'t> {
                     continue;
                 }
             };
-            // Each of the two may appear only once (section 6).
+            // `redirect` and `exp` may each appear only once (section 6).
             if known.replace(MacroString::domain(value).ok_or(term)?).is_some() {
                 return Err(term);
             }
@@ -144,7 +144,7 @@ fn domain_and_prefixes(text: &str) -> Option<(Option<MacroString<'_>>, Prefixes)
     Some((optional_domain(text)?, Prefixes { v4, v6 }))
 }
 
-/// Strips a trailing `mark` and prefix length, if present. The name itself may contain slashes. The default is `bits_max`.
+/// Strips a trailing `separator` and prefix length, if present. The name itself may contain slashes. The default is `bits_max`.
 fn split_prefix<'t>(text: &'t str, mark: &str, bits_max: u32) -> Option<(&'t str, u32)> {
     let is_number = |digits: &str| !digits.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
     let Some((front, digits)) = text.rsplit_once(mark).filter(|(_, digits)| is_number(digits)) else {

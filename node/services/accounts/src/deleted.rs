@@ -1,9 +1,9 @@
 //! Background work for the deleted mail that undelete retains (DESIGN M15). Every node follows the policy. In the groups that it
-//! leads, it drops that mail when the retention period ends, or earlier when their voters run low on space.
+//! leads, a node purges that mail when the retention period ends, or earlier when the groups' voters run low on space.
 //!
 //! Invariants
 //! - Mail expires only on a fresh read of the policy. The local copy only selects candidates.
-//! - A round that frees space drops one portion. The disks show the gain before the next round.
+//! - A round that frees space purges one portion. The disks show the freed space before the next round.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -37,9 +37,9 @@ pub fn undelete_days(policy: &Policy) -> u32 {
     policy.undelete_days.unwrap_or(UNDELETE_DAYS_DEFAULT)
 }
 
-/// The worker that drops deleted mail, by age or to free space.
+/// The worker that purges deleted mail, by age or to free space.
 pub struct DeletedMailWorker {
-    /// The store from which deleted mail is dropped.
+    /// The store from which deleted mail is purged.
     pub store: Mailstore,
     /// The source of the policy for deleted mail.
     pub directory: Directory,
@@ -50,7 +50,7 @@ pub struct DeletedMailWorker {
 impl Worker for DeletedMailWorker {
     const NAME: &'static str = "deleted-mail";
 
-    /// Runs for ever. Cancel safe: an entry that was proposed takes effect or not.
+    /// Runs forever. Cancel safe: a proposed entry either takes effect completely or not at all.
     async fn work(&self) {
         tokio::join!(self.follow_policy(), self.expire_by_age(), self.free_space());
     }
@@ -99,8 +99,8 @@ impl DeletedMailWorker {
     }
 }
 
-/// Drops deleted mail that is older than the policy allows. The local clock only avoids needless entries: groups decide by log
-/// time.
+/// Purges deleted mail that is older than the policy allows. The local clock only avoids needless proposals: groups decide by the
+/// timestamps in their logs.
 async fn drop_expired(store: &Mailstore, directory: &Directory, now_ms: u64) -> Result<(), Unavailable> {
     let kept_ms = |policy: Policy| u64::from(undelete_days(&policy)) * 86_400_000;
     let due_by_ms = now_ms.saturating_sub(kept_ms(directory.policy(Read::Local).await?));
@@ -119,7 +119,7 @@ async fn drop_expired(store: &Mailstore, directory: &Directory, now_ms: u64) -> 
 async fn drop_deleted(store: &Mailstore, group: GroupId, goal: PurgeDeleted, reason: &'static str) -> PurgeOutcome {
     let (dropped, outcome) = store.purge_deleted(group, goal).await;
     if let Err(error) = outcome {
-        tracing::debug!(%group, %error, reason, "failed to drop deleted mail, will retry");
+        tracing::debug!(%group, %error, reason, "failed to purge deleted mail, will retry");
     }
     counter!("holdfast_deleted_dropped_total", "reason" => reason).increment(dropped.messages);
     dropped
@@ -131,7 +131,7 @@ fn bytes_per_round(shelves_bytes: impl Iterator<Item = u64>, replicas: usize) ->
     (of_shelves.sum::<u64>() / replicas.max(1) as u64).max(1)
 }
 
-/// Totals of the mail dropped to free space since the last event.
+/// Totals of the mail purged to free space since the last event.
 #[derive(Default)]
 struct UnreportedDrops {
     groups: BTreeSet<u32>,
@@ -140,7 +140,7 @@ struct UnreportedDrops {
 }
 
 impl UnreportedDrops {
-    /// Drops one portion in each of the groups. Returns whether any had something to drop.
+    /// Purges one portion in each of the groups. Returns whether any group had something to purge.
     async fn drop_to_free_space(&mut self, store: &Mailstore, groups: &[GroupId], portion_bytes: u64) -> bool {
         let before = self.messages;
         for &group in groups {
@@ -181,7 +181,7 @@ mod tests {
 
     use super::*;
 
-    /// Ann has deleted a folder with one message of 1,000 bytes on each of five days, the last one a day ago.
+    /// A cluster in which Ann has deleted a folder with one message of 1,000 bytes on each of five days, most recently a day ago.
     async fn with_five_days() -> (Cluster, Account) {
         let cluster = Cluster::new(&[ONE]);
         let ann = cluster.mailstore().account(ANN, ONE);

@@ -2,8 +2,8 @@
 //! `docs/developer/directory.md` describes the states.
 //!
 //! Invariants
-//! - Nothing is erased before the directory has committed that the account cannot be restored. The local copy only selects
-//!   candidates: it may be stale, and the account may be in use again.
+//! - Nothing is erased before the directory has committed that the account cannot be restored. The local copy of the directory
+//!   only selects candidates: the copy may be stale, and the account may be in use again.
 //! - Every step may be repeated, by this node or by the next leader.
 
 use std::collections::BTreeMap;
@@ -37,7 +37,7 @@ pub struct Eraser {
 impl Worker for Eraser {
     const NAME: &'static str = "eraser";
 
-    /// Runs for ever. Cancel safe: every step may be repeated.
+    /// Runs forever. Cancel safe: every step may be repeated.
     async fn work(&self) {
         let mut ticker = tokio::time::interval(SWEEP_EVERY);
         ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
@@ -74,7 +74,8 @@ impl Eraser {
                     continue;
                 };
                 match self.erase(removed, left).await {
-                    // It was restored meanwhile, or has to be kept for longer by log time.
+                    // The account was restored in the meantime, or must be retained longer according to the directory's log
+                    // timestamps.
                     Ok(()) | Err(EraseError::Directory(ChangeError::Rejected(_))) => {}
                     Err(error) => {
                         tracing::debug!(account = %removed.account, %group, %error, "failed to erase a removed account, will retry");
@@ -93,7 +94,7 @@ impl Eraser {
         Ok(())
     }
 
-    /// Uses the local clock, only to avoid needless requests: the directory decides by log time.
+    /// Uses the local clock, only to avoid needless requests: the directory decides by the timestamps in its log.
     fn is_due(&self, removed: &RemovedSummary, now_ms: u64) -> bool {
         let record = &removed.record;
         record.is_erased || record.removed_ms.saturating_add(self.retention_ms) <= now_ms
@@ -174,7 +175,7 @@ mod tests {
         let account = ann.id();
         directory.change(RemoveAccount { account }).await.unwrap();
         eraser.run_round(0).await.unwrap();
-        // A clock that is far ahead does not count.
+        // A local clock that is far ahead has no effect.
         eraser.run_round(u64::MAX).await.unwrap();
         eraser.run_round(u64::MAX).await.unwrap();
         assert!(exists(&ann).await, "its time is not over");

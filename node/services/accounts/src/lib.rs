@@ -1,8 +1,8 @@
-//! The life cycle of accounts. Creating one takes an entry in the directory and mailboxes in its group. [`erase`] erases the mail
-//! of removed accounts, and [`deleted`] drops the mail that owners have deleted.
+//! The life cycle of accounts. Creating an account requires an entry in the directory and mailboxes in its group. [`erase`]
+//! erases the mail of removed accounts, and [`deleted`] purges the mail that owners have deleted.
 //!
 //! The directory first assigns the id, in state Creating. The group then creates the mailboxes, and the account becomes active.
-//! After a crash in between, mail to the account is deferred, and repeating the call completes it.
+//! After a crash in between, mail to the account is deferred, and repeating the call completes the creation.
 
 mod deleted;
 mod erase;
@@ -64,7 +64,7 @@ pub async fn create(
         let handle = store.account(account, group);
         match handle.ensure(quota_bytes).await? {
             true => Ok(()),
-            // An earlier attempt may have meant another quota.
+            // An earlier attempt may have set a different quota.
             false => handle.set_quota(quota_bytes).await,
         }
     };

@@ -1,14 +1,16 @@
-//! Limits for keeping and dropping deleted mail.
+//! Limits for retaining and purging deleted mail.
 
 use std::time::Duration;
 
-/// Interval between rounds that drop deleted mail to free space. Logs are purged and garbage is collected in between.
+/// Interval between rounds that purge deleted mail to free space. Logs are purged and garbage is collected in between.
 pub const DROPPED_EVERY: Duration = Duration::from_secs(30);
-/// Space that all groups of a shelf free in one round, in thousandths of the shelf. The collector ignores less garbage than that.
+/// Space that all groups of a shelf free in one round, in thousandths of the shelf. The garbage collector ignores smaller amounts
+/// of garbage.
 pub const DROPPED_PERMILLE: u64 = 5;
-/// Upper bound on that space: the collector reclaims no more in one round, because it also copies the live bodies.
+/// Upper bound on the space freed in one round: the garbage collector reclaims no more in that time, because it also copies the
+/// live bodies.
 pub const DROPPED_BYTES_MAX: u64 = 128 << 20;
-/// How often a node reads from the policy whether deleted mail is kept.
+/// Interval at which a node reads from the policy whether deleted mail is retained.
 pub const UNDELETE_POLICY_EVERY: Duration = Duration::from_secs(1);
 
 const _: () = assert!(DROPPED_BYTES_MAX <= DROPPED_EVERY.as_secs() * membership::limits::GARBAGE_BYTES_PER_SECOND / 4);

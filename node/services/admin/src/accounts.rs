@@ -42,7 +42,7 @@ pub(super) async fn add(node: CallContext, call: AddAccount) -> Result<AccountCr
     if let Err(error) = set_store_quota(&node, account).await {
         tracing::warn!(%account, %error, "failed to apply the current quota policy to a new account");
     }
-    tracing::info!(%account, %group, "account made");
+    tracing::info!(%account, %group, "account created");
     Ok(AccountCreated {
         account: account.0,
         group: group.0,

@@ -39,8 +39,8 @@ pub(super) async fn format_target(node: &CallContext, target: &Target) -> Result
     Ok(primary.map_or_else(|| target.to_string(), ToString::to_string))
 }
 
-/// Parses a target. The primary address of an account refers to the account itself, even if it is renamed later. Any other
-/// address refers to its owner at the time of delivery.
+/// Parses a target. The primary address of an account refers to the account itself, even if the account is renamed later. Any
+/// other address refers to its owner at the time of delivery.
 pub(super) async fn parse_target(node: &CallContext, text: &str) -> Result<Target, ApiError> {
     let address = address(text)?;
     let directory = &node.directory;

@@ -1,6 +1,7 @@
 //! Audit log: records each change that an administrator requests in the journal, with the name from the certificate.
 //!
-//! Invariant: a call is omitted only if it certainly changed nothing. It is recorded even if the caller disconnects.
+//! Invariant: a call is omitted from the log only if it certainly changed nothing. A call is recorded even if the caller
+//! disconnects.
 
 use cluster_config::admin::{Call, FailureKind};
 use node_base::events::{EventKind, Journal};

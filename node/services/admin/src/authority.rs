@@ -14,7 +14,7 @@ pub(super) async fn get(node: CallContext, _: GetAuthority) -> Result<Authority,
     let sealed = directory.sealed_authority_key(Read::Local).await?;
     let sealed_key = sealed.ok_or_else(|| {
         ApiError::refused(
-            "the cluster was founded without the key of its CA; name the state directory of a node with --from",
+            "the cluster was bootstrapped without the key of its CA; name the state directory of a node with --from",
         )
     })?;
     tracing::info!("the sealed key of the CA was requested");

@@ -36,7 +36,7 @@ pub(super) async fn current_state(node: &CallContext) -> Result<BackupSnapshot, 
 
 pub(super) async fn get(node: CallContext, _: GetBackup) -> Result<BackupReport, ApiError> {
     let (local, state) = (&node.local, current_state(&node).await?.state);
-    // A base that is not read back in time is shown as unverified.
+    // A base snapshot that is not read back in time is shown as unverified.
     let mut latest = node.backup.subscribe();
     let read_back = async { latest.wait_for(|seen| seen.has_read_back(&state)).await.is_ok() };
     let _ = timeout(BACKUP_READBACK_TIMEOUT, read_back).await;
@@ -75,7 +75,7 @@ pub(super) async fn probe(node: CallContext, call: ProbeArchive) -> Result<Optio
             replaces_files: false,
         };
         if is_ours {
-            // This fails if this node cannot write there.
+            // This call fails if this node cannot write to the backup destination.
             row.replaces_files = Archive::create(place, label).await?.replaces_files().await?;
         }
         Ok(Some(row))
@@ -90,7 +90,7 @@ pub(super) async fn create_archive(node: CallContext, call: CreateArchive) -> Re
         cluster: node.local.plan.cluster,
         key: backup_archive::KeyId(call.key),
         sealed_key: bytes(&call.secret_key)?,
-        // A cluster that was bootstrapped without it has only the backup key.
+        // A cluster that was bootstrapped without the key of its CA has only the backup key.
         sealed_authority_key: sealed.unwrap_or_default(),
     };
     if let Address::Dir(dir) = address(&call.place)? {

@@ -117,7 +117,8 @@ fn left_out(selection: &DeletedSelection) -> ExcludedMail {
     }
 }
 
-/// Mail deleted with its folder is listed separately from mail expunged from it: the mistake may be only one of the two.
+/// Mail deleted with its folder is listed separately from mail expunged from that folder, because only one of the two deletions
+/// may have been a mistake.
 fn folder_rows(selection: &DeletedSelection) -> Vec<DeletedFolderRow> {
     let mut rows = BTreeMap::new();
     for folder in &selection.folders {

@@ -1,4 +1,4 @@
-//! Drains a shelf or a node: its replicas move to other shelves, and it serves them until then.
+//! Drains a shelf or a node: its replicas move to other shelves, and it keeps serving them until they have moved.
 //!
 //! The check here is only an early warning for the administrator. The planner itself never weakens a group without consent, even
 //! with two concurrent drains or a failure during a drain.

@@ -66,7 +66,7 @@ pub(super) async fn try_message(node: CallContext, call: TestScreening) -> Resul
     })
 }
 
-/// The address in Return-Path, or else in From. Empty if there is none.
+/// The address in Return-Path, or else in From. Empty if neither field has an address.
 fn sender_in(header: &[u8]) -> String {
     match fields(header).iter().find(|field| field.is("Return-Path")) {
         Some(field) => String::from_utf8_lossy(field.value.trim_ascii()).replace(['<', '>'], ""),

@@ -28,7 +28,8 @@ pub(super) async fn recover(node: CallContext, call: RecoverGroup) -> Result<Gro
     if !call.accept_data_loss {
         return Ok(left);
     }
-    // Retire the other replicas before the group continues without them. The directory retires its own once it resumes.
+    // Retire the other replicas before the group continues without them. The system group retires its other replicas once it
+    // resumes.
     if group != GroupId::SYSTEM {
         let given_up = retire_all_but(&node.directory, group, survivor.replica).await;
         given_up.map_err(ApiError::unavailable)?;

@@ -73,7 +73,8 @@ async fn validated_add_command(node: &CallContext, call: AddNode) -> Result<clus
     Ok(command)
 }
 
-/// A cluster that started on one machine may have addresses that other machines cannot reach.
+/// Checks that two nodes can reach each other. A cluster that started on one machine may have addresses that other machines
+/// cannot reach.
 fn ensure_reachable(other: &NodeEntry, from: &NodeEndpoint) -> Result<(), ApiError> {
     let is_local =
         |at: &NodeEndpoint| at.host == "localhost" || at.host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
@@ -96,7 +97,7 @@ pub(super) async fn add_shelf(node: CallContext, call: AddShelf) -> Result<Inven
         )));
     }
     let topology = inventory::changeable_topology(&node).await?;
-    // Use the node's own cluster file, because the node reads the path from it at its next start.
+    // Use the node's own cluster file, because the node reads the shelf's path from that file at its next start.
     let config = read_file(&local.config.file).await.map_err(ApiError::refused)?;
     let configured = config
         .node(&local.name)

@@ -17,10 +17,10 @@ pub(super) async fn get(node: CallContext, call: GetInventory) -> Result<Invento
     Ok((*node.local.machines.current()).clone())
 }
 
-/// Reads the topology from a quorum, and applies it on this node at once.
+/// Reads the topology from a quorum, and applies it on this node immediately.
 pub(super) async fn fresh_topology(node: &CallContext) -> Result<Topology, ApiError> {
     let topology = node.directory.topology(Read::Fresh).await?;
-    let topology = topology.ok_or_else(|| ApiError::unavailable("the directory is not founded yet"))?;
+    let topology = topology.ok_or_else(|| ApiError::unavailable("the directory is not bootstrapped yet"))?;
     node.local.machines.merge_topology(&topology);
     Ok(topology)
 }
@@ -41,7 +41,7 @@ pub(super) async fn changeable_topology(node: &CallContext) -> Result<Topology, 
     Ok(topology)
 }
 
-/// Makes a change, and returns the inventory after it.
+/// Makes a change, and returns the resulting inventory.
 pub(super) async fn change(node: &CallContext, command: impl Into<DirectoryCommand>) -> Result<Inventory, ApiError> {
     node.directory.change(command).await?;
     // A removal may have removed the leader of the system group.

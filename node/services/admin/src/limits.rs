@@ -6,9 +6,9 @@ use std::time::Duration;
 pub const QUEUE_ROWS_MAX: usize = 1_000;
 /// Interval at which a node checks the groups that it leads for held mail.
 pub const HELD_EVERY: Duration = Duration::from_secs(2);
-/// Interval after which it rereads such a queue to find out whose mail is held.
+/// Interval after which a node rescans a queue with held mail, to find out whose mail is held.
 pub const HELD_READ_AGAIN_AFTER: Duration = Duration::from_secs(60);
-/// A call that undeletes or purges deleted mail starts no further step after this time. The tool then calls again.
+/// A call that undeletes or purges deleted mail starts no further step after this time. The command-line tool then calls again.
 pub const UNDELETE_STEPS_WITHIN: Duration = Duration::from_secs(30);
 /// After this time, a comparison call asks the caller to retry. The comparison continues in the background.
 pub const COMPARED_WITHIN: Duration = Duration::from_secs(80);

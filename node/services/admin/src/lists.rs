@@ -41,7 +41,7 @@ pub(super) async fn set(node: CallContext, call: SetRule) -> Result<String, ApiE
 
 pub(super) async fn remove(node: CallContext, call: RemoveRule) -> Result<String, ApiError> {
     let owner = owner(&node, call.account.as_deref()).await?;
-    // A rule that this version cannot parse can be removed, too.
+    // A rule that this release cannot parse can be removed, too.
     let pattern = call
         .pattern
         .parse()
@@ -78,7 +78,7 @@ async fn owner(node: &CallContext, account: Option<&str>) -> Result<Option<Accou
     }
 }
 
-/// The rules of these lists, without those of removed accounts. Needs [`Level::SCREENING`].
+/// Returns the rules of the selected lists, except the rules of removed accounts. Needs [`Level::SCREENING`].
 pub async fn rule_rows(directory: &Directory, which: ListSelector, read: Read) -> Result<Vec<RuleRow>, Unavailable> {
     let (all, now_ms) = (directory.list_rules(which, read).await?.rules, now_ms());
     let mut rows = Vec::new();

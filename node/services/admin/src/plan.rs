@@ -1,5 +1,5 @@
-//! Shows the planner's moves and controls the rebalance. Any node can answer: it computes the moves from the directory, as the
-//! leader of the system group does.
+//! Shows the planner's moves and controls the rebalance. Any node can answer, because it computes the moves from the directory,
+//! as the leader of the system group does.
 
 use cluster_config::admin::{ControlRebalance, GetPlan, MoveRow, PlanReport, ShareRow, StuckRow};
 use cluster_directory::{Read, SteerRebalance, Topology};
@@ -41,7 +41,7 @@ pub(super) async fn control_rebalance(node: CallContext, call: ControlRebalance)
 
 async fn topology(node: &CallContext) -> Result<Topology, ApiError> {
     let topology = node.directory.topology(Read::Fresh).await?;
-    topology.ok_or_else(|| ApiError::unavailable("the directory is not founded yet"))
+    topology.ok_or_else(|| ApiError::unavailable("the directory is not bootstrapped yet"))
 }
 
 fn report(local: &NodeContext, topology: &Topology) -> PlanReport {

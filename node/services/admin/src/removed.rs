@@ -45,7 +45,7 @@ pub(super) async fn restore(node: CallContext, call: RestoreAccount) -> Result<A
     let credentials = node.auth.make_credentials(&Secret::new(call.password.0)).await?;
     let command = RestoreInDirectory { account, credentials };
     node.directory.change(command).await?;
-    // The policy may have changed since it was removed.
+    // The policy may have changed since the account was removed.
     set_store_quota(&node, account).await?;
     tracing::info!(%account, "account restored");
     Ok(AccountCreated {

@@ -1,4 +1,4 @@
-//! Sets the number of groups, and of replicas in each.
+//! Sets the number of groups, and the number of replicas in each group.
 
 use cluster_config::admin::{ResizeGroups, SeatGoalRow};
 use cluster_directory::{ChangeError, Rejection, SetSeats};
@@ -19,7 +19,7 @@ pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<Seat
         .unwrap_or_else(|| voter_count(&topology.assignments(), GroupId::SYSTEM));
     let goal = SeatGoal {
         replicas: requested.replicas,
-        // A cluster survives only what its directory survives.
+        // A cluster survives only the failures that its directory survives.
         directory: requested
             .directory
             .or(requested.replicas.filter(|replicas| *replicas > voters)),

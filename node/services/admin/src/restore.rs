@@ -74,7 +74,7 @@ pub(super) async fn report(node: CallContext, call: GetRestore) -> Result<Restor
     report.ok_or_else(|| ApiError::refused("the node has ended the restore, or was restarted"))
 }
 
-/// Opens the archive. Another node may be able to reach a location that this one cannot.
+/// Opens the archive. Another node may be able to reach a backup destination that this node cannot.
 async fn open(node: &CallContext, call: &GetLabel) -> Result<Archive, ApiError> {
     ensure_level(node, Level::BACKUP).await?;
     let place: Address = call.place.parse().map_err(ApiError::refused)?;

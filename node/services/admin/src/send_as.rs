@@ -1,4 +1,4 @@
-//! Send-as rights, and the accounts that send without one.
+//! Send-as rights, and the accounts that send as an address without having the right.
 
 use cluster_config::admin::{Done, ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 use cluster_directory::{Read, SendAs, SendAsState, SetSendAs as SetInDirectory};
@@ -76,7 +76,7 @@ pub(super) async fn missing(node: CallContext, _: ListForeignFrom) -> Result<Vec
     Ok(rows)
 }
 
-/// The accounts that have rights or notes, each with its first address.
+/// The accounts that have send-as rights or recorded foreign From addresses, each with its primary address.
 async fn senders(node: &CallContext) -> Result<Vec<(AccountId, String, SendAsState)>, ApiError> {
     ensure_level(node, Level::ACCOUNT_RULES).await?;
     let directory = &node.directory;

@@ -54,7 +54,7 @@ pub(super) async fn replace(node: CallContext, call: ReplaceShelf) -> Result<Don
     let prepared = shelf.prepare_replacement(call.accept_risk).await;
     let replacement = prepared.map_err(|error| ApiError::refused(format_args!("{error:#}")))?;
     if replacement.is_some() {
-        // This is the first change, and the last step that may refuse.
+        // Retiring the shelf is the first change, and the last step that may refuse.
         retire_shelf(directory, shelf.id).await?;
     }
     let rest = async {

@@ -20,7 +20,7 @@ pub(super) async fn remove_node(node: CallContext, call: RemoveNode) -> Result<R
         None => inventory::entry(&node, &call.node)?.id,
     };
     let loss = RemovalImpact::of(&node, &topology, &call.node, |place| place.node == id);
-    // A stolen key may be worse than an outage.
+    // A stolen key may be worse than an outage, so a refused node may be removed even at the cost of a majority.
     if !(call.refuse && call.accept_risk) {
         loss.ensure_majorities()?;
     }
@@ -59,7 +59,7 @@ pub(super) async fn remove_shelf(node: CallContext, call: RemoveShelf) -> Result
             ))),
         };
     };
-    // Neither a drain nor --accept-risk would help.
+    // For a node's last shelf, neither a drain nor --accept-risk would help.
     if entry.shelves.len() == 1 {
         return Err(ApiError::refused(Rejection::NoShelfLeft { name: entry.name }));
     }
@@ -90,7 +90,7 @@ fn already_removed(node: &CallContext) -> Removal {
 /// The effect on the groups of removing a node or shelf.
 pub(super) struct RemovalImpact<'a> {
     name: &'a str,
-    /// Groups with a voter there.
+    /// The groups that have a voter on the removed node or shelf.
     weakened: BTreeSet<u32>,
     /// The weakened groups that would lose their quorum.
     stopped: BTreeSet<u32>,
@@ -140,7 +140,7 @@ impl<'a> RemovalImpact<'a> {
         )))
     }
 
-    /// `advice` is the text that precedes `--accept-risk` in the error.
+    /// Fails if the node or shelf still holds replicas. `advice` is the text that precedes `--accept-risk` in the error.
     fn ensure_no_replicas(&self, advice: &str) -> Result<(), ApiError> {
         if self.weakened.is_empty() {
             return Ok(());

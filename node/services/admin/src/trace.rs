@@ -1,6 +1,6 @@
-//! Searching the delivery log of this node.
+//! Searches the delivery log of this node.
 //!
-//! Invariant: a search needs no quorum. It shows an id if a name lookup times out.
+//! Invariant: a search needs no quorum. If the lookup of a name times out, the result shows the id instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,7 +41,7 @@ pub(super) async fn trace(node: CallContext, call: Trace) -> Result<TraceReply, 
 
 /// The ids of an account and a mailbox. A queued message has no mailbox.
 type MailboxKey = (u64, Option<u64>);
-/// The address of the account and the name of the mailbox, as far as they are known.
+/// The address of the account and the name of the mailbox, if they are known.
 type Names = BTreeMap<MailboxKey, (Option<String>, Option<String>)>;
 
 async fn names(node: &CallContext, records: &[DeliveryRecord]) -> Names {

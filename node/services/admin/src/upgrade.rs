@@ -1,4 +1,4 @@
-//! Reports and raises levels, and restarts this node so that it runs the installed version.
+//! Reports and raises levels, and restarts this node so that it runs the installed release.
 
 use cluster_config::admin::{
     Done, GetUpgrade, GroupLevelRow, NextLevelRow, NodeVersionRow, RaiseLevel, RestartNode, UpgradeReport,
@@ -17,7 +17,7 @@ pub(super) async fn get(node: CallContext, _: GetUpgrade) -> Result<UpgradeRepor
         // The administrator may be asking precisely because the cluster has no quorum.
         Err(_) => directory.topology(Read::Local).await?,
     };
-    let topology = topology.ok_or_else(|| ApiError::unavailable("the directory is not founded yet"))?;
+    let topology = topology.ok_or_else(|| ApiError::unavailable("the directory is not bootstrapped yet"))?;
     let allowed = topology.cluster.level_mark();
     let next = Some(allowed.level.next()).filter(|next| *next <= node.local.max_known_level);
     let nodes = topology.nodes.into_iter().map(|info| NodeVersionRow {

@@ -4,7 +4,7 @@
 //! a password, the task revokes the passes of that account that are no longer valid.
 //!
 //! Invariants
-//! - Each pass is checked once after it is issued, so a change between the log-in and the pass is not missed.
+//! - Each pass is checked once after it is issued, so a change between the login and the issuing of the pass is not missed.
 //! - A pass is revoked only by an administrator's call, or on a read that ReadIndex has confirmed (DESIGN D16). Until such a read
 //!   succeeds, the check of the account stays pending and is retried.
 //! - Revocation is permanent.
@@ -60,7 +60,7 @@ struct PassRecord {
     revoked: CancellationToken,
 }
 
-/// A session's permission to continue. Dropping it removes it from the registry.
+/// A session's permission to continue. Dropping the pass removes it from the registry.
 pub struct Pass {
     shared: Arc<Shared>,
     account: AccountId,
@@ -150,7 +150,7 @@ impl Access {
 
     async fn check_account(&self, account: AccountId, read: Read) {
         let directory = &self.shared.directory;
-        // A later pass may be based on a newer read than those below. It triggers its own check.
+        // A later pass may be based on a newer read than the reads below. Such a pass triggers its own check.
         let passes = (account, 0)..(account, self.shared.registry().next);
         if read == Read::Local
             && let Ok(record) = directory.account(account, Read::Local).await
@@ -199,7 +199,7 @@ impl Registry {
         }
     }
 
-    /// Some passes of one account.
+    /// The passes of one account within a range of numbers.
     fn passes_in(&self, passes: &Range<(AccountId, u64)>) -> impl Iterator<Item = &PassRecord> {
         self.passes.range(passes.clone()).map(|(_, pass)| pass)
     }
@@ -249,7 +249,7 @@ mod tests {
     use super::super::testing::Cluster;
     use super::*;
 
-    /// Time for a pass to end. Paused clocks make it short.
+    /// The time allowed for a pass to be revoked. The test clock is paused, so this takes little real time.
     const REVOKE_TIMEOUT: Duration = Duration::from_secs(60);
     const PEER: IpAddr = IpAddr::V4(std::net::Ipv4Addr::LOCALHOST);
 

@@ -1,7 +1,7 @@
-//! App passwords: the server generates one, its owner sees it once, and the directory stores a hash and SCRAM keys.
+//! App passwords: the server generates the password, its owner sees it once, and the directory stores a hash and SCRAM keys.
 //!
-//! The hash is plain SHA-256. The password is too long and random to guess, and a log-in can cheaply compare with all of an
-//! account's.
+//! The hash is plain SHA-256. The password is too long and random to guess, and a login can cheaply compare it with all app
+//! passwords of an account.
 
 use aws_lc_rs::{constant_time, digest};
 use base64::Engine;
@@ -16,11 +16,11 @@ use super::scram::{self, Salt};
 /// Name of the scheme in the directory. The value is the hash in base64.
 const SCHEME: &str = "SHA-256";
 
-/// Without `l`, which people read as `1` or `I`.
+/// The alphabet of app passwords. It omits `l`, which people read as `1` or `I`.
 const LETTERS: &[u8] = b"abcdefghijkmnopqrstuvwxyz";
 
-/// Generates an app password and its credentials. `beside` holds the credentials of the account's own password. Takes about 15 ms
-/// of CPU.
+/// Generates an app password and its credentials. `account_credentials` holds the credentials of the account's main password.
+/// Uses about 15 ms of CPU time.
 pub(super) fn generate(beside: &[Credential]) -> (Secret, Vec<Credential>) {
     let mut random = rand::rng();
     let mut group = || String::from_iter([(); 4].map(|()| char::from(LETTERS[random.random_range(..LETTERS.len())])));
@@ -33,7 +33,7 @@ pub(super) fn generate(beside: &[Credential]) -> (Secret, Vec<Credential>) {
     (password, credentials)
 }
 
-/// Returns the id of the app password in `all` that matches `password`. Compares in constant time.
+/// Returns the id of the app password in `app_passwords` that matches `password`. Compares in constant time.
 pub(super) fn find(all: &[AppPassword], password: &Secret) -> Option<u64> {
     let hash = hash(password);
     let is_match = |stored: &Credential| {

@@ -25,7 +25,7 @@ pub(super) fn hash_password(password: &[u8]) -> Option<String> {
     Some(hash.to_string())
 }
 
-/// A stored hash that may be checked: of this algorithm, within the bounds of [`super::limits`].
+/// A stored hash that is safe to check: it uses Argon2id, with costs within the bounds of [`super::limits`].
 pub(super) struct Hash(PasswordHash);
 
 impl Hash {
@@ -40,7 +40,7 @@ impl Hash {
         (hash.algorithm.as_str() == "argon2id" && is_within_limits && complete).then_some(Self(hash))
     }
 
-    /// A hash that matches no password and costs as much to check as a real one.
+    /// A hash that matches no password and costs as much to check as a real hash.
     pub(super) fn decoy() -> Option<Self> {
         let (salt, hash) = ([0u8; SALT_BYTES], [0u8; HASH_BYTES]);
         let (salt, hash) = (STANDARD_NO_PAD.encode(salt), STANDARD_NO_PAD.encode(hash));
@@ -48,7 +48,7 @@ impl Hash {
         Self::parse(&format!("$argon2id$v=19${cost}${salt}${hash}"))
     }
 
-    /// Whether it is the hash of `password`. Compares in constant time.
+    /// Whether this is the hash of `password`. Compares in constant time.
     pub(super) fn verify(&self, password: &[u8]) -> bool {
         Argon2::default().verify_password(password, &self.0).is_ok()
     }

@@ -1,4 +1,5 @@
-//! Queues for log-in attempts. Each queue checks only a few at once, so a hundred connections guess hardly faster than one.
+//! Queues for login attempts. Each queue allows only a few concurrent checks, so a hundred connections guess hardly faster than
+//! one.
 //!
 //! Invariants
 //! - At most [`ATTEMPTS_AT_ONCE`] attempts of one queue hold a permit.
@@ -51,7 +52,7 @@ impl<K: Copy + Eq + Hash> AttemptQueues<K> {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<K, Queue>> {
-        // Only counters: a panic cannot leave them inconsistent.
+        // The map holds only counters, so a panic cannot leave it inconsistent.
         self.queues.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

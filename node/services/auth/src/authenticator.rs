@@ -1,8 +1,8 @@
 //! Log-in against the directory: by name and password, by SCRAM, or by a token.
 //!
 //! An attempt reads the local replica, waits for a permit and for the throttle's delay, and checks the proof. If the check fails,
-//! it does a fresh read and checks again if the record has changed. Every denial takes the same steps, so timing does not reveal
-//! whether a name exists. Tokens cannot be guessed, so the throttle does not count them.
+//! the attempt does a fresh read, and repeats the check if the record has changed. Every denial takes the same steps, so timing
+//! does not reveal whether a name exists. Tokens cannot be guessed, so the throttle does not count them.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
@@ -36,7 +36,7 @@ use super::{app_password, credential};
 pub struct LoggedIn {
     /// The id of the account.
     pub account: AccountId,
-    /// The mail group that holds it.
+    /// The mail group that holds the account.
     pub group: GroupId,
     /// The account's primary address, whichever name the client used.
     pub address: Address,
@@ -46,9 +46,9 @@ pub struct LoggedIn {
     pub(crate) app_password: Option<u64>,
 }
 
-/// Whether `account` still has the password of this version, and this app password if there is one.
+/// Whether `account` still has the password of this version, and also the app password if one is given.
 pub(super) fn has_credential(account: &Account, credential_version: u64, app_password: Option<u64>) -> bool {
-    // A version newer than the record was verified on a later read than this one.
+    // A version newer than the record's version was verified against a later read of the directory.
     credential_version >= account.credential_version
         && app_password.is_none_or(|id| account.app_passwords.iter().any(|app| app.id == id))
 }
@@ -204,7 +204,7 @@ impl Authenticator {
         Ok(count_login(self.attempt(name, &Proof::own(password), peer).await)?.0)
     }
 
-    /// The salt to send to a SCRAM client. Unknown names get one too.
+    /// The salt to send to a SCRAM client. Unknown names get a fake salt.
     pub async fn salt(&self, name: &str) -> Result<Salt, Unavailable> {
         let name = name.trim();
         let record = self.directory.login_record(name, Read::Local).await?;
@@ -229,8 +229,8 @@ impl Authenticator {
         Ok((user, proved.signature))
     }
 
-    /// Logs in the account that a bearer token names. `claimed` is the name that the client sent with it, and may be empty.
-    /// Cancel safe.
+    /// Logs in the account that a bearer token names. `claimed_name` is the name that the client sent with the token, and may be
+    /// empty. Cancel safe.
     pub async fn log_in_by_token(&self, claimed: &str, token: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
         let attempt = async {
             let name = self
@@ -283,7 +283,7 @@ impl Authenticator {
         let attempt = self.new_attempt(name, proof, peer, local.as_ref());
         let is_repeat = self.state().throttle.is_repetition(&attempt, now());
         let permits = tokio::time::timeout(ATTEMPT_WAIT, self.acquire_permits(&attempt, is_repeat));
-        // Held to the end, so that the next attempt in the queue sees the outcome of this one.
+        // Held until the attempt ends, so that the next attempt in the queue sees this attempt's outcome.
         let _permits = permits.await.map_err(|_| LoginError::Busy)?;
         if self.state().throttle.is_blocked(&attempt, now()) {
             return Err(LoginError::Stopped);
@@ -422,8 +422,8 @@ impl Authenticator {
         }
     }
 
-    /// Whether `password` is the account's own password. Costs a hash even without a record. Identical concurrent attempts, such
-    /// as a phone's connections after a restart, cost only one.
+    /// Whether `password` is the account's main password. Costs a hash even without a record. Identical concurrent attempts, such
+    /// as a phone's connections after a restart, cost only one hash.
     async fn is_own_password(
         &self,
         record: Option<&LoginRecord>,
@@ -457,7 +457,7 @@ impl Authenticator {
 }
 
 fn lock(state: &Mutex<LoginState>) -> MutexGuard<'_, LoginState> {
-    // Only look-ups and counters: a panic cannot leave them inconsistent in a way that matters.
+    // The state holds only caches and counters, so a panic cannot leave it inconsistent in a way that matters.
     state.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -626,7 +626,7 @@ mod tests {
         assert!(let_in && took <= ACCOUNT_DELAY_MAX, "{took:?}");
     }
 
-    /// Guesses over and over until `until`, and counts those that were answered with yes or no.
+    /// Guesses passwords repeatedly until `deadline`, and counts the guesses that got a definite answer.
     async fn guess(cluster: &Cluster, from: IpAddr, until: tokio::time::Instant) -> u64 {
         let mut answered = 0;
         while tokio::time::Instant::now() < until {

@@ -7,8 +7,8 @@ use mail_model::Secret;
 
 use super::{argon2id, scram};
 
-/// Creates all stored credentials of a prepared password. Returns `None` if the system's random source fails. Takes about 50 ms
-/// of CPU.
+/// Creates all stored credentials of a prepared password. Returns `None` if the system's random source fails. Uses about 50 ms of
+/// CPU time.
 pub(super) fn from_password(password: &Secret) -> Option<Vec<Credential>> {
     let hash = Credential {
         scheme: argon2id::SCHEME.to_owned(),
@@ -17,7 +17,7 @@ pub(super) fn from_password(password: &Secret) -> Option<Vec<Credential>> {
     Some(with_keys(vec![hash], password))
 }
 
-/// The `credentials` of the prepared `password`, with keys for SCRAM that clients can use.
+/// Returns `credentials` with usable SCRAM keys for the prepared `password`, replacing any existing SCRAM keys.
 pub(super) fn with_keys(mut credentials: Vec<Credential>, password: &Secret) -> Vec<Credential> {
     let salt = scram::Salt::for_account(&credentials);
     credentials.retain(|credential| credential.scheme != scram::SCHEME);
@@ -26,7 +26,7 @@ pub(super) fn with_keys(mut credentials: Vec<Credential>, password: &Secret) -> 
 }
 
 /// Whether one of `credentials` matches the prepared `password`. Ignores unknown schemes, and hashes a decoy if no usable
-/// credential remains. Takes about 20 ms of CPU.
+/// credential remains. Uses about 20 ms of CPU time.
 pub(super) fn check(credentials: &[Credential], password: &Secret) -> bool {
     let password = password.expose().as_bytes();
     let hashes: Vec<_> = credentials

@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use super::limits::{TALLIES_MAX, TALLY_AGE};
 
-/// For each key a count, and when its day began.
+/// For each key, a count and the time at which its counting day began.
 pub(super) struct DailyCounter<K>(HashMap<K, (u32, Instant)>);
 
 impl<K> Default for DailyCounter<K> {
@@ -22,7 +22,7 @@ impl<K: Eq + Hash> DailyCounter<K> {
         self.0.get(key).map_or(0, |entry| count(entry, now))
     }
 
-    /// Counts one more, and returns the sum.
+    /// Increments the count of `key`, and returns the new count.
     pub(super) fn add(&mut self, key: K, now: Instant) -> u32 {
         if self.0.len() >= TALLIES_MAX {
             keep_higher_half(&mut self.0, |entry| count(entry, now));
@@ -40,7 +40,7 @@ fn count((count, since): &(u32, Instant), now: Instant) -> u32 {
     if now < *since + TALLY_AGE { *count } else { 0 }
 }
 
-/// Evicts the lower half of a full table at once, so that a flood does not cost a search per entry.
+/// Evicts the lower-ranked half of a full table in one pass, so that a flood does not cost a search per entry.
 pub(super) fn keep_higher_half<K: Eq + Hash, V>(table: &mut HashMap<K, V>, rank: impl Fn(&V) -> u32) {
     let mut entries: Vec<_> = table.drain().collect();
     let half = entries.len() / 2;

@@ -11,13 +11,13 @@ pub enum LoginError {
     /// Permanent, with the reason for the log.
     #[error("the token is not valid")]
     BadToken(String),
-    /// Permanent: the client sees a different TLS session than the node, or was prevented from checking that.
+    /// Permanent: the client sees a different TLS session than the node, or was prevented from verifying the session.
     #[error("the channel binding does not fit this connection")]
     BadBinding,
-    /// Temporary: the node lacks the key of the token, and cannot ask the issuer.
+    /// Temporary: the node lacks the token's signing key, and cannot fetch it from the issuer.
     #[error("the keys of the token's issuer cannot be fetched at the moment")]
     NoIssuerKeys,
-    /// Permanent, until an administrator changes it. Returned only if the password is right.
+    /// Permanent, until an administrator enables the account. Returned only if the password is correct.
     #[error("the account is disabled")]
     Disabled,
     /// Temporary: the account is being created.
@@ -26,10 +26,10 @@ pub enum LoginError {
     /// Temporary: too many passwords are being checked.
     #[error("the server is busy checking passwords")]
     Busy,
-    /// Temporary: the password was not checked, because too many from this network were wrong.
+    /// Temporary: the password was not checked, because too many passwords from this network were wrong.
     #[error("too many wrong passwords from this network, try again tomorrow or from another one")]
     Stopped,
-    /// Temporary: the password is right, but the account has all the connections that it may have.
+    /// Temporary: the password is correct, but the account has reached its connection limit.
     #[error("this account has too many connections, close some of them")]
     TooManyConnections,
     /// Temporary: the directory cannot confirm a denial.

@@ -37,19 +37,19 @@ struct KeyCache {
     keys: Arc<Vec<Key>>,
     /// When the last fetch began.
     fetch_started: Option<Instant>,
-    /// Whether `keys` came from that fetch.
+    /// Whether `keys` came from the last fetch.
     is_current: bool,
     /// Whether the current run of failures has been logged.
     is_failure_logged: bool,
 }
 
-/// A token that is not valid, and why, for the log.
+/// The error for an invalid token, with the reason for the log.
 fn invalid(reason: impl std::fmt::Display) -> LoginError {
     LoginError::BadToken(reason.to_string())
 }
 
-/// Whether the token marks its `email` claim as verified, if it says. `xms_edov` is Entra's flag. Some issuers write flags as
-/// strings.
+/// Whether the token marks its `email` claim as verified, or `None` if the token has no such flag. `xms_edov` is Entra's flag.
+/// Some issuers write flags as strings.
 fn is_email_verified(claims: &Value) -> Option<bool> {
     let flags = ["email_verified", "xms_edov"]
         .into_iter()
@@ -130,7 +130,7 @@ impl Issuer {
 
     fn login_name(&self, claims: &Value) -> Result<String, LoginError> {
         let claim = &self.config.account_claim;
-        // RFC 8725 section 3.12. Keycloak marks its tokens so.
+        // RFC 8725 section 3.12. Keycloak marks its ID tokens this way.
         if claims["typ"] == "ID" {
             return Err(invalid("it is an ID token, not an access token"));
         }
@@ -152,7 +152,7 @@ impl Issuer {
         self.cache.borrow().is_current
     }
 
-    /// Fetches the keys. If a fetch began recently, waits for that one instead. Cancel safe.
+    /// Fetches the keys. If a fetch began recently, waits for that fetch instead. Cancel safe.
     pub(super) async fn refresh(&self) {
         let _turn = self.fetch_permit.acquire().await;
         let fetch_started = self.cache.borrow().fetch_started;

@@ -8,7 +8,7 @@ use tokio::time::sleep;
 use crate::Authenticator;
 use crate::limits::{ISSUER_KEYS_AGAIN_AFTER, ISSUER_KEYS_EVERY};
 
-/// Refreshes the keys periodically, which also drops those that the issuer has withdrawn.
+/// Refreshes the keys periodically, which also drops the keys that the issuer has withdrawn.
 pub struct IssuerWatch(pub Arc<Authenticator>);
 
 impl Worker for IssuerWatch {

@@ -1,6 +1,6 @@
 //! The addresses that each account has recently logged in from. The node persists them as lines of account, address and day.
 //!
-//! Invariant: an account has at most [`KNOWN_PER_ACCOUNT_MAX`] entries, and never evicts those of another account.
+//! Invariant: an account has at most [`KNOWN_PER_ACCOUNT_MAX`] entries, and never evicts the entries of another account.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -16,7 +16,7 @@ pub(super) type Day = u64;
 /// The recent client addresses of each account.
 #[derive(Clone, Default)]
 pub(super) struct KnownClients {
-    /// The latest one last.
+    /// Each account's addresses, with the most recent address last.
     accounts: HashMap<AccountId, Vec<(IpAddr, Day)>>,
     /// Whether there are unsaved changes.
     pub(super) is_changed: bool,
@@ -61,7 +61,7 @@ impl KnownClients {
         lines.collect()
     }
 
-    /// Skips lines that it cannot read.
+    /// Parses the persisted form. Skips malformed lines.
     pub(super) fn from_text(text: &str) -> Self {
         let read = |line: &str| {
             let mut fields = line.split(' ');

@@ -8,7 +8,7 @@
 //! - The local replica is enough to accept a password. A denial is permanent only after ReadIndex has shown that nothing newer
 //!   exists; otherwise the failure is temporary.
 //! - An unknown name costs as much as a wrong password.
-//! - Failures delay the client that causes them, even if they are concurrent, and finally block it (`throttle.rs`).
+//! - Failures delay the client that causes them, even if they are concurrent, and eventually block that client (`throttle.rs`).
 //!
 //! Must not know: protocols, and how they word a refusal.
 

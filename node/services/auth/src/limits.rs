@@ -5,9 +5,9 @@ use std::time::Duration;
 /// Memory of one Argon2id hash in KiB. OWASP's recommendation of 2024 (19 MiB, 2 passes, 1 lane): some 20 ms on one core,
 /// so that two shared cores still check fifty log-ins a second beside their work, and 19 MiB per running check.
 pub const ARGON2_MEMORY_KIB: u32 = 19_456;
-/// Passes over that memory.
+/// Number of Argon2 passes over that memory.
 pub const ARGON2_PASSES: u32 = 2;
-/// Lanes; one check runs on one core.
+/// Argon2 parallelism (lanes). One check runs on one core.
 pub const ARGON2_LANES: u32 = 1;
 
 /// Most memory that an imported hash may require, in KiB. A hash that requires more is ignored.
@@ -41,14 +41,14 @@ pub const SCRAM_FIRST_LOOK_EVERY: Duration = Duration::from_millis(100);
 
 /// Groups of four random letters in an app password: 92 bits, so that a fast hash protects it.
 pub const APP_PASSWORD_GROUPS: usize = 5;
-/// Accounts for which a node stores new keys, or the use of an app password, at once. Others wait for their next log-in.
+/// Maximum concurrent writes of new SCRAM keys or app password use, one per account. Other accounts wait for their next log-in.
 pub const ERRANDS_AT_ONCE_MAX: usize = 16;
 
 /// Allowed clock skew of the token issuer, in seconds.
 pub const TOKEN_CLOCK_SLACK_S: u64 = 60;
 /// Interval between fetches of the issuer's keys. A withdrawn key stays valid for up to this long.
 pub const ISSUER_KEYS_EVERY: Duration = Duration::from_secs(900);
-/// The least time between two fetches, however many tokens name an unknown key.
+/// Minimum time between two fetches, however many tokens name an unknown key.
 pub const ISSUER_KEYS_AGAIN_AFTER: Duration = Duration::from_secs(10);
 /// Timeout of one fetch, discovery included.
 pub const ISSUER_KEYS_WITHIN: Duration = Duration::from_secs(8);
@@ -76,9 +76,9 @@ pub const SUCCESS_AGE: Duration = Duration::from_secs(300);
 
 /// Most networks, and most accounts, whose failures are counted. A full table evicts the half with fewer failures.
 pub const METERS_MAX: usize = 16_384;
-/// The failure count drops by one per such interval.
+/// The failure count decreases by one per interval.
 pub const FAILURE_DECAY: Duration = Duration::from_secs(30);
-/// Failures that are counted for one network or account; more do not make it slower.
+/// Maximum failure count of one network or account. Further failures do not increase the delay.
 pub const FAILURES_MAX: u32 = 240;
 /// Failures of an account that cause no delay, to allow for typos.
 pub const ACCOUNT_FAILURES_FREE: u32 = 5;
@@ -94,18 +94,19 @@ pub const ACCOUNT_DELAY_MAX: Duration = Duration::from_secs(2);
 pub const KNOWN_DELAY_MAX: Duration = Duration::from_secs(1);
 /// Networks that are remembered per account as sources of log-ins.
 pub const KNOWN_PER_ACCOUNT_MAX: usize = 32;
-/// Days for which they are remembered: longer than a holiday.
+/// Days for which such a network is remembered: longer than a holiday.
 pub const KNOWN_DAYS: u64 = 30;
-/// Interval at which a node saves them, and reports password guessing.
+/// Interval at which a node saves the known networks and reports password guessing.
 pub const LOGINS_NOTED_EVERY: Duration = Duration::from_secs(30);
 /// Minimum interval between such reports, so that guessing cannot fill the journal.
 pub const GUESSING_TOLD_EVERY: Duration = Duration::from_secs(3_600);
 
-/// Different wrong passwords in a day, from one network at one account.
+/// Maximum number of distinct wrong passwords per day, from one network for one account.
 pub const GUESSES_MAX: u32 = 30;
-/// The same if that network or that account has had many failures.
+/// The daily guess limit if the network or the account has had many failures.
 pub const SUSPECT_GUESSES_MAX: u32 = 5;
-/// The same if the owner logs in from that network. High, because the block also hits the owner, as on a webmail server.
+/// The daily guess limit if the owner logs in from that network. High, because the block also hits the owner, as on a webmail
+/// server.
 pub const KNOWN_GUESSES_MAX: u32 = 1_000;
 /// Daily failures of a network from which [`SUSPECT_GUESSES_MAX`] applies.
 pub const NETWORK_DAILY_FAILURES: u32 = 500;
@@ -115,7 +116,7 @@ pub const ACCOUNT_DAILY_FAILURES: u32 = 300;
 pub const WIDER_FACTOR: u32 = 3;
 /// Window of the daily counts, from the first failure.
 pub const TALLY_AGE: Duration = Duration::from_secs(86_400);
-/// Counts of each of the four kinds that a node keeps: 30 MiB in all.
+/// Maximum entries in each of a node's four daily counters: 30 MiB in all.
 pub const TALLIES_MAX: usize = 100_000;
 
 /// Accounts that are checked concurrently for sessions to end.

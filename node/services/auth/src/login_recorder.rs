@@ -18,7 +18,7 @@ use tokio::time::sleep;
 use super::authenticator::Authenticator;
 use super::limits::{GUESSES_MAX, GUESSING_TOLD_EVERY, LOGINS_NOTED_EVERY};
 
-/// In the state directory.
+/// The file name within the state directory.
 const FILE: &str = "known-clients";
 
 /// The worker that saves known clients and reports password guessing.

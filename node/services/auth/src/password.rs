@@ -8,10 +8,10 @@ use unicode_normalization::UnicodeNormalization;
 /// Why a text cannot be a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidPassword {
-    /// No character.
+    /// The password is empty.
     #[error("a password must not be empty")]
     Empty,
-    /// More than a log-in can carry.
+    /// The password is longer than a log-in can carry.
     #[error("a password must have at most {SASL_TEXT_BYTES_MAX} octets")]
     TooLong,
     /// Control characters, which clients cannot send (RFC 8265 section 4.2.1).
@@ -40,7 +40,7 @@ pub(super) fn check(password: &Secret) -> Result<(), InvalidPassword> {
     }
 }
 
-/// Characters of the general category Zs but U+0020.
+/// Whether `c` is in the Unicode general category Zs and is not U+0020.
 fn is_other_space(c: char) -> bool {
     matches!(
         c,

@@ -27,7 +27,7 @@ pub(super) struct HashPool {
 /// The queue of one trust level.
 struct Queue {
     slots: Arc<Semaphore>,
-    /// Only the holder waits for `running`, which is first come, first served.
+    /// Only the holder of this permit waits for `running`, which is first come, first served.
     head: Semaphore,
 }
 
@@ -81,7 +81,7 @@ impl HashPool {
             drop((slot, permit));
             hashed
         });
-        // It ends without a result only when the runtime shuts down.
+        // The task ends without a result only when the runtime shuts down.
         hashed.await.map_err(|_| Busy)
     }
 }

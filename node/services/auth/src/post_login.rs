@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - No log-in waits for a write. A write that fails or exceeds the limit is retried at a later log-in.
-//! - An account has one write at a time, and at most [`ERRANDS_AT_ONCE_MAX`] accounts have one.
+//! - An account has one write at a time, and at most [`POST_LOGIN_WRITES_MAX`] accounts have a write in progress.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -23,7 +23,7 @@ pub(super) enum Proof {
 pub(super) struct VerifiedProof {
     /// The id of the app password; `None` for the account's own password.
     pub(super) app_password: Option<u64>,
-    /// The answer to a proof by SCRAM.
+    /// The server's signature, which answers a SCRAM proof.
     pub(super) signature: ServerSignature,
 }
 
@@ -44,7 +44,7 @@ impl Proof {
         }
     }
 
-    /// Tries everything that costs no slow hash.
+    /// Runs all checks that need no slow hash.
     pub(super) fn check_quickly(&self, record: &LoginRecord) -> Option<VerifiedProof> {
         match self {
             Self::OwnPassword(_) => None,

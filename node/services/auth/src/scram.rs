@@ -1,5 +1,5 @@
-//! SCRAM-SHA-256 keys (RFC 5802, RFC 7677), created with every password. They verify a client's proof, and a password that has no
-//! other hash.
+//! SCRAM-SHA-256 keys (RFC 5802, RFC 7677), created with every password. They verify a client's SCRAM proof. They also verify a
+//! plaintext password if the account has no other password hash.
 //!
 //! The value is `iterations:salt$StoredKey:ServerKey`, the last three in base64 (RFC 5803 without its scheme).
 //!
@@ -47,7 +47,7 @@ pub struct ScramProof {
 }
 
 impl Salt {
-    /// Derives a salt from `secret`. It cannot be computed without it.
+    /// Derives a salt that cannot be computed without `secret`.
     pub(super) fn derived(secret: &[u8]) -> Self {
         Self {
             bytes: blake3::derive_key("holdfast 2026-12 salt for SCRAM", secret)[..SALT_BYTES].to_vec(),
@@ -61,20 +61,21 @@ impl Salt {
         salts.find(|salt| salt.iterations.get() <= SCRAM_ITERATIONS_ASKED_MAX)
     }
 
-    /// The salt for further keys of an account whose password has these credentials. If it has none yet, the salt comes from the
-    /// first hash, which has random bytes of its own. So nodes that make keys at the same time make the same ones.
+    /// Returns the salt for new keys of the account with these credentials. If the account has no usable keys yet, the salt is
+    /// derived from its first password hash, which contains random bytes. Nodes that create keys concurrently thus create
+    /// identical keys.
     pub(super) fn for_account(credentials: &[Credential]) -> Self {
         let hash = credentials.first().map_or("", |first| &first.value);
         Self::of(credentials).unwrap_or_else(|| Self::derived(hash.as_bytes()))
     }
 }
 
-/// Whether an account with these credentials has a password that fails by SCRAM.
+/// Whether the account has a password but no usable SCRAM keys, so that a SCRAM log-in would fail.
 pub(super) fn lacks_keys(credentials: &[Credential]) -> bool {
     !credentials.is_empty() && Salt::of(credentials).is_none()
 }
 
-/// The keys of a prepared password. Takes a core for some 15 ms.
+/// Derives the keys of a prepared password. Uses about 15 ms of CPU time.
 ///
 /// Clients should apply SASLprep (RFC 4013) first, and some do not. Where it changes the password, both forms get keys.
 pub(super) fn make_credentials(password: &str, salt: &Salt) -> Vec<Credential> {
@@ -169,14 +170,14 @@ impl Keys {
         format!("{}:{salt}${stored}:{server}", self.salt.iterations)
     }
 
-    /// Whether they are the keys of `password`. Compares in constant time.
+    /// Whether these keys were derived from `password`. Compares in constant time.
     pub(super) fn verify(&self, password: &[u8]) -> bool {
         let other = Self::derive(password, self.salt.clone());
         constant_time::verify_slices_are_equal(&other.stored_key, &self.stored_key).is_ok()
     }
 }
 
-/// All outputs here have one length, that of SHA-256; a shorter one would leave zeros, a longer one be cut.
+/// Copies a SHA-256 output into a key. Shorter input would be zero-padded, and longer input truncated.
 fn to_key(output: &[u8]) -> [u8; KEY_BYTES] {
     let mut key = [0; KEY_BYTES];
     for (to, from) in key.iter_mut().zip(output) {

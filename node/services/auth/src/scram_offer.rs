@@ -1,7 +1,7 @@
 //! Whether SCRAM may be offered: only while every active account has keys for it (incident i20).
 //!
-//! From [`Level::APP_PASSWORDS`] on, every program makes such keys with each password. So a node reads all accounts once, and then
-//! follows only those that lacked keys. A connection reads one flag.
+//! From [`Level::APP_PASSWORDS`] on, every release creates such keys with each password. So a node reads all accounts once, and
+//! then tracks only those that lacked keys. A connection reads one flag.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -18,7 +18,7 @@ use crate::Authenticator;
 /// Tracks whether this node may offer SCRAM.
 #[derive(Default)]
 pub(super) struct ScramOffer {
-    /// A secret shared by all nodes and unknown to clients. Set once the cluster is at the level.
+    /// A secret shared by all nodes and unknown to clients. Set once the cluster has reached [`Level::APP_PASSWORDS`].
     secret: OnceLock<String>,
     is_enabled: AtomicBool,
 }
@@ -28,7 +28,7 @@ impl ScramOffer {
         self.is_enabled.load(Ordering::Relaxed)
     }
 
-    /// Whether the directory takes new keys for an old password.
+    /// Whether the cluster's level allows storing new keys for an existing password.
     pub(super) fn is_at_level(&self) -> bool {
         self.secret.get().is_some()
     }
@@ -53,7 +53,7 @@ impl ScramOffer {
             if cluster.level < Level::APP_PASSWORDS {
                 return Ok(true);
             }
-            // It is sealed with random bytes, and never changes.
+            // The authority key is sealed with random bytes, and never changes.
             let sealed = directory.sealed_authority_key(Read::Local).await?.unwrap_or_default();
             self.secret.get_or_init(|| format!("{}{sealed}", cluster.id));
             *lacking = Some(all_without_scram(directory).await?);
@@ -110,7 +110,7 @@ pub async fn without_scram(
     Ok((found, next))
 }
 
-/// Keeps the flag of a node up to date.
+/// The worker that keeps the node's [`ScramOffer`] up to date.
 pub struct ScramWatch(pub Arc<Authenticator>, pub Directory);
 
 impl Worker for ScramWatch {

@@ -74,7 +74,7 @@ impl Authenticator {
     /// Waits until the background writes of earlier log-ins have finished.
     pub async fn wait_for_post_login_writes(&self) {
         let mut running = self.post_login_writes.running.subscribe();
-        running.wait_for(|running| running.is_empty()).await.expect("it lives");
+        running.wait_for(|running| running.is_empty()).await.expect("the sender is alive");
     }
 }
 
@@ -111,11 +111,11 @@ impl Cluster {
 
     async fn make_credentials(&self, password: &str) -> Vec<Credential> {
         let password = secret(password);
-        self.authenticator.make_credentials(&password).await.expect("made")
+        self.authenticator.make_credentials(&password).await.expect("hashing succeeds")
     }
 
     pub(super) async fn change(&self, command: impl Into<DirectoryCommand>) {
-        self.directory.change(command).await.expect("taken");
+        self.directory.change(command).await.expect("the directory accepts the command");
     }
 
     pub(super) async fn add_unfinished(&self, name: &str, password: &str) -> AccountId {

@@ -29,7 +29,7 @@ use super::limits::{
 /// The target of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum LoginTarget {
-    /// By whichever of its names, with the version of its credentials.
+    /// An account, regardless of the name used to log in, with the version of its credentials.
     Account(AccountId, u64),
     /// The hash of an unknown name. Unauthenticated clients choose the names, which may be too long to store.
     Unknown(u64),
@@ -49,12 +49,12 @@ pub(super) enum TrustLevel {
 /// One attempt to log in.
 #[derive(Clone, Copy)]
 pub(super) struct Attempt {
-    /// Where it comes from, the narrowest first.
+    /// The networks that contain the client's address, narrowest first.
     pub(super) networks: [ClientNetwork; 3],
     pub(super) target: LoginTarget,
     /// A keyed hash of target, name and password.
     pub(super) guess: u64,
-    /// Whether the account has logged in from there lately.
+    /// Whether the account has recently logged in from the client's network.
     pub(super) is_known: bool,
 }
 
@@ -193,7 +193,7 @@ impl<K: Copy + Eq + Hash> Meters<K> {
         self.meters.get(key).map_or(0, |meter| meter.level(now))
     }
 
-    /// Counts one more, and returns the level.
+    /// Counts a failure, and returns the new level.
     fn add(&mut self, key: K, now: Instant) -> u32 {
         if self.meters.len() >= METERS_MAX && !self.meters.contains_key(&key) {
             keep_higher_half(&mut self.meters, |meter| meter.level(now));
@@ -257,7 +257,7 @@ mod tests {
             times
         }
 
-        /// The delay, unless the attempt is stopped.
+        /// Returns the delay, or `None` if the attempt is blocked.
         fn wait(&self, attempt: Attempt) -> Option<Duration> {
             (!self.throttle.is_blocked(&attempt, self.now)).then(|| self.throttle.delay(&attempt, self.now))
         }

@@ -47,7 +47,7 @@ pub async fn archive_entries(
     )))
 }
 
-/// Archives a frozen state as a base, and returns the bytes added. `groups` and `ends_gap` are those of [`BaseStart`].
+/// Archives a frozen state as a base snapshot, and returns the bytes added. `groups` and `ends_gap` are those of [`BaseStart`].
 /// After each step it calls `progress` with the bytes added so far.
 ///
 /// # Errors
@@ -76,7 +76,8 @@ pub async fn archive_base(
     let (lost, missing): (Vec<_>, Vec<_>) = missing.into_iter().partition(|index| base.was_lost(*index));
     let mut is_replica_unreachable = false;
     for index in lost {
-        // Every replica has already been asked for this blob once, so one that is unreachable now does not block the base.
+        // Every replica has already been asked for this blob once, so a replica that is unreachable now does not block the base
+        // snapshot.
         let records = match is_replica_unreachable {
             true => Err(BackupReadError::Unreachable(index)),
             false => tap.blobs(&state, &[index]).await,

@@ -26,15 +26,15 @@ pub(super) struct GroupState {
     written: GroupBackup,
     /// The archived position at the last check.
     last_archived: Option<LogPosition>,
-    /// The position that the replicas here cannot continue.
+    /// The archived position from which the local replicas cannot continue the log.
     lost_position: Option<(LogLoss, LogPosition, Instant)>,
-    /// The local replicas that have a state, and the group's applied index when the latest of them got it.
+    /// The local replicas that have applied entries, and the group's applied index when the newest of them appeared.
     replicas: (Vec<ReplicaId>, LogIndex),
     /// Since when entries have been waiting to be archived, in milliseconds since 1970.
     behind_since_ms: Option<u64>,
 }
 
-/// The job slot for either the log or the bases of a group. Runs at most one job.
+/// The job slot for either the log or the base snapshots of a group. Runs at most one job.
 #[derive(Default)]
 pub(super) struct JobSlot {
     pub(super) job: Option<Job>,
@@ -183,7 +183,7 @@ impl GroupState {
         [self.log.next_task(log, run_ms).filter(|_| !base_writes_log), base]
     }
 
-    /// See [`PlanInputs::has_new_replica`]. `taps` must not be empty.
+    /// See [`PlanInputs::has_new_replica`]. `readers` must not be empty.
     fn has_new_replica(&mut self, taps: &[BackupReader], row: &GroupBackup) -> bool {
         let ((known, arrived_at), applied) = (&mut self.replicas, taps[0].applied());
         let now = Vec::from_iter(taps.iter().filter(|tap| tap.applied().0 > 0).map(BackupReader::replica));
@@ -200,7 +200,7 @@ impl GroupState {
         row
     }
 
-    /// Why this node does not archive the group, with the run of the attempt.
+    /// Why this node fails to archive the group, with the id of the run in which the attempt failed.
     pub(super) fn error(&self) -> Option<(u64, String)> {
         self.base.error().max(self.log.error())
     }

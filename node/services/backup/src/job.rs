@@ -1,9 +1,9 @@
 //! The tasks that write to the archive for one group.
 //!
 //! Invariants
-//! - A job reports a position or a base only once its file is durable. The exception is a position that the directory has
-//!   accepted through [`ResumeBackupLog`]: the directory then knows that it needs a base.
-//! - The log up to a base is archived before that base, or the base says that it ends a gap.
+//! - A job reports a position or a base snapshot only once its file is durable. The exception is a position that the directory
+//!   has accepted through [`ResumeBackupLog`]: the directory then knows that the group needs a base snapshot.
+//! - The log up to a base snapshot is archived before that snapshot, or the snapshot is marked as ending a gap.
 //! - A job may be dropped at any moment.
 
 use std::sync::Arc;
@@ -42,7 +42,7 @@ pub(super) enum Task {
         /// Whether the previous attempt failed.
         is_retry: bool,
     },
-    /// Archive the log up to now, and then a base.
+    /// Archive the log up to now, and then a base snapshot.
     Base(Box<BaseTask>),
     /// Check whether an earlier failure has cleared.
     Probe,
@@ -58,7 +58,7 @@ pub(super) struct BaseTask {
 /// Why a job failed.
 #[derive(Clone, Debug)]
 pub(super) enum JobError {
-    /// The entries after this position are not here.
+    /// No local replica has the entries after this position.
     Lost(LogLoss, LogPosition),
     /// An error message for the administrator.
     Failed(String),
@@ -91,7 +91,8 @@ pub(super) struct Progress {
     pub(super) added_bytes: u64,
     /// Whether the job may still write segments.
     pub(super) writes_log: bool,
-    /// Whether the job has restarted the log. If so, its base is needed, regardless of the last state read from the directory.
+    /// Whether the job has restarted the log. If so, its base snapshot is needed, regardless of the last state read from the
+    /// directory.
     pub(super) has_resumed: bool,
     /// When the job last made progress.
     pub(super) last_progress: Instant,
@@ -110,7 +111,7 @@ pub(super) struct Job {
 }
 
 impl Job {
-    /// `taps` are this node's replicas of one group, ordered by rank. It must not be empty.
+    /// `readers` are this node's replicas of one group, ordered by rank. There must be at least one.
     pub(super) fn start(context: Arc<JobContext>, taps: Vec<BackupReader>, run_ms: u64, task: Task) -> Self {
         let (began, is_probe) = (Instant::now(), matches!(task, Task::Probe));
         let (sender, progress) = watch::channel(Progress {
@@ -276,7 +277,8 @@ impl JobRunner {
     async fn freeze(&self, row: &GroupBackup) -> Result<StateSnapshot, JobError> {
         let (tap, replicator) = (&self.taps[0], &self.context.local.replicator);
         let behind = || JobError::Failed("the replica here is behind its group".to_owned());
-        // A base is named by its position, and no file can be replaced. So an idle group needs a new position for a new base.
+        // A base snapshot is named by its position, and no file can be replaced. So an idle group needs a new position for a new
+        // snapshot.
         if !replicator.propose_noop(tap.group(), BACKUP_CATCH_UP_WITHIN).await {
             tracing::debug!(group = %tap.group(), "failed to append an empty entry before a base");
         }

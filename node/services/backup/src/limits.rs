@@ -15,7 +15,7 @@ pub const BACKUP_REPORT_EVERY: Duration = Duration::from_millis(500);
 pub const BACKUP_NEWS_AT_ONCE: usize = 256;
 /// Interval at which the schedule is checked.
 pub const BACKUP_SCHEDULE_EVERY: Duration = Duration::from_secs(5);
-/// Bases that a node writes at once.
+/// Base snapshots that a node writes concurrently.
 pub const BACKUP_BASES_AT_ONCE: usize = 2;
 /// Groups whose log a node archives at once. It has one segment of each in memory.
 pub const BACKUP_LOGS_AT_ONCE: usize = 4;
@@ -23,46 +23,46 @@ pub const BACKUP_LOGS_AT_ONCE: usize = 4;
 pub const BACKUP_ENTRIES_HURRY: u64 = 2_000;
 /// How long each replica waits for the one ranked before it to do due work.
 pub const BACKUP_TAKE_OVER: Duration = Duration::from_secs(10);
-/// Replicas that take over one after the other. The rest take over together with the last of them.
+/// Number of replicas that take over one after the other. Lower-ranked replicas take over at the same time as the last of these.
 pub const BACKUP_RANKS_MAX: usize = 5;
 /// How much longer a replica without the needed log waits before it leaves a gap, while another node reports an error.
 pub const BACKUP_GAP_DEFERRED: Duration = Duration::from_secs(3_600);
-/// Time between two reports of a running base.
+/// Interval at which a node reports a base snapshot in progress, which renews its claim.
 pub const BACKUP_CLAIM_EVERY: Duration = Duration::from_secs(2);
-/// How long other nodes leave a base to the node that last reported it.
+/// How long other nodes leave a base snapshot to the node that last reported it.
 pub const BACKUP_CLAIM_LASTS: Duration = Duration::from_secs(60);
-/// How long a base waits for the group's latest position, and then for its replica to get there.
+/// Timeout of a base snapshot job for reading the group's latest position, and again for its replica to reach that position.
 pub const BACKUP_CATCH_UP_WITHIN: Duration = Duration::from_secs(5);
 /// Maximum backoff after archiving a group's log failed.
 pub const BACKUP_LOG_RETRY_MAX: Duration = Duration::from_secs(30);
-/// Maximum backoff after a base failed. Each attempt reads the group's rows again.
+/// Maximum backoff after a base snapshot failed. Each attempt reads the group's rows again.
 pub const BACKUP_BASE_RETRY_MAX: Duration = Duration::from_secs(300);
 /// How long an administrator's call waits for the backup destination.
 pub const BACKUP_REACHED_WITHIN: Duration = Duration::from_secs(90);
-/// Interval at which a node reads the latest base of a group back from the archive.
+/// Interval at which a node reads the latest base snapshot of a group back from the archive.
 pub const BACKUP_READBACK_EVERY: Duration = Duration::from_secs(3_600);
 /// Retry interval after a failed readback.
 pub const BACKUP_READBACK_RETRY: Duration = Duration::from_secs(10);
-/// Bases that a node reads back at once.
+/// Base snapshots that a node reads back concurrently.
 pub const BACKUP_READBACKS_AT_ONCE: usize = 4;
-/// How long a backup status request waits for the node to read new bases back.
+/// How long a backup status request waits for the node to read new base snapshots back.
 pub const BACKUP_READBACK_TIMEOUT: Duration = Duration::from_secs(2);
 /// How far the archived log may lag behind its schedule before the status reports a problem.
 pub const BACKUP_LOG_LATE: Duration = Duration::from_secs(300);
-/// The same for the bases of a run.
+/// How far the base snapshots of a run may lag behind the schedule before the status reports a problem.
 pub const BACKUP_RUN_LATE: Duration = Duration::from_secs(86_400);
 
 const _: () = assert!(BACKUP_CLAIM_EVERY.as_secs() + BACKUP_EVERY.as_secs() < BACKUP_TAKE_OVER.as_secs());
 const _: () = assert!(BACKUP_LOG_RETRY_MAX.as_secs() <= BACKUP_TAKE_OVER.as_secs() * BACKUP_RANKS_MAX as u64);
 const _: () = assert!(BACKUP_NEWS_AT_ONCE * (BACKUP_ERROR_BYTES_MAX + 256) < PAYLOAD_BYTES_MAX);
 
-/// Blobs that a base asks a replica for in one step. It gets about a mebibyte of them.
+/// Blobs that a base snapshot job requests from a replica in one batch. The replica returns about one mebibyte.
 pub const BASE_BLOBS_AT_ONCE: usize = 1_024;
 /// Segments that a restore reads ahead of the one that it applies.
 pub const SEGMENTS_AHEAD: usize = 4;
 /// Blobs that a check or a new cluster reads from a backup in one step: 64 MiB at most.
 pub const SEED_BLOBS_AT_ONCE: usize = 256;
-/// Such steps in flight at once.
+/// Blob batches that are read concurrently.
 pub const SEED_READS_AT_ONCE: usize = 4;
 /// How long a restore waits for its scratch database to close, before it removes the files.
 pub const SCRATCH_CLOSED_WITHIN: Duration = Duration::from_secs(30);
@@ -70,7 +70,7 @@ pub const SCRATCH_CLOSED_WITHIN: Duration = Duration::from_secs(30);
 pub const SCRATCH_LOOKED_AT_EVERY: Duration = Duration::from_millis(250);
 /// How often a restore asks the nodes of a group how full their shelves are.
 pub const RESTORE_SPACE_INTERVAL: Duration = Duration::from_secs(1);
-/// How long it waits for their answers.
+/// How long a restore waits for the nodes to report their free space.
 pub const RESTORE_SPACE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Time after which those answers include what a restore has written.
 pub const RESTORE_SPACE_DELAY: Duration = Duration::from_secs(3);

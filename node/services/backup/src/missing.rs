@@ -17,7 +17,7 @@ use super::limits::{LACKING_NAMED_MAX, SEED_BLOBS_AT_ONCE, SEED_READS_AT_ONCE};
 use super::{Past, PastError, PastGroup};
 use crate::one_line;
 
-/// The records of some blobs.
+/// The records of a batch of blobs.
 pub(super) struct Records {
     /// `None` for a blob that is missing or damaged in the backup.
     pub(super) records: Vec<(LogIndex, Option<Bytes>)>,
@@ -65,14 +65,14 @@ pub(super) async fn lost_bodies(
     Ok(loss)
 }
 
-/// Adds the unreadable messages of an account to `names`, up to the limit.
+/// Appends a line to `lines` for each unreadable message of an account, up to the limit.
 async fn list_unreadable(store: &Mailstore, of: &AccountSummary, names: &mut Vec<String>) -> anyhow::Result<()> {
     let account = store.account(of.account, of.group);
     let address = of.addresses.first().map(ToString::to_string).unwrap_or_default();
     let mut next = Some((MailboxId(0), 1));
     while let Some(from) = next.filter(|_| names.len() < LACKING_NAMED_MAX) {
         let found = match account.find_unreadable(from).await {
-            // The directory may be archived further than this group.
+            // The archive may hold a later state of the directory than of this group.
             Err(error) if error.rejection() == Some(Rejection::NoSuchAccount) => break,
             found => found?,
         };

@@ -1,7 +1,7 @@
 //! Rebuilds groups at a point in time, from an archive onto a scratch shelf.
 //!
-//! The scratch shelf gets the rows of a base and the log after it. The bodies of the base stay in the archive until they are read.
-//! [`Past`] is a read-only [`GroupClient`], so the usual mail store and directory handles can read it.
+//! The scratch shelf gets the rows of a base snapshot and the log after it. The snapshot's bodies stay in the archive until they
+//! are read. [`Past`] is a read-only [`GroupClient`], so the usual mail store and directory handles can read it.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -40,7 +40,7 @@ pub enum PastError {
     #[error(transparent)]
     Shelf(#[from] ShelfError),
     /// Creating the scratch directory failed.
-    #[error("make a scratch directory: {0}")]
+    #[error("failed to create a scratch directory: {0}")]
     Scratch(#[from] io::Error),
 }
 
@@ -80,8 +80,8 @@ pub struct PastGroup {
 }
 
 impl PastGroup {
-    /// Rebuilds the state of a group at `moment_ms`, in milliseconds since 1970, in a new directory within `scratch`. Calls
-    /// `progress` with the number of finished steps and the total.
+    /// Rebuilds the state of a group at `moment_ms`, in milliseconds since 1970, in a new subdirectory of the scratch directory.
+    /// Calls `progress` with the number of finished steps and the total.
     ///
     /// # Errors
     /// See [`PastError`].
@@ -98,7 +98,7 @@ impl PastGroup {
     /// Rebuilds exactly the state at `position`, regardless of what was archived since.
     ///
     /// # Errors
-    /// See [`PastError`]. [`ReplayError::Unfit`] if the archive no longer leads there.
+    /// See [`PastError`]. [`ReplayError::Inconsistent`] if replaying the archive no longer reaches `position`.
     pub(crate) async fn open_at(
         reader: &Reader,
         (group, position): (GroupId, LogPosition),
@@ -164,13 +164,13 @@ impl PastGroup {
         &mut self.replay
     }
 
-    /// The gap that contains the requested time, if any. This is then the last state before the gap.
+    /// The gap that contains the requested time, if any. The replayed state is then the last one before the gap.
     #[must_use]
     pub fn gap(&self) -> Option<Gap> {
         self.gap
     }
 
-    /// The number of body pieces of the base that the archive lacks.
+    /// The number of body pieces of the base snapshot that the archive lacks.
     #[must_use]
     pub fn missing_piece_count(&self) -> usize {
         self.base.missing_piece_count()
@@ -202,7 +202,7 @@ struct Scratch {
 }
 
 impl Scratch {
-    /// Blocks.
+    /// Creates the directory and an empty shelf in it. Blocks.
     fn new(parent_dir: &Path, pool: &SharedPool) -> Result<Self, PastError> {
         let dir = tempfile::Builder::new().prefix(SCRATCH_PREFIX).tempdir_in(parent_dir)?;
         let (cluster, node, shelf) = (ClusterId::default(), NodeId::default(), ShelfId::default());

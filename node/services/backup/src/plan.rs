@@ -1,7 +1,7 @@
 //! Decides what a node does for the backup of one group. No I/O, no clock.
 //!
-//! It is safe for two nodes to write at once, so the delays here only save work. The exception is [`LogLoss::Purged`], where the
-//! delay stops a replica from leaving a gap while another one still has the entries.
+//! It is safe for two nodes to write at once, so the delays here only avoid duplicate work. The exception is [`LogLoss::Purged`],
+//! where the delay stops a replica from leaving a gap while another replica still has the entries.
 
 use std::time::Duration;
 
@@ -25,7 +25,7 @@ pub(super) struct PlanInputs<'a> {
     pub(super) backup: &'a Backup,
     /// Includes what this node has written but not yet reported.
     pub(super) row: &'a GroupBackup,
-    /// Only for the system group.
+    /// The range of log entries that are backup reports. Set only for the system group.
     pub(super) reports: Option<ReportEntries>,
     pub(super) node: NodeId,
     pub(super) rank: usize,
@@ -42,11 +42,11 @@ pub(super) struct PlanInputs<'a> {
 /// How long each condition has lasted.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct WaitTimes {
-    /// Entries have waited, and the archived position has not moved.
+    /// How long entries have been pending while the archived position has not moved.
     pub(super) log: Duration,
-    /// A base has been due, and no other node has worked on it.
+    /// How long a base snapshot has been due while no other node has worked on it.
     pub(super) base: Duration,
-    /// This node has not archived the log.
+    /// The time since this node last archived the log.
     pub(super) since_log: Duration,
 }
 
@@ -67,7 +67,7 @@ impl PlanInputs<'_> {
         self.has_new_replica || self.applied.0.saturating_sub(archived.0) >= BACKUP_ENTRIES_HURRY
     }
 
-    /// Whether the archive needs a new base.
+    /// Whether the archive needs a new base snapshot.
     pub(super) fn is_base_due(&self) -> bool {
         let (Some(base), Some(archived)) = (self.row.base, self.row.archived) else {
             return true;
@@ -79,7 +79,7 @@ impl PlanInputs<'_> {
             || timeline_of(base.position.entry) < timeline_of(archived.entry)
     }
 
-    /// Whether another node writes a base now.
+    /// Whether another node is writing a base snapshot.
     pub(super) fn is_claimed(&self) -> bool {
         self.row.running.is_some_and(|running| running.node != self.node)
     }
@@ -108,7 +108,7 @@ impl PlanInputs<'_> {
         self.has_entries() && self.lost.is_none() && may_start && waited.since_log >= pause
     }
 
-    /// Whether this node begins a base now.
+    /// Whether this node should start a base snapshot now.
     pub(super) fn wants_base(&self, waited: WaitTimes) -> bool {
         let may_start = self.is_first() || waited.base >= takeover_delay(self.rank);
         !self.is_claimed()
@@ -142,7 +142,7 @@ mod tests {
 
     const OTHER: NodeId = NodeId([2; 16]);
 
-    /// A group that is archived up to entry 100, with a base of the latest run. Times are in seconds.
+    /// A group that is archived up to entry 100, with a base snapshot of the latest run. Times are in seconds.
     struct Case {
         run_ms: u64,
         row: GroupBackup,

@@ -1,7 +1,7 @@
-//! Reads the latest base of each group back from the archive. Every node thus knows whether the file is intact and how many body
-//! pieces the base lacks, regardless of which node wrote it.
+//! Reads the latest base snapshot of each group back from the archive. Every node thus knows whether the file is intact and how
+//! many body pieces the snapshot lacks, regardless of which node wrote it.
 //!
-//! Invariant: a result counts only for the base that was read.
+//! Invariant: a result applies only to the snapshot that was read.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,11 +16,11 @@ use tokio_util::task::AbortOnDropHandle;
 use super::job::JobContext;
 use super::limits::{BACKUP_READBACK_EVERY, BACKUP_READBACK_RETRY, BACKUP_READBACKS_AT_ONCE};
 
-/// The result of reading a base back.
+/// The result of reading a base snapshot back.
 #[derive(Clone, Debug)]
 pub(super) struct ReadbackResult {
     pub(super) base: BackupBase,
-    /// How many body pieces the base lacks, or why it cannot be read.
+    /// How many body pieces the base snapshot lacks, or why it cannot be read.
     pub(super) missing_pieces: Result<u64, String>,
     at: Instant,
 }
@@ -28,7 +28,7 @@ pub(super) struct ReadbackResult {
 /// The latest readback result of each group.
 pub(super) type ReadbackResults = BTreeMap<GroupId, ReadbackResult>;
 
-/// The readings for one destination, and the task that refreshes them.
+/// The readback results for one destination, and the task that refreshes them.
 #[derive(Default)]
 pub(super) struct Readback {
     pub(super) readings: ReadbackResults,
@@ -55,7 +55,7 @@ impl ReadbackResult {
 }
 
 impl Readback {
-    /// Collects the task's results, and starts a new task if a reading is due.
+    /// Collects the task's results, and starts a new task if a readback is due.
     pub(super) fn advance(&mut self, context: &Arc<JobContext>, state: &BackupState) {
         if let Some(task) = self.task.take_if(|task| task.is_finished()) {
             self.readings

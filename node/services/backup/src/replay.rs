@@ -77,7 +77,7 @@ async fn check_rows(
     let store = Mailstore::new(Arc::new(Past::new([past])));
     for account in accounts.iter().filter(|account| account.group == group) {
         let checked = match store.account(account.account, group).check().await {
-            // The directory may be archived further than this group.
+            // The archive may hold a later state of the directory than of this group.
             Err(error) if error.rejection() == Some(Rejection::NoSuchAccount) => continue,
             checked => checked?,
         };

@@ -22,9 +22,9 @@ pub struct BackupSnapshot {
     pub state: BackupState,
     /// How long entries of the local replicas have waited to be archived, in seconds.
     pub behind_s: BTreeMap<GroupId, u64>,
-    /// The latest results of reading the bases back.
+    /// The latest results of reading the base snapshots back.
     pub(super) readings: ReadbackResults,
-    /// Since when this node has seen a group without a base, in milliseconds since 1970.
+    /// Since when this node has seen a group without a base snapshot, in milliseconds since 1970.
     lacks_base_since_ms: Option<u64>,
 }
 
@@ -54,13 +54,14 @@ impl BackupSnapshot {
         }
     }
 
-    /// How many pieces of bodies the latest base of a group lacks, or why it cannot be read. `None` until this node has tried.
+    /// How many body pieces the latest base snapshot of a group lacks, or why it cannot be read. `None` until this node has tried
+    /// to read it.
     fn reading(&self, group: GroupId) -> Option<&Result<u64, String>> {
         let (reading, base) = (self.readings.get(&group)?, self.state.groups.get(&group)?.base?);
         (reading.base == base).then_some(&reading.missing_pieces)
     }
 
-    /// Whether this node has tried to read back the bases that `state` names, or later ones.
+    /// Whether this node has tried to read back the base snapshots that `state` names, or later ones.
     pub fn has_read_back(&self, state: &BackupState) -> bool {
         state.groups.iter().all(|(group, row)| {
             let read = self.readings.get(group).map(|reading| reading.base);
@@ -68,7 +69,7 @@ impl BackupSnapshot {
         })
     }
 
-    /// Describes the problems of the latest bases.
+    /// Describes the problems of the latest base snapshots.
     fn base_problems(&self) -> impl Iterator<Item = String> {
         let readings = || {
             self.state
@@ -98,7 +99,7 @@ impl BackupSnapshot {
         late.map(|(group, _)| *group).collect()
     }
 
-    /// The last archived state of each group that has later entries waiting, or a log that cannot be written.
+    /// The last archived position of each group whose archived log is late or cannot be written.
     pub fn stalled_groups(&self) -> BTreeMap<GroupId, LogPosition> {
         let (late, rows) = (self.late_groups(), self.state.groups.iter());
         let stalled = rows.filter(|(group, row)| late.contains(group) || row.error.is_some());
@@ -181,14 +182,14 @@ impl BackupSnapshot {
         gauge!("holdfast_backup_log_every_seconds").set((is_set_up * self.log_interval_s()) as f64);
         gauge!("holdfast_backup_groups_failing").set(rows().filter(|row| row.error.is_some()).count() as f64);
         gauge!("holdfast_backup_gaps_open").set(rows().filter(|row| row.has_open_gap()).count() as f64);
-        // Use the last readings, so that a new base does not clear an alert before it is verified.
+        // Use the last readback results, so that a new base snapshot does not clear an alert before it is verified.
         let readings = || self.readings.values().map(|reading| &reading.missing_pieces);
         gauge!("holdfast_backup_missing_pieces").set(readings().flatten().sum::<u64>() as f64);
         gauge!("holdfast_backup_bases_unreadable").set(readings().filter(|read| read.is_err()).count() as f64);
     }
 
-    /// The age of the oldest of the groups' latest bases. A group without a base counts from when this node noticed that, or from
-    /// the backup's setup if no group has a base.
+    /// The age of the oldest of the groups' latest base snapshots. For a group without a snapshot, the age counts from when this
+    /// node noticed the lack, or from the backup's setup if no group has a snapshot.
     fn age_s(&self, now_ms: u64) -> u64 {
         let (backup, rows) = (&self.state.backup, || self.state.groups.values());
         let is_first = rows().all(|row| row.base.is_none());
@@ -223,7 +224,7 @@ mod tests {
 
     const DAY_MS: u64 = 86_400_000;
 
-    /// Group 0 has a base of the run at this time, and group 1 has none.
+    /// Returns a state in which group 0 has a base snapshot of the run at `run_ms`, and group 1 has none.
     fn after_run(run_ms: u64) -> BackupState {
         let (mut state, mut row) = (BackupState::default(), GroupBackup::default());
         let base = BackupBase {

@@ -52,7 +52,7 @@ impl BackupScheduler {
             let after_ms = Some(backup.run_ms);
             directory.change(BeginBackupRun { after_ms }).await?;
         }
-        // The cluster keeps only a few former wrappers.
+        // Rewrap promptly, because the cluster retains only a few former wrapping keys.
         let wrappers = wrappers(&self.local, directory, Read::Local).await?;
         if !wrappers.is_wrapped_by_current(&old.wrapped) {
             let command = SetBackupDestination {
@@ -113,7 +113,7 @@ mod tests {
             ("01-10T01:30", 1, "01-11T01:30"),
             ("01-10T23:30", 1, "01-11T01:30"),
             ("01-10T12:00", 7, "01-17T01:30"),
-            // The 28th has no 02:30, and the 31st has two.
+            // With daylight saving time, 02:30 does not exist on March 28 and occurs twice on October 31.
             ("03-27T01:30", 1, "03-28T01:30"),
             ("03-28T01:30", 1, "03-29T00:30"),
             ("10-31T00:30", 1, "11-01T01:30"),

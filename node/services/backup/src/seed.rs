@@ -41,7 +41,7 @@ pub struct Seeder<'a> {
 }
 
 impl<'a> Seeder<'a> {
-    /// Opens the backup, and reads its directory. `found` is the new cluster.
+    /// Opens the backup and reads its directory. `bootstrap` describes the new cluster.
     pub async fn open(
         source: &BackupSource,
         (restored, found): (&'a RestorePlan, BootstrapCluster),

@@ -106,7 +106,7 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<BackupS
 pub(super) async fn open_reader(source: &BackupSource) -> anyhow::Result<Reader> {
     let credential = STANDARD.decode(&source.credential).ok();
     let credential = credential.and_then(|bytes| Credential::from_bytes(&bytes));
-    let credential = credential.context("the credential for the place is damaged")?;
+    let credential = credential.context("the credential for the backup destination is damaged")?;
     let open = async {
         let archive = backup_archive::Archive::open(connect(&source.place.parse()?, &credential)?).await?;
         anyhow::Ok(Reader::new(archive, source.key.parse()?)?)
@@ -117,9 +117,10 @@ pub(super) async fn open_reader(source: &BackupSource) -> anyhow::Result<Reader>
 
 /// How many numbers a group skips when it is restored to `position` at `now_ms`. The backup extends to `latest`.
 fn numbers_to_skip(position: LogPosition, latest: LogPosition, now_ms: u64) -> u32 {
-    // Each later recovery has skipped numbers, too.
+    // Each recovery after `position` has also skipped numbers.
     let recoveries = timeline_of(latest.entry).saturating_sub(timeline_of(position.entry));
-    // An old backup is far behind. Adding its age also puts a second restore from the same backup above the numbers of the first.
+    // The cluster may have assigned many numbers since an old backup. Adding the backup's age also makes a second restore from
+    // the same backup start above the numbers of the first.
     let seconds = now_ms.saturating_sub(position.time_ms) / 1_000;
     u32::try_from((recoveries + 1) * u64::from(NUMBERS_SKIPPED) + seconds).unwrap_or(u32::MAX)
 }

@@ -22,7 +22,7 @@ pub struct Target {
 }
 
 impl Target {
-    /// Does no I/O.
+    /// Creates a target without doing any I/O.
     pub fn new(address: Address, credential: Credential, key: SealingKey) -> anyhow::Result<Self> {
         Ok(Self {
             place: connect(&address, &credential)?,
@@ -62,7 +62,7 @@ impl Target {
         Ok((archive.clone(), Writer::new(archive, self.key.clone())?))
     }
 
-    /// Verifies that this node can write to the archive. It adds at most a lost copy of the label.
+    /// Verifies that this node can write to the archive. The only file that this may add is a lost copy of the label.
     pub async fn verify_writable(&self) -> Result<(), ArchiveError> {
         let (archive, _) = self.writer().await?;
         Archive::create(self.place.clone(), archive.label().clone()).await?;

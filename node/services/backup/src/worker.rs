@@ -68,7 +68,8 @@ impl Worker for BackupWorker {
 }
 
 impl BackupWorker {
-    /// Waits for the backup level. A node retains all logs from startup; below that level no backup needs them.
+    /// Waits until the cluster reaches [`Level::BACKUP`]. A node retains all logs from startup, but below that level no backup
+    /// needs them.
     async fn wait_for_level(&self) {
         let Self(local, directory, _) = self;
         while !local.machines.has_reached(Level::BACKUP) {

@@ -17,18 +17,18 @@ use super::{Refusal, Transaction};
 /// The reply for one recipient, or for a whole message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// It is delivered under this id.
+    /// The message is delivered under this id.
     Delivered(DeliveryId),
     /// The same message was delivered before, under this id (DESIGN M14).
     DeliveredBefore(DeliveryId),
-    /// Some of it waits in a queue, under this id (DESIGN M13).
+    /// The message is queued under this id for at least one addressee (DESIGN M13).
     Queued(DeliveryId),
     /// The message is not accepted, so the sender stays responsible for it.
     Refused(Refusal),
 }
 
 impl Answer {
-    /// Combines the outcomes of these addressees into one reply. `own` is the id of the current transaction.
+    /// Combines the outcomes of these addressees into one reply. `current_id` is the id of the current transaction.
     pub(super) fn of<'a>(own: DeliveryId, outcomes: impl Iterator<Item = &'a Outcome>) -> Self {
         let mut first_ids = Vec::new();
         let mut is_queued = false;
@@ -85,7 +85,7 @@ impl Transaction {
         let mut acknowledged = BTreeSet::new();
         let mut refused = BTreeSet::new();
         for (at, recipient) in self.recipients.iter().enumerate() {
-            // One answer stands for all of them where there is only one.
+            // A single answer applies to all recipients.
             let answer = answers.get(at).or(answers.last());
             let set = match answer {
                 Some(answer) if answer.is_accepted() => &mut acknowledged,

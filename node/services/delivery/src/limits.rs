@@ -8,25 +8,26 @@ use mail_model::{DOMAIN_BYTES_MAX, LOCAL_BYTES_MAX};
 use mailstore::limits::{COMMAND_WITHIN, PATH_BYTES_MAX, PREFIX_BYTES_MAX, STORED_SENDER_MS};
 use net::limits::ADMIN_CALL_WITHIN;
 
-/// Accounts that the recipients of one message stand for. Each gets trace headers of its own, some 500 bytes, so that one
-/// message needs 2 MiB for them; a recipient that would lead past it is refused, over SMTP with 452 4.5.3.
+/// Maximum number of accounts that the recipients of one message resolve to. Each account gets its own trace headers of about 500
+/// bytes, or 2 MiB per message in all. A recipient that would exceed the limit is refused, over SMTP with 452 4.5.3.
 pub const ACCOUNTS_MAX: usize = 4_000;
 
 /// Timeout for reading the quotas of one recipient's accounts, or for checking that a group can queue. On timeout the recipient
 /// is accepted and the delivery decides, so a stalled group does not delay senders for long.
 pub const QUOTA_WITHIN: Duration = Duration::from_secs(2);
-/// Accounts that are asked at a time.
+/// Accounts whose quota is checked concurrently.
 pub const QUOTAS_AT_ONCE: usize = 16;
 
 /// Timeout for storing a message. After it the sender gets a temporary failure.
 pub const STORED_WITHIN: Duration = Duration::from_secs(28);
 
-/// Bytes of the fields Message-ID and Delivered-To that are looked at, for the delivery log and for loops.
+/// Bytes of the Message-ID and Delivered-To fields that are read, for the delivery log and for loop detection.
 pub const FIELDS_READ_BYTES: usize = 16 << 10;
 
-/// Days for which a bounce of forwarded mail finds its way back. Servers try for five days, and there may be several.
+/// Days for which an SRS address accepts bounces of forwarded mail. Each server retries for five days, and mail may pass several
+/// servers.
 pub const SRS_DAYS: u64 = 21;
-/// Longest local part of an SRS address: every server takes so many octets (RFC 5321 4.5.3.1.1).
+/// Longest local part of an SRS address. Every server must accept this many octets (RFC 5321 4.5.3.1.1).
 pub const SRS_LOCAL_BYTES_MAX: usize = 64;
 /// Time that mail waits for the SRS key on a node that has just started, before it is deferred.
 pub const SRS_KEY_TIMEOUT: Duration = Duration::from_secs(5);
@@ -35,7 +36,7 @@ pub const ORCPT_BYTES_MAX: usize = 500;
 
 /// How often a node counts the undeliverable mail of the groups that it leads.
 pub const UNDELIVERABLE_COUNT_INTERVAL: Duration = Duration::from_secs(2);
-/// How often it applies the policy to that mail.
+/// How often a node applies the expiry policy to undeliverable mail.
 pub const UNDELIVERABLE_EXPIRY_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Time that a submission waits for its foreign From field to be recorded.
@@ -49,7 +50,7 @@ pub const QUEUE_PAGES_PER_TURN: usize = 20;
 pub const QUEUES_AT_ONCE: usize = 8;
 /// Rounds of the queue worker between two counts of the waiting deliveries.
 pub const QUEUE_COUNT_TURNS: u32 = 15;
-/// Time after which an administrator's change to one of the two queues of a group begins no further delivery.
+/// Timeout of an administrator's change to a group's local or outbound queue. After it, the change starts on no further delivery.
 pub const QUEUE_CHANGED_WITHIN: Duration = Duration::from_secs(30);
 
 // An address is valid until the end of its last day, and clocks may differ by a day.
@@ -59,7 +60,8 @@ const _: () = assert!(ACCOUNTS_MAX >= EXPANSION_RECIPIENTS_MAX);
 const _: () = assert!(COMMAND_WITHIN.as_secs() < STORED_WITHIN.as_secs());
 const _: () = assert!(2 * QUEUE_CHANGED_WITHIN.as_secs() + 2 * COMMAND_WITHIN.as_secs() < ADMIN_CALL_WITHIN.as_secs());
 const _: () = assert!(2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX + 4 < PATH_BYTES_MAX);
-// Return-Path, Delivered-To and `for` with every byte of a local part quoted, the client's two names, and what is ours.
+// The prefix must hold Return-Path, Delivered-To and `for` with every byte of a local part quoted, the client's two names, and
+// our own text.
 const _: () =
     assert!(3 * (2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX) + 2 * TRACE_NAME_BYTES_MAX + 1_024 < PREFIX_BYTES_MAX);
 

@@ -27,7 +27,7 @@ use writer::{Writer, WriterCommand};
 pub use reader::{Query, SearchResult};
 pub use record::{AttemptResult, DeliveryRecord, LoggedOutcome};
 
-/// Below the state directory.
+/// The name of the log's subdirectory in the state directory.
 const DIR: &str = "delivery-log";
 
 /// Handle to the log of one node. Cheap to clone. When the last handle is dropped, the writer flushes and exits.
@@ -45,7 +45,7 @@ impl DeliveryLog {
     /// Opens the log below a node's state directory, and creates its directory if needed. Retention is `days` days.
     ///
     /// # Errors
-    /// When the directory cannot be made, or the writer's thread not be started.
+    /// When the directory cannot be created, or the writer thread cannot be started.
     pub fn open(state_dir: &Path, days: u32) -> io::Result<Self> {
         let dir = state_dir.join(DIR);
         let writer = Writer::open(&dir, days)?;
@@ -96,7 +96,7 @@ impl Inner {
     fn flush(&self) {
         let (done, is_done) = mpsc::sync_channel(1);
         if self.commands.try_send(WriterCommand::Flush(done)).is_ok() {
-            // A timeout means that the disk is slow, or the writer has ended; what is in the files can be read anyway.
+            // A timeout means that the disk is slow or the writer has exited. The files can be read anyway.
             let _ = is_done.recv_timeout(FLUSH_WITHIN);
         }
     }

@@ -16,12 +16,12 @@ use super::submission::Submission;
 
 const MESSAGE_ID: &str = "Message-ID";
 const FIELDS: &[&str] = &[MESSAGE_ID, "Delivered-To"];
-/// Removed from every message: only the final delivery writes it (RFC 5321 4.4).
+/// Fields removed from every message, because only the final delivery writes Return-Path (RFC 5321 4.4).
 const REMOVED: &[&str] = &["Return-Path"];
 /// Removed from the messages of the site's own clients.
 const REMOVED_FROM_RELAYED: &[&str] = &["Return-Path", "Bcc", "Resent-Bcc"];
 
-/// A message that arrives.
+/// A message that is being received.
 pub struct Message {
     /// The writer of the body, or the error that ended the upload.
     pub(super) body: Result<BodyWriter, StoreError>,
@@ -29,7 +29,7 @@ pub struct Message {
     fields: Option<FieldReader<'static>>,
     message_id: Option<String>,
     delivered_to: Vec<Address>,
-    /// Its first bytes, if a success DSN will quote its header.
+    /// The first bytes of the message, if a success DSN will quote its header.
     pub(super) beginning: Option<Vec<u8>>,
     /// The DKIM digest, if the message may be signed.
     pub(super) signing: Option<Box<Signing>>,
@@ -44,7 +44,7 @@ pub struct Message {
 }
 
 impl Message {
-    /// `is_from_relayer` says that the client may send anywhere.
+    /// `is_from_relayer` is true if the client may relay to any destination.
     pub(super) fn new(
         writer: BodyWriter,
         submission: Option<Box<Submission>>,
@@ -75,7 +75,7 @@ impl Message {
         self.store(completed.as_deref().unwrap_or(bytes)).await;
     }
 
-    /// Whether it still needs [`Self::end_submission`].
+    /// Whether this is a submitted message that still needs [`Self::end_submission`].
     pub(super) fn is_submitted(&self) -> bool {
         self.submission.is_some()
     }
@@ -201,7 +201,7 @@ fn abort(writer: BodyWriter) {
     }
 }
 
-/// The id in a Message-ID field; where it has no brackets, its first word.
+/// Extracts the id from a Message-ID field. Without angle brackets, the id is the first word.
 fn message_id(value: &str) -> Option<String> {
     let inside = value.split_once('<').and_then(|(_, rest)| rest.split_once('>'));
     let id = match inside {

@@ -114,8 +114,8 @@ impl Notifier {
         self.send_bounce(recipients, dsn, group, None).await
     }
 
-    /// The same for a bounce. `lost` are recipients in the outbound queue of `group` for whom no mailbox has the message. It is
-    /// kept for them if the bounce reaches no mailbox here, and fails at another site.
+    /// Like [`Self::send`], for a bounce. `lost` are recipients in the outbound queue of `group` for whom no mailbox has the
+    /// message. The message is retained for them if the bounce reaches no local mailbox and then fails at another site.
     pub async fn send_bounce(
         &self,
         dsn_recipients: &DsnRecipients,

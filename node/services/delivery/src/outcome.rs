@@ -24,7 +24,7 @@ pub enum Refusal {
     NoSuchSite,
     /// The message was forwarded from here before. Permanent.
     Loop,
-    /// The recipient is an SRS address, and the message is no bounce. Permanent.
+    /// The recipient is an SRS address, and the message is not a bounce. Permanent.
     OnlyBounces,
     /// Screening rejects the message on this ground. Permanent.
     Screened(Ground),
@@ -34,7 +34,7 @@ pub enum Refusal {
     TooMuchHeld,
     /// The account accepts no mail. Permanent.
     RecipientDisabled,
-    /// The message has as many recipients as it may have: the others need a message of their own.
+    /// The message has reached its recipient limit. Further recipients need a separate message.
     TooManyRecipients,
     /// The recipient is over quota until its owner frees space.
     Full,
@@ -52,14 +52,14 @@ pub(super) type Outcome = Result<StoredIn, Failure>;
 /// Where the message is for an addressee.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum StoredIn {
-    /// In the mailbox of an account, or on its way there.
+    /// In the mailbox of an account, or queued for it.
     Local(Accepted),
     /// In the queue for other sites.
     Outbound(Enqueued),
 }
 
 impl StoredIn {
-    /// The transaction that brought it, if that is known to be another one than `own`.
+    /// The transaction that stored the message, if that is known to differ from `current_id`.
     pub(super) fn earlier_delivery(&self, own: DeliveryId) -> Option<DeliveryId> {
         match self {
             Self::Local(accepted) => Some(accepted.delivery()).filter(|first| *first != own),
@@ -76,7 +76,7 @@ pub(super) enum Failure {
     Full,
     /// The message exceeds the account's whole quota.
     ExceedsQuota,
-    /// Too much mail of its originator is held.
+    /// The originator has reached its limit of held mail.
     TooMuchHeld,
     /// The store returned an error.
     Store(StoreError),

@@ -170,7 +170,7 @@ impl Transaction {
             }
         };
         let mut recipients = Vec::from_iter(self.remote_addressees().map(to));
-        // If an address is named twice the first entry counts, and that must not be the one with a copy.
+        // If an address is listed twice, the first entry wins, so entries without a local copy must come first.
         recipients.sort_by_key(|to| {
             to.forwarded
                 .is_some_and(|forwarded| forwarded.copy == LocalCopy::InMailbox)
@@ -186,8 +186,8 @@ impl Transaction {
         }
     }
 
-    /// Returns the outgoing reverse path. That of an unauthenticated client is rewritten even if it is in one of our domains: a
-    /// forged one would otherwise pass SPF.
+    /// Returns the outgoing reverse path. The reverse path of an unauthenticated client is rewritten even if it is in one of our
+    /// domains, because a forged sender would otherwise pass SPF.
     async fn outgoing_sender(&self, may_store: bool) -> Result<(ReversePath, Option<StoredSender>), Refusal> {
         let is_own = self.is_own();
         let (ReversePath::Mailbox(sender), Some(by), false) = (&self.sender, self.forwarders().pop_first(), is_own)
@@ -247,8 +247,8 @@ impl Transaction {
         })
     }
 
-    /// Whether every recipient has forwarded this message before, as its Delivered-To fields say. If only some have, it goes on,
-    /// since the others must get it: the count of Received fields ends that loop.
+    /// Whether every recipient has forwarded this message before, according to its Delivered-To fields. If only some have, the
+    /// message is accepted, because the other recipients must get it. The limit on Received fields then ends the loop.
     pub(super) fn is_looping(&self, delivered_to: &[Address]) -> bool {
         let has_forwarded = |destination: &Destination| matches!(destination, Destination::Remote(_, RemoteReason::Forwarded(by, _)) if delivered_to.contains(by));
         self.recipients
@@ -257,7 +257,7 @@ impl Transaction {
     }
 }
 
-/// Rendezvous hashing: a new group takes few originators from the others.
+/// The weight for rendezvous hashing, with which adding a group moves only few originators.
 fn weight(originator: &Originator, group: GroupId) -> [u8; 32] {
     let name = match originator {
         Originator::Host(address) => address.to_string(),

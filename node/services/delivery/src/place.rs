@@ -10,9 +10,9 @@ use super::outcome::{Failure, Outcome, StoredIn};
 
 /// The store's result for a message.
 pub(super) struct Placed {
-    /// For the accounts, in their order; empty if the message has failed as a whole.
+    /// The outcomes for the local accounts, in order. Empty if the message has failed as a whole.
     pub(super) local: Vec<Outcome>,
-    /// For all other addressees.
+    /// The shared outcome of all other addressees.
     pub(super) others: Outcome,
     pub(super) open: Option<OpenDeliveries>,
 }
@@ -32,7 +32,7 @@ pub(super) async fn place(
     let failure = match timeout_at(deadline, task).await {
         Ok(Ok(Ok(delivered))) => return placed(delivered),
         Ok(Ok(Err(error))) => Failure::Store(error),
-        Ok(Err(error)) => Failure::Store(StoreError::Inconsistent(format!("the delivery ended: {error}"))),
+        Ok(Err(error)) => Failure::Store(StoreError::Inconsistent(format!("the delivery task failed: {error}"))),
         Err(_) => Failure::TimedOut,
     };
     Placed {

@@ -21,7 +21,7 @@ const MAILBOX_FULL: &str = "4.2.2";
 #[derive(Default)]
 pub(super) struct MessageInfo {
     pub(super) message_id: Option<String>,
-    /// Zero where it never came whole.
+    /// The message size. Zero if the message was not received completely.
     pub(super) bytes: u64,
 }
 
@@ -93,7 +93,7 @@ impl Transaction {
     }
 }
 
-/// Without brackets; empty for `<>`.
+/// Formats the sender without angle brackets. Empty for `<>`.
 pub(super) fn text_of(sender: &ReversePath) -> String {
     match sender {
         ReversePath::Null => String::new(),

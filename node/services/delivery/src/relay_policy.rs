@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - Mail leaves only with `[outbound]` in the cluster file, and from [`Level::MAIL_OUT`] on.
-//! - A client may name remote recipients only as a [`Relayer`]. Nothing in an address or a message makes it one.
+//! - A client may name remote recipients only as a [`Relayer`]. Nothing in an address or a message can make a client a relayer.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ use super::srs::{SrsKeys, is_short_enough};
 /// A client that may relay to any address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relayer {
-    /// A person who has logged in, and the group of the account.
+    /// An authenticated user: the account and its group.
     Account(AccountId, GroupId),
     /// A host of `relay_from`.
     Host(IpAddr),
@@ -66,8 +66,8 @@ impl RelayPolicy {
         Ok(has_level.load(Ordering::Relaxed))
     }
 
-    /// Returns the client at `peer` if it may relay without authentication. A load balancer never may, because its own address
-    /// stands for every client that it does not name.
+    /// Returns the client at `peer` if it may relay without authentication. A load balancer may never relay, because its own
+    /// address stands in for every client whose address it does not pass on.
     pub fn relay_host(&self, peer: Peer) -> Option<Relayer> {
         let (Peer::Ip(address), Some(config)) = (peer, &self.0.config) else {
             return None;
@@ -92,12 +92,13 @@ impl RelayPolicy {
         }
     }
 
-    /// Takes the keys for SRS from the content of their secret.
+    /// Loads the SRS keys from the content of their cluster secret.
     pub fn set_srs_keys(&self, secret: &[u8], made_ms: u64) {
         self.0.srs.send_replace(SrsKeys::new(secret, made_ms));
     }
 
-    /// `None` if this node cannot open the secret. A new cluster takes a moment to make it, so this waits for that.
+    /// Returns the SRS keys, or `None` if this node cannot open their secret. Waits briefly, because a new cluster takes a moment
+    /// to create the secret.
     pub(super) async fn srs_keys(&self) -> Option<SrsKeys> {
         let mut keys = self.0.srs.subscribe();
         timeout(SRS_KEY_TIMEOUT, keys.wait_for(Option::is_some))
@@ -107,8 +108,8 @@ impl RelayPolicy {
             .clone()
     }
 
-    /// The reverse path of mail from `sender` that `ours` forwards, and what the queue has to store for it. Without `may_store`
-    /// it may be too long for some servers. `None` without a key.
+    /// Returns the reverse path for mail from `sender` that `local_domain` forwards, and the sender that the queue must store for
+    /// it. Without `may_store`, the address may be too long for some servers. Returns `None` without an SRS key.
     pub(super) async fn rewrite(
         &self,
         sender: &Mailbox,

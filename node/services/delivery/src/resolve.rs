@@ -2,7 +2,8 @@
 //!
 //! Invariants
 //! - A recipient counts as remote only after a fresh read of the directory (DESIGN D16).
-//! - Only its domain decides that. A local part is never read as a route, except one created by [`srs`](super::srs).
+//! - Only the recipient's domain decides whether it is remote. A local part is never read as a route, unless [`srs`](super::srs)
+//!   created it.
 //! - An unauthenticated client reaches only the remote addresses that an administrator has configured and, with a bounce, the
 //!   sender of forwarded mail.
 //! - A valid SRS address is accepted from any sender, since other sites verify it. Only a bounce is accepted after the data.
@@ -27,11 +28,12 @@ pub(super) enum Destination {
 /// Why a message goes to a remote address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum RemoteReason {
-    /// The client has named it.
+    /// The client named the address as a recipient.
     Named,
-    /// This local address forwards to it, through these accounts.
+    /// This local address forwards to the remote address, through these accounts.
     Forwarded(Address, Vec<Forwarder>),
-    /// The message is a bounce of forwarded mail, and came to a rewritten sender. This address stands for all those of its domain.
+    /// The message is a bounce of forwarded mail, and was sent to an SRS address. This local address represents all SRS addresses
+    /// of its domain.
     Returned(Address),
 }
 
@@ -61,7 +63,7 @@ impl Destination {
         }
     }
 
-    /// The accounts that forward the message there.
+    /// The accounts that forward the message to this destination.
     pub(super) fn forwarders(&self) -> &[Forwarder] {
         match self {
             Self::Account(cluster_directory::Recipient {
@@ -82,9 +84,9 @@ pub(super) fn has_remote_members(destinations: &[Destination]) -> bool {
 }
 
 impl Transaction {
-    /// All destinations of `given`, one at least.
+    /// Returns all destinations of `path`. There is at least one.
     pub(super) async fn resolve(&mut self, given: &ForwardPath) -> Result<Vec<Destination>, Refusal> {
-        // One answer stands for all recipients, so a message that is going to be refused gets no others.
+        // One reply covers all recipients, so a message that is going to be refused accepts no further recipients.
         let is_first = self.recipients.is_empty();
         self.is_verification_only &= !is_first;
         if self.is_verification_only {

@@ -1,9 +1,9 @@
 //! Runs [screening] on mail from unauthenticated clients, and removes the refused recipients from the transaction.
 //!
 //! Invariants
-//! - A recipient is refused or deferred before anything is placed, so nothing bounces afterwards.
-//! - Junk leaves for another site only if it can be neither kept here nor refused.
-//! - What a person's own list denies or calls Junk is never forwarded by that person's account.
+//! - A recipient is refused or deferred before anything is stored, so nothing bounces afterwards.
+//! - Junk is forwarded to another site only if it can be neither stored here nor refused.
+//! - An account never forwards mail that its own sender list denies or marks as Junk.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -18,7 +18,7 @@ use super::transaction::AcceptedRecipient;
 use super::{Refusal, Transaction};
 
 impl Transaction {
-    /// `None` if the message is not screened.
+    /// Starts the screening checks and returns the writer for the content, or `None` if the message is not screened.
     pub(super) fn begin_screening(&mut self) -> Option<Box<ContentWriter>> {
         let screening = &self.context.screening;
         if !screening.has_steps() || self.is_own() {
@@ -30,7 +30,7 @@ impl Transaction {
 
     /// The groups of the accounts that forward the message, and may get it in Junk instead.
     pub(super) fn groups_for_junk(&self) -> impl Iterator<Item = GroupId> {
-        // Junk for a single address elsewhere is refused.
+        // Junk for a single remote address is refused.
         let is_single = self.accounts().next().is_none() && self.remote_addressees().nth(1).is_none();
         let may_get_junk = self.context.screening.has_steps() && !self.is_own() && !is_single;
         let forwarders = self.addressees().flat_map(|(_, destination)| destination.forwarders());
@@ -46,7 +46,8 @@ impl Transaction {
         let is_untrusted = |client| origin.relayer.is_none() && !self.context.screening.is_trusted_relay(client);
         let recipient = |(_, destination): (_, &Destination)| {
             Some(Recipient {
-                // The message is the site's own if the client has named anybody elsewhere.
+                // Screened mail has no directly named remote recipient, because naming one makes the site responsible for the
+                // message.
                 address: destination.local_address()?.clone(),
                 account: destination.account().map(|to| to.account),
                 through: destination.forwarders().iter().map(|by| by.account).collect(),
@@ -159,7 +160,7 @@ impl AcceptedRecipient {
     }
 }
 
-/// The account that would forward the message there, and whose own list does not want it.
+/// Returns the account that would forward the message to `destination`, if its own sender list rejects the message.
 fn rejecting_forwarder(destination: &Destination, verdict: &Verdict) -> Option<cluster_directory::Recipient> {
     let mut forwarders = destination.forwarders().iter();
     let forwarder = forwarders.find(|by| Some(by.account) == verdict.unwanted_by)?;

@@ -3,14 +3,15 @@
 //!
 //! | sender | becomes |
 //! |---|---|
-//! | `ann@a.org` | `SRS0=HASH_BYTES=DAY=a.org=ann@ours` |
+//! | `ann@a.org` | `SRS0=HASH=DAY=a.org=ann@ours` |
 //! | `SRS0=rest@b.org` | `SRS1=HASHDAY=b.org==rest@ours`, which leads back to `b.org` |
 //! | `SRS1=hash=b.org==rest@c.org` | the same |
-//! | any for which that has over 64 octets before the `@` | `SRS0=HASH_BYTES=DAY=short=TOKEN@ours`; a mail group stores the sender |
+//! | any for which that has over 64 octets before the `@` | `SRS0=HASH=DAY=short=TOKEN@ours`; a mail group stores the sender |
 //!
 //! Invariants
-//! - Only an address that this cluster made in the last [`SRS_DAYS`] leads anywhere. The hash covers all of it, our domain too.
-//! - The case of letters does not count, since servers change it.
+//! - Only an address that this cluster created in the last [`SRS_DAYS`] days can be reversed. The hash covers the whole address,
+//!   including our domain.
+//! - Letter case is ignored, because servers change it.
 //!
 //! Must not know: the clock, where keys come from.
 
@@ -29,11 +30,11 @@ const HASH_LEN: usize = 8;
 /// Takes the place of the sender's domain in a short address. No other site has a name without a dot.
 const SHORT: &str = "short";
 
-/// The keys of the cluster: the present one, and then former ones.
+/// The SRS keys of the cluster: the current key first, then former keys.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct SrsKeys {
     keys: Vec<[u8; KEY_LEN]>,
-    /// When the present one was made.
+    /// When the current key was created.
     made_ms: u64,
 }
 
@@ -42,7 +43,7 @@ pub(super) fn is_rewritten(local: &str) -> bool {
     strip_tag("SRS0", local).or(strip_tag("SRS1", local)).is_some()
 }
 
-/// Whether every server takes the local part of this address, with its quotes if it needs them.
+/// Whether the local part of this address, quoted if necessary, is short enough for every server.
 pub(super) fn is_short_enough(address: &Mailbox) -> bool {
     address
         .to_string()
@@ -70,7 +71,8 @@ impl SrsKeys {
         (!keys.is_empty()).then_some(Self { keys, made_ms })
     }
 
-    /// The sender of mail that `ours` forwards. `None` if `sender` cannot be encoded: it is too long, or has no domain.
+    /// Returns the SRS address for mail that `local_domain` forwards. `None` if `sender` cannot be encoded: it is too long, or
+    /// has no domain.
     pub(super) fn rewrite(&self, sender: &Mailbox, ours: &Domain, now_ms: u64) -> Option<Mailbox> {
         let Host::Domain(theirs) = sender.host() else {
             return None;
@@ -125,7 +127,7 @@ impl SrsKeys {
         // The clock of another node may be past midnight already.
         let made_on =
             (today.saturating_sub(SRS_DAYS)..=today + 1).find(|at| day_stamp(*at).eq_ignore_ascii_case(day))?;
-        // A removed node knows the former keys.
+        // A removed node knows the former keys, so they are valid only for addresses created before the rotation.
         let usable = if made_on <= self.made_ms / DAY_MS {
             self.keys.len()
         } else {
@@ -154,7 +156,7 @@ fn letter(bits: u64) -> char {
 }
 
 fn hash(key: &[u8; KEY_LEN], tag: &str, day: &str, original: &str, ours: &Domain) -> String {
-    // No part has a control character.
+    // NUL is a safe separator, because no part contains a control character.
     let text = [tag, day, original, ours.as_str()].join("\0").to_ascii_lowercase();
     let hash = blake3::keyed_hash(key, text.as_bytes());
     hash.as_bytes()[..HASH_LEN]

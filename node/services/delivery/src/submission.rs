@@ -9,13 +9,13 @@ use mail_model::ReversePath;
 
 use super::{Refusal, Transaction};
 
-/// A submitted message on its way.
+/// A submitted message that is being received.
 pub(super) struct Submission {
     completion: MessageRewriter,
     sent: blake3::Hasher,
 }
 
-/// The end of a submitted message.
+/// The result of finishing a submitted message.
 pub(super) struct Submitted {
     /// The last bytes to be stored.
     pub(super) rest: Vec<u8>,

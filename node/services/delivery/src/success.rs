@@ -34,7 +34,7 @@ impl AcceptedRecipient {
         )
     }
 
-    /// The parameters with which the message goes on to one of its destinations.
+    /// The DSN parameters with which the message is passed on to one of the recipient's destinations.
     pub(super) fn downstream_dsn(&self) -> RecipientDsn {
         let mut dsn = self.dsn.clone();
         if self.is_expanded() {
@@ -46,7 +46,8 @@ impl AcceptedRecipient {
         dsn
     }
 
-    /// The same for a forwarded destination. They name this recipient, since the sender knows no other (RFC 3461 5.2.1).
+    /// The DSN parameters for a forwarded destination. Their ORCPT names this recipient, because the sender knows no other
+    /// address (RFC 3461 5.2.1).
     pub(super) fn forwarded_dsn(&self) -> RecipientDsn {
         let (kind, address) = typed_address(&self.given.to_string());
         let escaped = address.matches(['+', '=', ' ']).count();
@@ -78,7 +79,7 @@ impl Transaction {
         beginning: &[u8],
         deadline: Instant,
     ) {
-        // Clients that are offered DSN get one answer for all.
+        // Clients that are offered the DSN extension get one reply for all recipients.
         let id = match answers {
             [Answer::Delivered(id) | Answer::DeliveredBefore(id) | Answer::Queued(id)] => *id,
             _ => return,

@@ -26,9 +26,9 @@ use crate::{DeliveryContext, log as delivery_log};
 
 /// How a message comes in.
 pub struct Origin {
-    /// What metrics call it, such as `submission`.
+    /// The service name in metrics, such as `submission`.
     pub service: &'static str,
-    /// As a Received field names it (RFC 3848), such as `ESMTPS`.
+    /// The protocol name for the Received field (RFC 3848), such as `ESMTPS`.
     pub protocol: String,
     /// The client's address.
     pub peer: Peer,
@@ -61,26 +61,26 @@ pub struct Transaction {
     pub(super) id: DeliveryId,
     /// The id as traces, replies and the delivery log have it: 32 hexadecimal digits.
     pub(super) id_text: String,
-    /// In milliseconds since 1970.
+    /// When the transaction started, in milliseconds since 1970.
     began_ms: u64,
     pub(super) sender: ReversePath,
     pub(super) dsn: MessageDsn,
     pub(super) declared_bytes: Option<u64>,
     pub(super) recipients: Vec<AcceptedRecipient>,
-    /// The group that queues the message for other sites, once that has begun.
+    /// The group that queues the message for other sites. Set when the message data starts.
     pub(super) outbound_group: Option<GroupId>,
     /// The checks of an unauthenticated client, which run while the message arrives.
     pub(super) checks: Pending,
-    /// The name that these checks have confirmed for the host.
+    /// The client's host name, if the screening checks have confirmed it.
     pub(super) client_name: Option<mail_model::Domain>,
     /// Whether an unauthenticated sender may get DSNs: SPF or DKIM confirms its domain, and the message is not Junk.
     pub(super) is_sender_confirmed: bool,
-    /// Whether some of its accounts are members of an alias and over quota.
+    /// Whether some accounts are members of an alias and over quota.
     has_full_members: bool,
-    /// Whether the directory is at the level that reports forwarding accounts. Read only where that decides who may wait for
-    /// quota.
+    /// Whether the directory has reached the level at which it reports forwarding accounts. The level is read only when it
+    /// decides whether mail for a full account may be queued.
     knows_forwarders: bool,
-    /// Its one recipient is an SRS address, and it is no bounce.
+    /// Whether the only recipient is an SRS address and the message is not a bounce, as in a sender verification.
     pub(super) is_verification_only: bool,
     /// Groups that did not report their accounts' quotas in time.
     unresponsive_groups: BTreeSet<GroupId>,
@@ -88,19 +88,19 @@ pub struct Transaction {
 
 /// A recipient that was accepted.
 pub(super) struct AcceptedRecipient {
-    /// As the client gave it.
+    /// The recipient address as the client gave it.
     pub(super) given: ForwardPath,
     /// The DSNs that the client requests.
     pub(super) dsn: RecipientDsn,
-    /// Where its mail goes; never empty.
+    /// The destinations of this recipient. Never empty.
     pub(super) destinations: Vec<Destination>,
-    /// One for each of them once the message is screened, else none.
+    /// One verdict per destination once the message is screened. Empty before.
     pub(super) verdicts: Vec<Verdict>,
 }
 
 /// The result of a transaction.
 pub struct Delivered {
-    /// One for all recipients, or one for each in their order: see [`Origin::answers_each`].
+    /// One reply for all recipients, or one for each recipient in order: see [`Origin::replies_per_recipient`].
     pub answers: Vec<Answer>,
     /// Close these once the client is known to have received the acceptance; drop them otherwise (DESIGN M14).
     pub open: Option<OpenDeliveries>,
@@ -193,8 +193,8 @@ impl Transaction {
             let level = self.context.directory.level(Read::Local).await;
             self.knows_forwarders = level.is_ok_and(|level| level >= Level::FORWARDING);
         }
-        // Remote members of an alias and those under quota get the mail at once. For the others it is queued until they have
-        // space.
+        // Remote members of an alias and accounts under quota get the mail at once. For accounts over quota, the mail is queued
+        // until they have space.
         if quotas.is_empty() || quotas.contains(&QuotaCheck::Fits) || has_others && self.knows_forwarders {
             self.has_full_members |= quotas.iter().any(|quota| *quota != QuotaCheck::Fits);
             return Ok(());
@@ -214,7 +214,7 @@ impl Transaction {
                 .any(|recipient| has_remote_members(&recipient.destinations))
     }
 
-    /// Everybody who gets the message, once for each recipient that leads there.
+    /// All destinations of the message, once for each recipient that resolves to them.
     pub(super) fn addressees(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Destination)> {
         let recipient = self.recipients.iter();
         recipient.flat_map(|recipient| {
@@ -225,7 +225,7 @@ impl Transaction {
         })
     }
 
-    /// The same, each with the verdict of screening if there is one.
+    /// Like [`Self::addressees`], with the screening verdict of each addressee, if any.
     pub(super) fn screened(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Destination, Option<&Verdict>)> {
         self.recipients.iter().flat_map(|recipient| {
             let destinations = recipient.destinations.iter().enumerate();
@@ -296,7 +296,7 @@ impl Transaction {
         delivered
     }
 
-    /// Takes a message for all recipients that screening has left.
+    /// Accepts a message for all recipients that remain after screening.
     async fn accept(mut self, mut message: Message, bytes: u64) -> Delivered {
         let deadline = Instant::now() + STORED_WITHIN;
         if message.is_submitted() {
@@ -315,7 +315,7 @@ impl Transaction {
         let Ok(signatures) = signatures else {
             return self.refuse_message(message, Refusal::TryLater);
         };
-        // Completing changes the size.
+        // Completing a submitted message changes its size.
         let bytes = message.body.as_ref().map_or(bytes, BodyWriter::size);
         let message_id = message.message_id();
         let info = MessageInfo { message_id, bytes };
@@ -337,7 +337,7 @@ impl Transaction {
         Delivered {
             answers,
             open,
-            // One that submission has added begins with the id of the transaction.
+            // A Message-ID that we added on submission begins with the transaction id.
             has_message_id: info.message_id.is_some_and(|id| !id.starts_with(&*self.id_text)),
         }
     }
@@ -346,7 +346,7 @@ impl Transaction {
         let authors = message.end_submission().await?;
         match self.origin.submitter {
             Some(account) => check_authors(&self.context.directory, account, self.origin.peer.ip(), authors).await,
-            // A host of `relay_from` sends as anybody.
+            // A `relay_from` host may use any From address.
             None => Ok(()),
         }
     }
@@ -393,7 +393,7 @@ impl Transaction {
         (self.outcomes(placed.local, &placed.others), placed.open)
     }
 
-    /// The outcomes of the addressees: those of the accounts in their order, and one for all others.
+    /// Builds the outcomes of all addressees from those of the local accounts, in order, and one shared outcome for all others.
     fn outcomes(&self, here: impl IntoIterator<Item = Outcome>, others: &Outcome) -> Vec<Outcome> {
         let mut here = here.into_iter();
         let of = |(_, destination): (_, &Destination)| destination.account().and_then(|_| here.next());

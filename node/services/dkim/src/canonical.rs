@@ -24,9 +24,9 @@ pub enum Form {
 /// A header field as it is written.
 #[derive(Clone, Copy, Debug)]
 pub struct Field<'a> {
-    /// All before the colon.
+    /// The bytes before the colon.
     pub name: &'a [u8],
-    /// All behind it, with every line end.
+    /// The bytes after the colon, including all line endings.
     pub value: &'a [u8],
 }
 
@@ -68,7 +68,7 @@ pub fn is_blank(byte: &u8) -> bool {
     matches!(byte, b' ' | b'\t')
 }
 
-/// Hashes a body line by line. White space and line ends wait until text follows them.
+/// Hashes a body line by line. White space and line endings are deferred until text follows them.
 pub struct Body {
     form: Form,
     hash: Context,
@@ -91,7 +91,7 @@ impl Body {
         }
     }
 
-    /// Takes the next bytes, with CR and LF only as a pair.
+    /// Hashes the next bytes. CR and LF must occur only as a pair.
     pub fn push(&mut self, bytes: &[u8]) {
         for piece in bytes.split_inclusive(|byte| matches!(byte, b'\r' | b'\n')) {
             match piece {
@@ -104,7 +104,7 @@ impl Body {
         }
     }
 
-    /// Takes more of the present line.
+    /// Hashes more text of the current line.
     fn text(&mut self, text: &[u8]) {
         let is_relaxed = self.form == Form::Relaxed;
         for (at, word) in text.split(|byte| is_relaxed && is_blank(byte)).enumerate() {
@@ -128,7 +128,7 @@ impl Body {
         self.has_blank = false;
     }
 
-    /// Its SHA-256.
+    /// Returns the SHA-256 hash of the body.
     pub fn finish(mut self) -> Vec<u8> {
         if self.has_text || self.form == Form::Simple {
             self.write(CRLF);

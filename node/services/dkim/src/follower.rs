@@ -36,8 +36,8 @@ impl Worker for DkimFollower {
 }
 
 impl DkimFollower {
-    /// Reads the keys first, so that the domain records are at least as new as the keys' step counter, and the secret has the
-    /// wrapper of each key.
+    /// Reads the keys first, so that the domain records are at least as new as the keys' step counter, and the secret contains
+    /// the wrapping key of each DKIM key.
     async fn round(&self) -> anyhow::Result<()> {
         let Self(local, directory, dkim) = self;
         let keys = directory.dkim_keys(Read::Local).await?;

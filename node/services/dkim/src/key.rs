@@ -1,4 +1,4 @@
-//! Makes keys, writes their records, and signs with them.
+//! Generates keys, formats their DNS records, and signs with them.
 
 use aws_lc_rs::encoding::{AsDer, Pkcs8V1Der, PublicKeyX509Der};
 use aws_lc_rs::rsa::{self, KeySize};
@@ -36,7 +36,7 @@ pub(super) fn record(pair: &DkimPair, algorithm: Algorithm) -> String {
     format!("v=DKIM1; k={}; p={public}", algorithm.name())
 }
 
-/// Each selector with the text of its record. None before the first pair.
+/// Returns each selector with the text of its record. Empty until the first key pair exists.
 pub fn records(keys: &DkimKeys) -> Vec<(String, String)> {
     let with_record = |selector: String| {
         let mut all = keys
@@ -57,7 +57,7 @@ pub(super) struct Signer {
 }
 
 impl Signer {
-    /// `None` if no wrapper opens it.
+    /// Unwraps the private key. Returns `None` if no wrapping key opens it.
     pub(super) fn open(pair: &DkimPair, algorithm: Algorithm, wrappers: &WrappingKeys) -> Option<Self> {
         let private = wrappers.unwrap_key(&pair.keys[algorithm as usize].wrapped)?;
         let key = match algorithm {
@@ -89,7 +89,8 @@ impl Signer {
             .inspect_err(|error| tracing::warn!(%error, "failed to sign with a DKIM key"))
             .ok()?;
         signature.write(&mut field, true);
-        // A signature that fills its last line is followed by a fold. dkimpy takes that for part of what is signed, and fails.
+        // A signature that fills its last line is followed by a fold. dkimpy treats that fold as signed data and fails, so trim
+        // it.
         let field = str::from_utf8(&field).ok()?.trim_end_matches(['\r', '\n', '\t', ';']);
         Some(format!("{field};\r\n"))
     }

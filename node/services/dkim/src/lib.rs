@@ -5,8 +5,8 @@
 //! status report. `prefix` finds the signatures again when the message is sent.
 //!
 //! Invariants
-//! - A key signs for a domain only after each authoritative server of that domain has shown its record, except those that
-//!   the cluster file skips.
+//! - A key signs for a domain only after each authoritative server of that domain has served its record, except for the servers
+//!   that the cluster file skips.
 //! - A private key leaves a node only wrapped.
 //!
 //! Must not know: who sent a message. Callers pass only mail whose From field the site is responsible for.
@@ -47,7 +47,7 @@ pub use self::report::report;
 pub use self::rotator::DkimRotator;
 pub use self::signing::Signing;
 
-/// What this node signs with. Cheap to clone. The default signs nothing, and waits for nothing.
+/// The DKIM keys of this node. Cheap to clone. The default value signs nothing and never waits for keys.
 #[derive(Clone)]
 pub struct Dkim(watch::Sender<Option<Arc<KeyState>>>);
 
@@ -56,15 +56,15 @@ pub struct Dkim(watch::Sender<Option<Arc<KeyState>>>);
 struct KeyState {
     keys: DkimKeys,
     domains: BTreeMap<Domain, DkimDomain>,
-    /// `None` until the secret is sealed to this node.
+    /// `None` until the cluster secret has been encrypted for this node.
     wrappers: Option<WrappingKeys>,
-    /// The keys that these open, by the number of their pair.
+    /// The private keys that `wrapping_keys` can unwrap, by pair number and algorithm.
     signers: BTreeMap<(u64, Algorithm), Signer>,
 }
 
 /// The message may need a signature, and this node cannot make one now. Always temporary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("this node has not got the DKIM keys yet")]
+#[error("this node has not loaded the DKIM keys yet")]
 pub struct NotReady;
 
 impl Default for Dkim {
@@ -89,7 +89,7 @@ impl Dkim {
     /// enabled for the author's domain. Cancel safe.
     ///
     /// # Errors
-    /// If the keys have not come within [`DKIM_READY_WITHIN`].
+    /// If the keys are not loaded within [`DKIM_READY_TIMEOUT`].
     pub async fn sign(&self, signing: Signing) -> Result<String, NotReady> {
         let state = timeout(DKIM_READY_WITHIN, self.wait_for_state())
             .await
@@ -99,7 +99,7 @@ impl Dkim {
         signed.await.map_err(|_| NotReady)
     }
 
-    /// The same for a message in memory.
+    /// Like [`Self::sign`], for a message in memory.
     pub async fn sign_whole(&self, message: &[u8]) -> Result<String, NotReady> {
         let Some(mut signing) = self.begin() else {
             return Ok(String::new());
@@ -110,7 +110,7 @@ impl Dkim {
 
     async fn wait_for_state(&self) -> Arc<KeyState> {
         let mut updates = self.0.subscribe();
-        // This value holds the sender.
+        // The wait cannot fail, because `self` holds the sender.
         let state = updates.wait_for(Option::is_some).await;
         state.ok().and_then(|state| state.clone()).unwrap_or_default()
     }

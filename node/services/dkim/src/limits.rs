@@ -5,7 +5,7 @@ use std::time::Duration;
 use cluster_directory::limits::{DKIM_KEPT_MS, DKIM_STEP_BYTES_MAX};
 use mail_model::limits::DOMAIN_BYTES_MAX;
 
-/// A cluster with a zone makes new keys when the present ones are this old.
+/// Age at which a cluster with a zone rotates its keys.
 pub const DKIM_ROTATED_AFTER: Duration = Duration::from_secs(180 * 86_400);
 /// Interval at which a node rereads the keys if the directory does not change.
 pub const DKIM_EVERY: Duration = Duration::from_secs(2);
@@ -16,20 +16,20 @@ pub const DKIM_READY_WITHIN: Duration = Duration::from_secs(5);
 pub const DKIM_LACKING_EVERY: Duration = Duration::from_secs(300);
 /// Interval between DNS checks of a domain that signs with the newest keys.
 pub const DKIM_SIGNING_EVERY: Duration = Duration::from_secs(3_600);
-/// Domains whose name servers are asked at once.
+/// Maximum number of domains whose name servers are queried in one batch.
 pub const DKIM_DOMAINS_AT_ONCE: usize = 32;
-/// Name servers of one zone, and addresses of one server, that are asked.
+/// Maximum number of name servers per zone, and of addresses per server, that are queried.
 pub const DKIM_SERVERS_MAX: usize = 16;
-/// Aliases that may lead to a record.
+/// Maximum number of CNAME aliases that are followed to a record.
 pub const DKIM_ALIASES_MAX: usize = 4;
-/// Bytes of the text that says what a domain lacks.
+/// Maximum length of the text that explains which record a domain lacks, in bytes.
 pub const DKIM_LACK_BYTES_MAX: usize = 600;
 
-/// Bytes of the header fields that are signed. A message with more leaves unsigned.
+/// Maximum total size of the signed header fields, in bytes. A message with more is sent unsigned.
 pub const SIGNED_FIELDS_BYTES_MAX: usize = 512 << 10;
-/// The number of these fields. A signature names each, and has to fit into the prefix.
+/// Maximum number of signed header fields. A signature lists each field, and must fit into the message's prefix.
 pub const SIGNED_FIELDS_MAX: usize = 48;
-/// Bytes of a canonical body that are hashed at once.
+/// Size of the buffer in which a canonical body is collected for hashing, in bytes.
 pub const HASHED_AT_ONCE_BYTES: usize = 8 << 10;
 
 const _: () = assert!(2 * DKIM_KEPT_MS < DKIM_ROTATED_AFTER.as_secs() * 1_000);

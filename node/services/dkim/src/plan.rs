@@ -33,13 +33,13 @@ pub(super) fn next(
     }
 }
 
-/// Which authoritative servers have the record of a key. A text says what is wrong, and where.
+/// Which authoritative servers have the record of a key. The string says what is wrong, and on which server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Presence {
     Everywhere,
-    /// Some have it and some do not, or some do not answer.
+    /// Only some servers have the record, or some servers do not answer.
     Unsure(String),
-    /// All have answered, and none has it.
+    /// All servers have answered, and none has the record.
     Nowhere(String),
 }
 

@@ -1,4 +1,4 @@
-//! Our signatures in the prefix of a queued message, where they stand above all other fields. Pure.
+//! Finds our signatures in the prefix of a queued message, where they precede all other fields. Pure.
 
 use cluster_config::sending::{Algorithm, Signatures, tag};
 

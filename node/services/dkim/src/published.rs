@@ -20,7 +20,7 @@ use super::plan::Presence;
 /// The records that a server has for a name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum NameRecords {
-    /// Maybe none.
+    /// The TXT records, if any.
     Texts(Vec<String>),
     Alias(String),
 }
@@ -29,12 +29,12 @@ pub(super) enum NameRecords {
 pub(super) trait Servers: Sync {
     /// The names of the authoritative servers for `name`.
     fn name_servers(&self, name: &str) -> impl Future<Output = Result<BTreeSet<String>, String>> + Send;
-    /// What one of them has there.
+    /// Queries one server for the records at `name`.
     fn query_server(&self, server: &str, name: &str) -> impl Future<Output = Result<NameRecords, String>> + Send;
 }
 
-/// Where the record of `selector` is for `domain`. The cluster's own `zone` is not asked: it serves what the directory has. Nor
-/// are the `skipped` servers, but one server of each name has to remain.
+/// Checks which servers have the record of `selector` for `domain`. The cluster's own `zone` is not queried, because it serves
+/// what the directory has. The `skipped` servers are not queried either, but at least one server must remain for each name.
 pub(super) async fn presence(
     servers: &impl Servers,
     skipped: &[Domain],
@@ -75,7 +75,7 @@ pub(super) async fn presence(
                     missing.push(format!("{server} has no record {name}"))
                 }
                 Ok(NameRecords::Texts(_)) => missing.push(format!("{server} has another text at {name}")),
-                Err(why) => errors.push(format!("{server} cannot be asked: {why}")),
+                Err(why) => errors.push(format!("{server} cannot be queried: {why}")),
             }
         }
     }
@@ -136,7 +136,7 @@ mod tests {
 
     const RECORD: &str = "v=DKIM1; k=rsa; p=AAAA";
 
-    /// What the servers `a` and `b` say of `example.org`, and `c` of all other names.
+    /// The answers of the servers `a` and `b` for `example.org`, and of `c` for all other names.
     struct Table([&'static str; 3]);
 
     impl Servers for Table {

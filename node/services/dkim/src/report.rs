@@ -72,7 +72,7 @@ impl Dkim {
 }
 
 impl KeyState {
-    /// Whether the pair opens, and no removed node knows it.
+    /// Whether this node can unwrap the pair, and no removed node knows it.
     pub(super) fn is_secret(&self, pair: &DkimPair) -> bool {
         let wrappers = self.wrappers.as_ref();
         wrappers.is_some_and(|wrappers| wrappers.is_wrapped_by_current(&pair.keys[0].wrapped))

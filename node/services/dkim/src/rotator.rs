@@ -69,7 +69,7 @@ impl Worker for DkimRotator {
 impl DkimRotator {
     /// Takes at most one step.
     async fn round(&self, state: &KeyState, schedule: &mut Schedule) -> anyhow::Result<()> {
-        let wrappers = state.wrappers.clone().context("the secret is not there yet")?;
+        let wrappers = state.wrappers.clone().context("the cluster secret is not available yet")?;
         let has_zone = self.local.config.service.zone.is_some();
         let text = match plan::next(&state.keys, |pair| state.is_secret(pair), has_zone, now_ms()) {
             None => return self.check_domains(state, schedule).await,
@@ -90,7 +90,7 @@ impl DkimRotator {
         Ok(())
     }
 
-    /// Asks the name servers of the domains that are due, and forgets those that the cluster no longer has.
+    /// Queries the name servers of the domains that are due, and removes the records of domains that the cluster no longer has.
     async fn check_domains(&self, state: &KeyState, schedule: &mut Schedule) -> anyhow::Result<()> {
         let domains = BTreeSet::from_iter(self.directory.domain_names(Read::Local).await?);
         let (read_at, none) = (Instant::now(), DkimDomain::default());
@@ -107,7 +107,7 @@ impl DkimRotator {
         let changes = Vec::from_iter(changed.chain(gone).take(DKIM_DOMAINS_AT_ONCE));
         let switched = Vec::from_iter(changes.iter().filter(|(domain, new)| old(domain).pairs != new.pairs));
         if self.local.config.service.zone.is_some() && !switched.is_empty() {
-            // From then on a node either serves the records, or answers SERVFAIL.
+            // After this delay, every node either serves the records or answers SERVFAIL.
             sleep_until(read_at + CONTACT_LASTS).await;
         }
         if !changes.is_empty() {
@@ -156,7 +156,7 @@ impl DkimRotator {
 }
 
 impl Schedule {
-    /// The next few of `domains`, those first that have waited longest.
+    /// Returns the next batch of `domains` that are due, longest waiting first.
     fn due(&mut self, last_number: u64, domains: &BTreeSet<Domain>) -> Vec<Domain> {
         let is_current = std::mem::replace(&mut self.last_number, last_number) == last_number;
         self.due.retain(|domain, _| is_current && domains.contains(domain));

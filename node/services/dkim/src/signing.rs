@@ -23,7 +23,7 @@ const OVERSIGNED: [&str; 10] = [
     "Content-Type",
     "Content-Transfer-Encoding",
 ];
-/// Fields that are signed if they are there. A mailing list may add them. RFC 8058 demands the last two.
+/// Fields that are signed only if present, because a mailing list may add them. RFC 8058 requires the last two.
 const SIGNED: [&str; 7] = [
     "Sender",
     "In-Reply-To",
@@ -36,9 +36,9 @@ const SIGNED: [&str; 7] = [
 
 /// A message that is to be signed.
 pub struct Signing {
-    /// Until the header is over.
+    /// Selects the fields to sign. `None` once the header has ended.
     filter: Option<HeaderFilter>,
-    /// The fields that it has let through, or `None` if they are too large.
+    /// The fields that the filter has selected, or `None` if they are too large.
     header: Option<Vec<u8>>,
     body: Body,
     is_line_empty: bool,
@@ -48,9 +48,9 @@ pub struct Signing {
 pub(super) struct Digest {
     /// The domain of the From field.
     pub(super) author: Domain,
-    /// For the tag `h=`.
+    /// The field names for the `h=` tag.
     pub(super) names: Vec<&'static str>,
-    /// The fields that these name, canonical and in that order.
+    /// The fields listed in `names`, in canonical form and in that order.
     pub(super) fields: Vec<u8>,
     pub(super) body_hash: Vec<u8>,
 }
@@ -65,7 +65,7 @@ impl Signing {
         }
     }
 
-    /// Takes the next bytes of the message as it is stored and leaves, with CR and LF only as a pair.
+    /// Digests the next bytes of the message as it is stored and sent. CR and LF must occur only as a pair.
     pub fn push(&mut self, bytes: &[u8]) {
         let mut rest = bytes;
         while self.filter.is_some() {
@@ -103,8 +103,8 @@ impl Signing {
         self.header.take_if(|header| header.len() > SIGNED_FIELDS_BYTES_MAX);
     }
 
-    /// `None` if the message is not to be signed: it has not exactly one From field, with authors of one domain, or too many
-    /// fields.
+    /// Returns `None` if the message must not be signed: it does not have exactly one From field whose authors share one domain,
+    /// or it has too many fields to sign.
     pub(super) fn finish(self) -> Option<Digest> {
         let header = self.header?;
         let found = fields(&header);

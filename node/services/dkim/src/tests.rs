@@ -40,7 +40,7 @@ fn decoded(text: &str) -> Vec<u8> {
     STANDARD.decode(text).unwrap()
 }
 
-/// What a verifier hashes, given the signed fields and the value of the signature's field without that of `b=`.
+/// The bytes that a verifier hashes, given the signed fields and the signature field's value with an empty `b=` tag.
 fn signed_bytes(fields: &[u8], signature: &str) -> Vec<u8> {
     let own = relaxed("DKIM-Signature", signature.as_bytes());
     [fields, own.trim_ascii_end()].concat()

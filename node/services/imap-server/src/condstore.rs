@@ -30,7 +30,7 @@ impl Session {
                 return Err(Failure::Bad("CONDSTORE needs an upgrade of the server"));
             }
             if matches!(command, Command::Select(_) | Command::Examine(_)) {
-                // The client would take the HIGHESTMODSEQ of the old mailbox for that of the new one.
+                // Report no HIGHESTMODSEQ here: the client would mistake the old mailbox's value for the new mailbox's.
                 self.tracking = Tracking::Condstore;
             } else {
                 self.enable_tracking(Tracking::Condstore);
@@ -79,7 +79,7 @@ impl Session {
         }
     }
 
-    /// The part of SELECT that brings a client's copy up to date (section 3.2.5).
+    /// The part of SELECT that brings a client's cached copy of the mailbox up to date (section 3.2.5).
     pub(super) async fn resync(&mut self, known: &Qresync) -> Result<(), Failure> {
         if self.selected()?.view.selected().info.uid_validity != known.uid_validity {
             return Ok(());
@@ -99,7 +99,8 @@ impl Session {
         self.send_fetch_responses(&items, &positions).await.map(drop)
     }
 
-    /// Returns the UIDs that have changed, and sends those of `vanished_among` that are gone (section 3.2.6).
+    /// Returns the UIDs that have changed, and sends VANISHED for the UIDs in `vanished_among` that were expunged (section
+    /// 3.2.6).
     pub(super) async fn changed_since(
         &mut self,
         since: ModSeq,

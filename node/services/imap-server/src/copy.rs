@@ -38,7 +38,7 @@ impl Session {
                 Ok(Done::with(code, "copied"))
             }
             Err(error) => {
-                // The mailbox that is missing may be the selected one.
+                // The missing mailbox may be the selected one.
                 selected.try_report_updates(channel, update_mode).await?;
                 Err(Failure::from_target_error(error))
             }

@@ -1,7 +1,7 @@
 //! Decodes the transfer encoding of a part from any offset on.
 //!
 //! A decoded offset cannot be mapped directly to an offset in the message. A session therefore keeps checkpoints for the part
-//! that it decoded last, so fetching a part in chunks takes linear time.
+//! that it decoded last, so that fetching a part in chunks takes linear time.
 
 use std::ops::Range;
 
@@ -80,7 +80,7 @@ impl<'a> Decoder<'a> {
         }
     }
 
-    /// The next decoded octets with their offset; `None` at the end of the part, and from the offset `end` on.
+    /// Returns the next decoded octets with their offset, or `None` at the end of the part or once the offset reaches `end`.
     pub(super) async fn next(&mut self, end: u64) -> Result<Option<(u64, Vec<u8>)>, StoreError> {
         let Some(mut state) = self.state.take().filter(|state| state.decoded < end) else {
             return Ok(None);
@@ -103,7 +103,7 @@ impl<'a> Decoder<'a> {
         Ok(Some((at, decoded)))
     }
 
-    /// Keeps the furthest state, and one before it for every [`BINARY_CHECKPOINT_BYTES`].
+    /// Saves the furthest decoder state, and keeps one earlier state for every [`BINARY_CHECKPOINT_BYTES`].
     fn save_checkpoint(&mut self, state: &Checkpoint) {
         let Some(all) = &mut self.checkpoints else { return };
         match &mut all[..] {

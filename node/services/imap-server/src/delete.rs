@@ -10,7 +10,7 @@ impl Session {
     pub(super) async fn delete(&mut self, GivenName { name, spelling }: GivenName) -> CommandResult {
         let account = self.account()?;
         let is_selected = match &self.selected {
-            // By id, since a rename elsewhere may have changed the name.
+            // Compare by id, because another session may have renamed the mailbox.
             Some(selected) => {
                 let named = account.mailbox(name.clone(), Freshness::Latest).await?;
                 named.info.id == selected.view.mailbox()

@@ -189,7 +189,7 @@ impl Session {
         }
         match outcome.transpose() {
             Some(outcome) => self.end_command(&tag, outcome, update_mode).await,
-            // IDLE and AUTHENTICATE go on with the next line.
+            // IDLE and AUTHENTICATE continue with the client's next line.
             None => Ok(()),
         }
     }
@@ -267,7 +267,7 @@ impl Session {
 }
 
 /// The updates that may precede a command's reply (RFC 3501, section 7.4.1). `None` for commands that change the state of the
-/// connection, and where the client would lose them.
+/// connection, and for commands during which the client would discard updates.
 fn update_mode_after(command: &Command, tracking: Tracking) -> Option<UpdateMode> {
     if let Some(search) = command.search() {
         // RFC 7162, section 3.2.10.2.

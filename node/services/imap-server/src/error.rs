@@ -7,7 +7,7 @@
 //! | server | tagged `NO [SERVERBUG]`, or `NO [CORRUPTION]` for damaged data, and an error in the log |
 //! | uncertain | `* BYE [UNAVAILABLE]`, no tagged reply |
 //!
-//! The causes of the last three are logged; the client only gets advice on what to do.
+//! The causes of temporary, server and uncertain failures are logged. The client only gets advice on what to do.
 
 use std::borrow::Cow;
 
@@ -19,7 +19,7 @@ use mailstore::{Rejection, StoreError};
 /// Why a command failed.
 #[derive(Debug)]
 pub(super) enum Failure {
-    /// It cannot be done: NO.
+    /// The command cannot be carried out: NO.
     No(Option<Code<'static>>, Cow<'static, str>),
     /// The command is invalid: BAD.
     Bad(&'static str),

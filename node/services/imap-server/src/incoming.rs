@@ -17,7 +17,7 @@ use super::outcome::{CommandResult, Done, DoneCode};
 /// The state of an APPEND in progress.
 pub(super) struct AppendState {
     pub(super) mailbox: MailboxId,
-    /// The name of that mailbox and the client's text for it, if they differ.
+    /// The normalized name of the mailbox and the client's spelling of it, if they differ.
     pub(super) spelling: Option<(MailboxName, Box<str>)>,
     /// The time zone for messages that are appended without a date.
     pub(super) zone: ClusterZone,

@@ -1,5 +1,5 @@
-//! IMAP sessions (RFC 3501, RFC 9051, and what `imap-wire` lists besides): one task per connection joins the wire machine
-//! to the mail store. One file per command.
+//! IMAP sessions (RFC 3501, RFC 9051, and the extensions that `imap-wire` lists). One task per connection connects the wire state
+//! machine to the mail store. There is one file per command.
 //!
 //! Invariants
 //! - Only [`Session::complete`] sends tagged replies, after the group has committed and applied the change (DESIGN P1). An

@@ -14,9 +14,10 @@ use mailstore::limits::{MESSAGES_PER_APPEND, UPLOAD_IDLE_MS};
 pub const OUTPUT_BYTES: usize = common::OUTPUT_BYTES;
 /// An output buffer larger than this is freed after a flush, so that idle sessions stay small.
 pub const OUTPUT_KEEP_BYTES: usize = 4 << 10;
-/// Bytes that are written under one time limit.
+/// Bytes that must be written within one [`WRITE_TIMEOUT`].
 pub const WRITE_BYTES: usize = common::WRITE_BYTES;
-/// Timeout for such a write. It tolerates over two minutes of a dead radio link, and 182 octets a second.
+/// Timeout for writing [`WRITE_BYTES`]. It tolerates a radio link that is down for over two minutes, and a rate of 182 octets a
+/// second.
 pub const WRITE_WITHIN: Duration = common::WRITE_WITHIN;
 
 /// Read size for a quiet client.
@@ -29,7 +30,7 @@ pub const READ_BYTES_BUSY: usize = common::READ_BYTES_BUSY;
 /// Delay before a session in IDLE, or with NOTIFY, retries a failed read of updates. Long enough for a failover.
 pub const IDLE_RETRY: Duration = Duration::from_secs(2);
 
-/// New messages of which NOTIFY sends FETCH items at once; with more the client gets NOTIFICATIONOVERFLOW.
+/// Maximum number of new messages for which NOTIFY sends FETCH items at once. With more, the client gets NOTIFICATIONOVERFLOW.
 pub const NOTIFIED_MESSAGES_MAX: usize = 10_000;
 
 /// How long a TLS handshake may take.
@@ -41,13 +42,14 @@ pub const LOGIN_WITHIN: Duration = Duration::from_secs(15 * 60);
 /// the delays.
 pub const LOGIN_FAILURES_MAX: u32 = 10;
 
-/// Messages up to this size are read whole, once for all sections that a FETCH wants of them: one piece of a body.
+/// Messages up to this size, which is one piece of a body, are read whole and only once for all sections of a FETCH.
 pub const SMALL_MESSAGE_BYTES: u64 = 256 << 10;
-/// Bytes of the messages that FETCH BODY asks for at once; a larger message is read alone.
+/// Maximum total size of the messages that FETCH BODY reads in one batch. A larger message is read alone.
 pub const BATCH_BYTES: u64 = 128 << 10;
-/// Messages of one such batch.
+/// Maximum number of messages in one such batch.
 pub const BATCH_MESSAGES: usize = 64;
-/// Batches that FETCH BODY reads concurrently while it sends as many, because unpacking and verifying take longer than sending.
+/// Batches that FETCH BODY reads concurrently while it sends the previous ones, because unpacking and verifying take longer than
+/// sending.
 pub const BATCHES_AT_ONCE: usize = 2;
 /// Messages that are read concurrently if they cannot be read in one batch.
 pub const MESSAGES_READ_AHEAD: usize = 4;
@@ -55,19 +57,19 @@ pub const MESSAGES_READ_AHEAD: usize = 4;
 pub const FILTERED_BYTES_KEPT: usize = 64 << 10;
 /// A BINARY section up to this size is buffered between counting and sending; a longer one is decoded twice.
 pub const BINARY_BYTES_KEPT: usize = 1 << 20;
-/// Encoded bytes that BINARY decodes in one step. The next chunk of a part repeats one step at most.
+/// Encoded bytes that BINARY decodes in one step. Fetching the next chunk of a part repeats at most one step.
 pub const BINARY_STEP_BYTES: usize = 16 << 10;
 /// Encoded bytes between the positions in a part at which a session can resume decoding, in any order.
 pub const BINARY_CHECKPOINT_BYTES: u64 = 256 << 10;
-/// Literals from this size on are sent from where they are, without being copied into the output buffer.
+/// Literals of at least this size are sent directly, without being copied into the output buffer.
 pub const SENT_IN_PLACE_BYTES: usize = 8 << 10;
 
 /// Mailbox names that are matched against a pattern before the task yields.
 pub const NAMES_PER_TURN: usize = 16;
 
-/// How long a client may take for the message of one APPEND: as long as over SMTP.
+/// How long a client may take to send the message of one APPEND. The same as for SMTP.
 pub const APPEND_WITHIN: Duration = Duration::from_hours(6);
-/// Timeout for all further messages of the same command together. It expires before the idle upload of the first one is swept.
+/// Timeout for all further messages of the same command together. It expires before the first message's idle upload is swept.
 pub const MULTIAPPEND_WITHIN: Duration = Duration::from_mins(45);
 
 const _: () = assert!(OUTPUT_KEEP_BYTES <= OUTPUT_BYTES);
@@ -81,7 +83,7 @@ const _: () = assert!(mailbox::limits::SEARCH_WITHIN.as_secs() < AUTOLOGOUT.as_s
 const _: () = assert!(SEARCH_KEY_BYTES_MAX <= LITERAL_BYTES_MAX);
 const _: () = assert!(APPEND_WITHIN.as_secs() > AUTOLOGOUT.as_secs());
 const _: () = assert!(MULTIAPPEND_WITHIN.as_millis() < UPLOAD_IDLE_MS as u128);
-// A SETMETADATA is one entry of a log.
+// A SETMETADATA must fit into one log entry.
 const _: () = assert!(SETMETADATA_BYTES_MAX + 2 * LINE_BYTES_MAX <= replication::limits::PAYLOAD_BYTES_MAX);
 const _: () = assert!(APPEND_MESSAGES_MAX <= MESSAGES_PER_APPEND);
 

@@ -25,7 +25,7 @@ use super::session::Session;
 /// One name in the response.
 #[derive(Default)]
 struct ListEntry<'a> {
-    /// A subscription outlives its mailbox.
+    /// `None` if the mailbox does not exist: a subscription outlives its mailbox.
     info: Option<&'a MailboxInfo>,
     /// The name itself meets the selection options.
     is_selected: bool,
@@ -69,7 +69,7 @@ impl Session {
             if let Some(info) = listed.info.filter(has_status) {
                 self.channel.check()?;
                 match self.report_status(&name, info, &options.status).await {
-                    // It was deleted meanwhile (RFC 5819, section 2).
+                    // The mailbox was deleted meanwhile (RFC 5819, section 2).
                     Err(Failure::Store(error)) if error.rejection() == Some(Rejection::NoSuchMailbox) => {}
                     reported => reported?,
                 }
@@ -110,7 +110,8 @@ async fn mailboxes<'a>(
     listed
 }
 
-/// With RECURSIVEMATCH a name stands in for the subscribed names below it that no pattern matches (RFC 5258, section 3.5).
+/// Lists subscribed names. With RECURSIVEMATCH, a matching parent is listed for subscribed descendants that no pattern matches
+/// (RFC 5258, section 3.5).
 async fn subscriptions<'a>(
     all: &'a MailboxList,
     patterns: &[ListPattern],
@@ -159,7 +160,7 @@ impl Matcher<'_> {
         self.matches_from(None, name).await
     }
 
-    /// Like `matches`, but uses only the patterns that begin with `beginning`.
+    /// Like `matches`, but uses only the patterns that begin with `prefix`.
     async fn matches_from(&mut self, beginning: Option<&str>, name: &str) -> bool {
         for pattern in self.patterns {
             self.tries += 1;
@@ -174,7 +175,7 @@ impl Matcher<'_> {
     }
 }
 
-/// The LIST and LSUB attributes of a mailbox in `all`.
+/// The LIST and LSUB attributes of a mailbox in `mailbox_list`.
 pub(super) fn attributes(all: &MailboxList, info: &MailboxInfo) -> Vec<ListAttribute> {
     attributes_of(&all.listing(&info.name))
 }

@@ -54,7 +54,7 @@ impl Session {
         let code = match error {
             LoginError::TooManyConnections | LoginError::NoIssuerKeys => Code::Unavailable,
             LoginError::Denied | LoginError::BadToken(_) | LoginError::BadBinding => Code::AuthenticationFailed,
-            // Returned only if the password is right.
+            // Returned only if the password is correct.
             LoginError::Disabled => Code::ContactAdmin,
             LoginError::NotReady | LoginError::Busy | LoginError::Stopped | LoginError::Unavailable(_) => {
                 Code::Unavailable

@@ -53,7 +53,7 @@ impl Session {
     pub(super) async fn get_metadata(&mut self, GetMetadata { mailbox, request }: GetMetadata) -> CommandResult {
         self.check_metadata()?;
         let account = self.account()?;
-        // Either read brings this node up to date for the later reads (DESIGN D6).
+        // Either read brings this node up to date, so the later reads see all acknowledged changes (DESIGN D6).
         let owner = match &mailbox {
             Some(name) => Some((name, account.mailbox(name.clone(), Freshness::Latest).await?.info.id)),
             None => account.quota(Freshness::Latest).await.map(|_| None)?,
@@ -104,7 +104,7 @@ impl Session {
     }
 }
 
-/// Returns the requested names, followed by those of `known` that are within the request's DEPTH.
+/// Returns the requested names, followed by those of `candidates` that are within the request's DEPTH.
 fn expand_names<'a>(request: &EntryRequest, known: impl Iterator<Item = &'a EntryName>) -> Vec<EntryName> {
     let named: HashSet<&str> = request.names.iter().map(EntryName::as_str).collect();
     let below = known.filter(|name| {

@@ -38,7 +38,7 @@ impl Session {
             let text = "they are there now";
             write_untagged(&mut channel.out, Status::Ok, Some(&copy.code()), text);
         }
-        // The mailbox that is missing may be the selected one: then this ends the session.
+        // If the missing mailbox is the selected one, this ends the session.
         selected.try_report_updates(channel, update_mode).await?;
         if let Some(error) = error {
             return Err(Failure::from_target_error(error));

@@ -66,7 +66,7 @@ impl DoneCode {
         }
     }
 
-    /// Converts it to the wire type.
+    /// Converts the code to the wire type.
     pub(super) fn code(&self) -> Option<Code<'_>> {
         Some(match self {
             Self::None => return None,
@@ -86,7 +86,7 @@ impl DoneCode {
 }
 
 impl CopyUid {
-    /// Builds it from the log entries of one command. Returns `None` if no message was copied.
+    /// Builds the code from the log entries of one command. Returns `None` if no message was copied.
     pub(super) fn new(steps: &[Copied]) -> Option<Self> {
         let validity = steps.first()?.uid_validity;
         let source: Vec<_> = steps.iter().flat_map(|step| step.source.iter()).collect();
@@ -100,7 +100,7 @@ impl CopyUid {
         })
     }
 
-    /// Converts it to the wire type.
+    /// Converts the code to the wire type.
     pub(super) fn code(&self) -> Code<'_> {
         Code::CopyUid(self.validity, &self.source, &self.target)
     }

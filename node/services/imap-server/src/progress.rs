@@ -1,4 +1,5 @@
-//! Connects a long operation of the mail layer to the client: sends progress lines, and cancels it when the session ends.
+//! Connects a long operation of the mail layer to the client: sends progress lines, and cancels the operation when the session
+//! ends.
 
 use futures::future::BoxFuture;
 use imap_wire::response::{Code, Status, write_untagged};

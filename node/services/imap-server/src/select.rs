@@ -23,7 +23,7 @@ impl Session {
         Ok(Done::with(DoneCode::ReadOnly, "open for reading"))
     }
 
-    /// Closes the selected mailbox before another is opened, even if that one then fails to open.
+    /// Closes the selected mailbox before another is opened, even if opening the other one then fails.
     pub(super) fn close_before_select(&mut self) {
         if self.selected.is_some() && (self.is_rev2 || self.tracking != Tracking::Off) {
             response::write_untagged(

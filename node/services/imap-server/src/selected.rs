@@ -20,14 +20,14 @@ use node_base::time_zone::ClusterZone;
 use super::error::{End, Failure};
 use super::selection::{numbers, positions_in, ranges_of, seq_at};
 
-/// The extension that the client has enabled. It never decreases.
+/// The change-tracking extension that the client has enabled. It never decreases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Tracking {
-    /// Nothing.
+    /// Neither CONDSTORE nor QRESYNC.
     Off,
     /// CONDSTORE: new flags come with UID and MODSEQ.
     Condstore,
-    /// QRESYNC: besides, VANISHED takes the place of EXPUNGE.
+    /// QRESYNC: like CONDSTORE, and VANISHED replaces EXPUNGE.
     Qresync,
 }
 
@@ -44,14 +44,14 @@ pub(super) struct Selected {
     pub(super) unfetched_from: u64,
     /// The UIDs of `$`. Those that are no longer in the view are ignored.
     pub(super) saved: NumberRanges,
-    /// For SAVEDATE and WITHIN.
+    /// The time zone for SAVEDATE and WITHIN.
     pub(super) zone: ClusterZone,
     feed: AccountFeed,
     /// The view may be out of date.
     stale: bool,
     /// Expunges may be held back.
     has_pending_expunges: bool,
-    /// UIDs whose flags the client may have wrong since its STORE.
+    /// UIDs whose flags must be resent, because the client's copy may be wrong since its STORE.
     pending_flags: NumberRanges,
 }
 
@@ -66,19 +66,19 @@ pub(super) struct UpdateMode {
 }
 
 impl UpdateMode {
-    /// Everything.
+    /// All updates.
     pub(super) const ALL: Self = Self {
         expunges: Expunges::Report,
         uids: false,
         flags: true,
     };
-    /// Everything but expunges.
+    /// All updates except expunges.
     pub(super) const NO_EXPUNGES: Self = Self {
         expunges: Expunges::HoldBack,
         uids: false,
         flags: true,
     };
-    /// Everything, under UIDs.
+    /// All updates, with the UID in each FETCH.
     pub(super) const ALL_BY_UID: Self = Self {
         expunges: Expunges::Report,
         uids: true,
@@ -250,7 +250,7 @@ impl Selected {
         Ok(())
     }
 
-    /// FETCH of the flags at `positions`, which ascend, for a client of CONDSTORE.
+    /// Sends FETCH responses with the flags and MODSEQ at the ascending `positions`, for a CONDSTORE client.
     pub(super) async fn send_flags_with_modseqs(
         &self,
         channel: &mut Channel,
@@ -313,7 +313,7 @@ impl Selected {
         }
     }
 
-    /// FETCH of the flags of one message.
+    /// Writes a FETCH response with the flags of one message.
     pub(super) fn write_flags_of(&self, out: &mut BytesMut, seq: SeqNum, uids: bool, modseq: Option<ModSeq>) {
         let Some(entry) = self.view.entry(seq) else { return };
         let mut reply = FetchReply::begin(out, seq);
@@ -327,7 +327,7 @@ impl Selected {
         reply.finish(out);
     }
 
-    /// FLAGS and PERMANENTFLAGS.
+    /// Writes the FLAGS and PERMANENTFLAGS responses.
     pub(super) fn write_flags(&self, out: &mut BytesMut) {
         let keywords = self.view.keywords();
         let mut flags = FlagSet::from(

@@ -9,7 +9,7 @@ use imap_wire::Numbering;
 use mail_model::{NumberRanges, SeqNum};
 use mailstore::front::{MailboxView, MessageList};
 
-/// Single numbers as ranges.
+/// Converts single numbers to ranges.
 pub(super) fn ranges_of(numbers: impl IntoIterator<Item = u32>) -> NumberRanges {
     numbers.into_iter().map(|number| number..=number).collect()
 }
@@ -43,7 +43,7 @@ pub(super) fn positions_in(entries: &MessageList, numbering: Numbering, ranges: 
     ranges.iter().flat_map(of_range).collect()
 }
 
-/// The number of the message at a position.
+/// The sequence number of the message at a position.
 pub(super) fn seq_at(position: usize) -> SeqNum {
     let number = u32::try_from(position).ok().and_then(|at| at.checked_add(1));
     SeqNum(number.and_then(NonZeroU32::new).unwrap_or(NonZeroU32::MAX))

@@ -2,7 +2,8 @@
 //!
 //! Invariants
 //! - [`Session::complete`] alone sends tagged replies.
-//! - The machine's state and `account` and `selected` agree: with an account it is authenticated, with a mailbox selected.
+//! - The machine's state agrees with `account` and `selected`: it is Authenticated if there is an account, and Selected if there
+//!   is a mailbox.
 
 use std::sync::Arc;
 
@@ -66,7 +67,7 @@ pub(super) enum InProgress {
     Nothing,
     /// AUTHENTICATE, between its lines.
     Exchange(Tag, Exchange),
-    /// APPEND, while its messages come.
+    /// APPEND, while its messages are being received.
     Append(Box<AppendState>),
     /// IDLE.
     Idle {
@@ -118,12 +119,12 @@ impl Session {
         Ok(())
     }
 
-    /// The account; commands that need it come after log-in only.
+    /// Returns the authenticated account, or BAD before log-in.
     pub(super) fn account(&self) -> Result<&Account, Failure> {
         self.account.as_ref().ok_or(Failure::Bad("log in first"))
     }
 
-    /// The mailbox; commands that need it come after SELECT only.
+    /// Returns the selected mailbox, or BAD if none is selected.
     pub(super) fn selected(&self) -> Result<&Selected, Failure> {
         self.selected.as_deref().ok_or(Failure::NOT_SELECTED)
     }

@@ -56,7 +56,8 @@ impl Session {
         Ok(self.store_done(&command, &uids))
     }
 
-    /// The group checks the condition, because the view may be stale. Every named message is reported, even with `.SILENT`.
+    /// Handles STORE with UNCHANGEDSINCE. The group checks the condition, because the view may be stale. Every message in the set
+    /// is reported, even with `.SILENT`.
     async fn store_unchanged(&mut self, mut command: Store, uids: &[Uid], since: ModSeq) -> CommandResult {
         let (view, mode) = (&self.selected()?.view, mode_of(command.action));
         let stored = view
@@ -189,7 +190,8 @@ fn mode_of(action: StoreAction) -> StoreMode {
     }
 }
 
-/// Whether the messages have the flags already, as far as the view knows. Keywords are left to the group, which numbers them.
+/// Whether the messages already have the flags, according to the view. Commands with keywords always go to the group, which
+/// assigns the keyword numbers.
 fn changes_nothing(command: &Store, view: &MailboxView, uids: &[Uid]) -> bool {
     let mut entries = uids.iter().filter_map(|uid| view.entry(view.seq_of(*uid)?));
     uids.len() <= MESSAGES_PER_TURN
@@ -197,7 +199,7 @@ fn changes_nothing(command: &Store, view: &MailboxView, uids: &[Uid]) -> bool {
         && entries.all(|entry| is_expected(command, entry, entry, &[]))
 }
 
-/// Whether the flags are what the command alone would have made of them.
+/// Whether `after` has exactly the flags that applying only this command to `before` would give.
 fn is_expected(command: &Store, before: ViewEntry<'_>, after: ViewEntry<'_>, known: &[Keyword]) -> bool {
     let mut keywords = match command.action {
         StoreAction::Replace => KeywordBits::default(),

@@ -1,5 +1,5 @@
-//! SUBSCRIBE and UNSUBSCRIBE (RFC 3501, sections 6.3.6 and 6.3.7). Subscriptions are names: a mailbox need not be there
-//! (DESIGN M6).
+//! SUBSCRIBE and UNSUBSCRIBE (RFC 3501, sections 6.3.6 and 6.3.7). Subscriptions are names, so the mailbox need not exist (DESIGN
+//! M6).
 
 use mail_model::MailboxName;
 

@@ -40,7 +40,8 @@ pub(super) struct Watched {
     pub(super) watch: AccountWatch,
     /// The change made by the last command, and the account's modseq before it.
     pub(super) own_change: Option<(Own, ModSeq)>,
-    /// The selected mailbox before it changed. The client gets its STATUS when it leaves it, since it may have missed something.
+    /// The selected mailbox's state before it changed. The client gets a STATUS for that mailbox when it deselects it, because it
+    /// may have missed a change.
     pub(super) deferred_status: Option<(MailboxId, Option<MailboxInfo>)>,
 }
 /// A change that the client makes itself.

@@ -5,7 +5,8 @@ use mail_session::channel::{Channel, Disconnected};
 use mailstore::StoreError;
 use mailstore::front::MailboxView;
 
-/// Logs the message at `position`, and warns the client that the answer lacks it (RFC 9051, section 7.1.2).
+/// Logs the error for the message at `position`, and warns the client that the response omits that message (RFC 9051, section
+/// 7.1.2).
 pub(super) async fn report(
     channel: &mut Channel,
     view: &MailboxView,

@@ -1,7 +1,7 @@
 //! Unsolicited responses: at the end of a command, during IDLE, and at any time after NOTIFY.
 //!
-//! Invariant: updates that could not be read stay pending. The session retries at `retry_at`, and no other update wakes it before
-//! then.
+//! Invariant: updates that could not be read stay pending. The session retries at `retry_at`, and no other update wakes the
+//! session before then.
 
 use std::future::pending;
 
@@ -19,7 +19,7 @@ pub(super) enum Wake {
     Never,
     Now,
     At(Instant),
-    /// An update of the account, or of the selected mailbox if that may be reported.
+    /// Wake on an update of the account, or of the selected mailbox if such updates may be reported.
     ByFeeds(Option<UpdateMode>),
 }
 
@@ -96,7 +96,7 @@ impl Session {
             self.reset_keep_alive();
             let tracked = self.selected.as_ref().filter(|it| it.tracking != Tracking::Off);
             if tracked.is_some_and(|it| it.view.highest_modseq() < it.view.synced_modseq()) {
-                // An expunge is held back, and a MODSEQ above it may have gone out.
+                // An expunge is held back, and a higher MODSEQ may have been sent.
                 self.write_highest_modseq();
             }
         }
@@ -109,7 +109,8 @@ impl Session {
         self.report_watched(freshness).await
     }
 
-    /// Reports changes in the selected mailbox. `own` has the messages that the client has just added there, ascending.
+    /// Reports changes in the selected mailbox. `added_uids` are the messages that the client has just added to that mailbox,
+    /// ascending.
     pub(super) async fn report_selected(
         &mut self,
         freshness: Freshness,

@@ -42,16 +42,16 @@ pub struct ChannelLimits {
 pub enum ChannelEvent {
     /// Input from the client. Never empty.
     Client(BytesMut),
-    /// The session is to end.
+    /// The session must end.
     Halt(Halt),
 }
 
-/// Why a session is to end, whatever its client does.
+/// Why a session must end, regardless of what its client does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Halt {
     /// The node stops.
     Stopping,
-    /// The account is closed, or has lost the password that the session proved.
+    /// The account is closed, or the password with which the session logged in is no longer valid.
     LockedOut,
 }
 
@@ -125,7 +125,7 @@ impl Channel {
         tokio::select! {
             // A client that sends continuously must not delay the end of the session.
             biased;
-            // A sender that is gone counts as a stop, too.
+            // A dropped sender also counts as a stop.
             _ = self.stopping.wait_for(|stopping| *stopping), if !self.has_reported_stop => {
                 self.has_reported_stop = true;
                 Ok(ChannelEvent::Halt(Halt::Stopping))
@@ -230,7 +230,7 @@ impl Channel {
         })
     }
 
-    /// Sends what is left, and ends the connection.
+    /// Sends the remaining output, and closes the connection.
     pub async fn close(&mut self) {
         if self.flush().await.is_ok() {
             // All output is sent, so a slow or failed close does not matter.

@@ -14,7 +14,7 @@ pub struct SessionContext {
     pub access: Access,
     /// Limits how often refusals are logged.
     pub refusals: Arc<Refusals>,
-    /// What the cluster file says.
+    /// The settings from the cluster file.
     pub settings: Settings,
     /// Turns true when the node stops.
     pub stopping: watch::Receiver<bool>,

@@ -1,9 +1,9 @@
 //! Both directions of a connection as streams of DEFLATE (RFC 1951, RFC 4978).
 //!
 //! Invariants
-//! - A read gives no more than its caller asks for, however well the input is compressed.
-//! - Each write ends on a byte boundary and leaves the stream open, so a new compressor can continue it. An idle session holds
-//!   none.
+//! - A read returns no more than its caller asks for, however well the input is compressed.
+//! - Each write ends on a byte boundary and leaves the stream open, so a new compressor can continue the stream. An idle session
+//!   holds no compressor.
 
 use std::io;
 
@@ -18,14 +18,14 @@ use super::limits::{DEFLATE_LEVEL, DEFLATE_PLAIN_BYTES_MAX};
 /// The compression state of one connection.
 pub struct Deflate {
     inflater: Decompress,
-    /// What was read and is not inflated yet.
+    /// Input that was read but not yet inflated.
     input: BytesMut,
     deflater: Option<Compress>,
     _permit: OwnedSemaphorePermit,
 }
 
 impl Deflate {
-    /// `input` is what was read ahead.
+    /// Starts compression. `input` is compressed input that was already read.
     pub fn new(input: &[u8], permit: OwnedSemaphorePermit) -> Self {
         Self {
             inflater: Decompress::new(false),

@@ -1,5 +1,6 @@
 //! The protocol-independent limits of SMTP and POP3 sessions, with compile-time checks of their relations. The wire crates have
-//! those of each protocol. Limits shared with IMAP are defined here too; `imap::limits` lists them with the other IMAP limits.
+//! the protocol-specific limits. Limits shared with IMAP are defined here too; `imap::limits` lists them with the other IMAP
+//! limits.
 
 use std::time::Duration;
 
@@ -9,21 +10,21 @@ pub const OUTPUT_BYTES: usize = 32 << 10;
 pub const OUTPUT_KEEP_BYTES: usize = 1 << 10;
 /// Bytes of one write.
 pub const WRITE_BYTES: usize = 32 << 10;
-/// Timeout for one write: a client that takes less than 180 bytes a second only wastes resources.
+/// Timeout for one write. A client that reads less than 180 bytes a second only wastes resources.
 pub const WRITE_WITHIN: Duration = Duration::from_mins(3);
-/// Bytes of one read from a client that is quiet; an idle connection holds so many.
+/// Read size for a quiet client, in bytes. An idle connection holds a buffer of this size.
 pub const READ_BYTES_QUIET: usize = 1 << 10;
-/// Bytes of one read from a client that has just filled one.
+/// Read size after a client has filled the previous read, in bytes.
 pub const READ_BYTES_BUSY: usize = 16 << 10;
-/// Time for a TLS handshake that begins within the session.
+/// Timeout for a TLS handshake that begins within the session.
 pub const START_TLS_WITHIN: Duration = Duration::from_secs(30);
 /// Timeout for closing a connection.
 pub const CLOSE_WITHIN: Duration = Duration::from_secs(5);
 /// Maximum lifetime of a connection, however busy. The client can then reconnect.
 pub const CONNECTION_WITHIN: Duration = Duration::from_hours(24);
 
-/// Bytes that POP3's TOP reads first. They hold the header and the first lines of nearly every message, and are one piece
-/// of it.
+/// Bytes that POP3's TOP reads first. They hold the header and the first lines of nearly every message, and lie in one piece of
+/// the body.
 pub const TOP_BYTES: u64 = 64 << 10;
 /// Timeout for releasing a POP3 maildrop lock. If that fails, the lock expires.
 pub const RELEASE_WITHIN: Duration = Duration::from_secs(5);

@@ -27,7 +27,7 @@ pub fn tls_of(connection: &Connection) -> Tls {
     }
 }
 
-/// Log-ins are offered where they can succeed (incident i20): where a password is taken, or will be under TLS.
+/// Offers log-in only where it can succeed (incident i20): where passwords are accepted now, or will be after STARTTLS.
 pub fn auth_policy(connection: &Connection, context: &SessionContext) -> AuthPolicy {
     if accepts_passwords(connection, context) {
         AuthPolicy::Offered
@@ -38,7 +38,7 @@ pub fn auth_policy(connection: &Connection, context: &SessionContext) -> AuthPol
     }
 }
 
-/// [`LoginClient::protocol`] at the ports of IMAP.
+/// The value of [`LoginClient::protocol`] on the IMAP ports.
 pub const IMAP: &str = "imap";
 
 /// A client that wants to log in.
@@ -86,7 +86,7 @@ impl LoginClient<'_> {
     }
 }
 
-/// `user`, who has proved the password of `authcid`, unless they want to act as somebody else.
+/// Returns `user`, who has proved the password of `authcid`. Fails if `authzid` names somebody else.
 pub(crate) fn acting_as(authzid: &str, authcid: &str, user: LoggedIn) -> Result<LoggedIn, LoginError> {
     match is_same(authzid, authcid, &user.address) {
         true => Ok(user),
@@ -94,7 +94,7 @@ pub(crate) fn acting_as(authzid: &str, authcid: &str, user: LoggedIn) -> Result<
     }
 }
 
-/// Whether `authzid` (RFC 4616) means the one who logs in.
+/// Whether `authzid` (RFC 4616) names the user who logs in.
 fn is_same(authzid: &str, authcid: &str, address: &Address) -> bool {
     let is_address = || Address::new(authzid).is_ok_and(|named| named == *address);
     authzid.is_empty() || authzid.eq_ignore_ascii_case(authcid) || is_address()

@@ -107,7 +107,7 @@ impl<M: Machine> Pump<M> {
             return Err(Disconnected);
         }
         let (since, ends_at) = (now(), self.deadline.into_iter().chain(self.channel.ends_at).min());
-        // The timer below never fires for a client that talks without a pause.
+        // The timer below never fires for a client that sends without a pause.
         if ends_at.is_some_and(|ends_at| ends_at <= since) {
             self.machine.time_out();
             return Ok(());

@@ -3,7 +3,7 @@
 //! `scram` and `bearer` read the messages of their mechanisms; `mail_model` reads PLAIN and LOGIN.
 //!
 //! Invariants
-//! - A mechanism is offered only where it can succeed (incident i20), and only where a password would be taken (incident i32).
+//! - A mechanism is offered only where it can succeed (incident i20), and only where a password would be accepted (incident i32).
 //! - Nobody is logged in before the last response of an exchange. So a client that cancels leaves nothing behind.
 //!
 //! Must not know: how a protocol writes challenges and refusals.
@@ -61,11 +61,11 @@ enum ExpectedResponse {
 
 /// The result of one client step.
 pub enum Outcome {
-    /// The exchange goes on with this challenge.
+    /// The exchange continues with this challenge.
     Challenge(Vec<u8>, Exchange),
-    /// It is over.
+    /// The exchange has ended with this result.
     Ended(Result<Admitted, LoginError>),
-    /// It is over, since the response does not have the form of its mechanism.
+    /// The exchange has ended, because the response is malformed for its mechanism.
     Malformed(SaslError),
 }
 
@@ -74,7 +74,7 @@ fn challenge(text: impl Into<Vec<u8>>, awaited: ExpectedResponse) -> Outcome {
 }
 
 impl LoginClient<'_> {
-    /// The names of the mechanisms, for when this connection takes passwords.
+    /// The mechanisms that this connection offers if it accepts passwords.
     pub fn mechanisms(self) -> &'static [&'static str] {
         let auth = &self.context.auth;
         let start = if auth.issuer().is_some() { 0 } else { 2 };
@@ -86,16 +86,17 @@ impl LoginClient<'_> {
         &MECHANISMS[start..end]
     }
 
-    /// A balancer may end the client's TLS and begin its own. Every client that prefers a binding would then fail.
+    /// Whether channel binding can be offered. A load balancer may terminate the client's TLS and open its own TLS connection.
+    /// Every client that prefers channel binding would then fail.
     ///
-    /// Only IMAP binds. With GNU SASL, mutt and neomutt choose SCRAM-SHA-256-PLUS and cannot finish it. Their IMAP then falls back
-    /// to LOGIN, but their SMTP and POP3 fail.
+    /// Only IMAP offers binding. With GNU SASL, mutt and neomutt choose SCRAM-SHA-256-PLUS and cannot finish it. Their IMAP then
+    /// falls back to LOGIN, but their SMTP and POP3 fail.
     fn can_bind(self) -> bool {
         let has_balancer = self.context.settings.proxy_from.iter().next().is_some();
         self.connection.bindings().is_some() && !has_balancer && self.protocol == IMAP
     }
 
-    /// Takes the next step of a client. `exchange` is what the last challenge came with.
+    /// Handles the next step of a client. `exchange` is the state that was returned with the last challenge.
     pub async fn step(self, exchange: Option<Exchange>, step: SaslStep) -> Outcome {
         let (awaited, response) = match (step, exchange) {
             (SaslStep::Begin(mechanism, initial), _) => {

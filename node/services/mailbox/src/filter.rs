@@ -20,37 +20,38 @@ pub enum Filter {
     Not(Box<Filter>),
     /// The message has this system flag.
     Flag(SystemFlags),
-    /// It has this keyword.
+    /// The message has this keyword.
     Keyword(Keyword),
-    /// This view is the first to see it.
+    /// This view is the first to see the message.
     Recent,
-    /// Its UID is in the set.
+    /// The message's UID is in the set.
     Uid(Arc<NumberRanges>),
-    /// The day of its internal date, in that date's time zone.
+    /// The day of the message's internal date, in that date's time zone, is in the range.
     Received(DayRange),
-    /// Its internal date is at or before this Unix time.
+    /// The message's internal date is at or before this Unix time.
     ReceivedUntil(i64),
-    /// The day of its Date field as written, whatever the time zone. Never matches a message without a valid Date field.
+    /// The day of the Date field as written, whatever the time zone, is in the range. Never matches a message without a valid
+    /// Date field.
     Sent(DayRange),
-    /// The day on which it was put into this mailbox, in the cluster's time zone.
+    /// The day on which the message was saved to this mailbox, in the cluster's time zone, is in the range.
     Saved(DayRange),
-    /// Its modseq is at least this.
+    /// The message's modseq is at least this value.
     ModSeq(ModSeq),
-    /// It has this email id.
+    /// The message has this email id.
     EmailId(String),
-    /// It has this thread id.
+    /// The message has this thread id.
     ThreadId(String),
-    /// It has more bytes than this.
+    /// The message is larger than this many bytes.
     Larger(u64),
-    /// It has fewer bytes than this.
+    /// The message is smaller than this many bytes.
     Smaller(u64),
-    /// Its subject contains the string.
+    /// The subject contains the string.
     Subject(String),
     /// A name or address in this field contains the string.
     Address(AddressField, String),
     /// A header field of this name contains the string.
     Header(String, String),
-    /// Its decoded text contains the string.
+    /// The message's decoded text contains the string.
     Text(SearchScope, String),
 }
 

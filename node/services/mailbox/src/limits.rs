@@ -8,23 +8,24 @@ pub const ROWS_READ_PER_WANTED: usize = 8;
 pub const FIELDS_READ_MESSAGES_MIN: usize = 16;
 /// Messages whose flags are processed before the task yields.
 pub const MESSAGES_PER_TURN: usize = 4_096;
-/// How long one search may take. It reads some gigabytes of text in that time.
+/// Timeout of one search. A search can read a few gigabytes of text in that time.
 pub const SEARCH_WITHIN: Duration = Duration::from_secs(10 * 60);
 /// Interval between progress reports of a long search. Shorter than the timeouts of clients and NAT routers.
 pub const SEARCH_PROGRESS: Duration = Duration::from_secs(15);
-/// Strings of one search that are looked for in messages: each costs time for every octet read.
+/// Maximum number of strings that one search looks for in messages. Each string costs time for every octet read.
 pub const SEARCH_STRINGS_MAX: usize = 64;
-/// Bytes of chosen header fields that a search keeps of one message.
+/// Maximum bytes of selected header fields that a search buffers per message.
 pub const SEARCH_FIELD_BYTES_MAX: usize = 256 << 10;
 /// Octets that a search scans before the task yields: less than a millisecond.
 pub const SEARCH_BYTES_PER_TURN: usize = 64 << 10;
 /// Bytes of a subject or name that a sort compares.
 pub const SORT_TEXT_BYTES_MAX: usize = 256;
-/// Bytes that one sort may hold. That is enough for the dates of a full mailbox, or 500,000 usual subjects.
+/// Maximum memory of one sort, in bytes. That is enough for the dates of a full mailbox, or for 500,000 typical subjects.
 pub const SORT_BYTES_MAX: usize = 64 << 20;
 /// Messages of one threading run. Each takes about 150 bytes.
 pub const THREAD_MESSAGES_MAX: usize = 500_000;
-/// Messages that threading knows only from references. References to further ones are ignored.
+/// Maximum number of missing messages, which threading knows only from references. References to further missing messages are
+/// ignored.
 pub const THREAD_MISSING_MAX: usize = 250_000;
 /// Steps that one threading run spends on loop detection. A link that needs more is not made. Only forged references need many.
 pub const THREAD_STEPS_MAX: usize = 20_000_000;
@@ -38,7 +39,7 @@ pub const TURN_CHECKED_EVERY: Duration = Duration::from_secs(1);
 const _: () = assert!(TURN_WITHIN.as_secs() < SEARCH_WITHIN.as_secs());
 const _: () = assert!(SEARCH_PROGRESS.as_secs() < SEARCH_WITHIN.as_secs());
 
-// `holdfast config show` lists them with those of IMAP.
+// `holdfast config show` lists these limits with the IMAP limits.
 mail_model::limits_table!("node: imap":
     ROWS_READ_PER_WANTED, FIELDS_READ_MESSAGES_MIN, MESSAGES_PER_TURN, SEARCH_WITHIN, SEARCH_PROGRESS,
     SEARCH_STRINGS_MAX, SEARCH_FIELD_BYTES_MAX, SEARCH_BYTES_PER_TURN, SORT_TEXT_BYTES_MAX, SORT_BYTES_MAX,

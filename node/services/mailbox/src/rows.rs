@@ -17,7 +17,7 @@ pub struct Pages<'a> {
     positions: &'a [usize],
 }
 
-/// Positions with what was found there.
+/// One page: each position with its row, if the row was found.
 pub type Page<T> = Vec<(usize, Option<T>)>;
 
 impl<'a> Pages<'a> {
@@ -81,7 +81,8 @@ impl<'a> Pages<'a> {
         uid: fn(&T) -> Uid,
     ) -> Result<Page<T>, StoreError> {
         let (found, more) = found?;
-        // A truncated page ends after its last message. Missing messages before that one are gone.
+        // A truncated page ends after its last message. Requested messages that are missing before that message are permanently
+        // gone.
         let covered = match found.last().filter(|_| more).map(uid) {
             Some(last) => wanted.partition_point(|uid| *uid <= last),
             None => requested.len(),

@@ -1,7 +1,7 @@
 //! Sorting (RFC 5256; SORT=DISPLAY, RFC 5957; ESORT, RFC 5267).
 //!
-//! Each message gets one key of bytes that compares as all criteria together do. Messages with equal keys stay in the order of the
-//! mailbox, also in descending order.
+//! Each message gets one byte key whose order equals that of all criteria combined. Messages with equal keys stay in mailbox
+//! order, even in a descending sort.
 
 use std::ops::Range;
 
@@ -42,7 +42,7 @@ impl MailLayer {
 struct Keys {
     /// All keys, one after the other.
     bytes: Vec<u8>,
-    /// The position of each message, and where its key stands.
+    /// The position of each message, and the range of its key in `bytes`.
     messages: Vec<(usize, Range<usize>)>,
 }
 
@@ -107,7 +107,7 @@ fn push_number(out: &mut Vec<u8>, number: i64) {
     out.extend((number ^ i64::MIN).to_be_bytes());
 }
 
-/// A zero ends the text, so that it comes before every longer one.
+/// Appends a collation key and a zero terminator, so that a text sorts before every longer text that starts with it.
 fn push_text(out: &mut Vec<u8>, text: &str) {
     let key = collation_key(text);
     out.extend(key.bytes().filter(|byte| *byte != 0).take(SORT_TEXT_BYTES_MAX));

@@ -1,6 +1,6 @@
 //! Polls a majority of the system group for the cluster topology. The DNS zone and the floating addresses depend on the answers.
 //!
-//! Invariant: an answer covers every change that was committed before [`ConfirmedTopology::asked_at`].
+//! Invariant: an answer covers every change that was committed before [`ConfirmedTopology::requested_at`].
 
 pub mod limits;
 

@@ -20,7 +20,7 @@ use crate::machines::Machines;
 use crate::shelves::{ShelfHandle, Shelves};
 use crate::upkeep::DirectoryView;
 
-/// Builds the status report of this node. The `node` crate provides it, since only that knows all services.
+/// Builds the status report of this node. The `node` crate provides the function, because only that crate knows all services.
 pub type ReportFn = Arc<dyn Fn() -> NodeReport + Send + Sync>;
 
 /// The local node as a member of the cluster.
@@ -53,7 +53,7 @@ pub struct NodeContext {
     pub directory_view: watch::Sender<DirectoryView>,
     /// The shelves of the cluster that were recently nearly full.
     pub nearly_full_shelves: watch::Sender<BTreeSet<ShelfId>>,
-    /// The highest level that this program knows.
+    /// The highest level that this release supports.
     pub max_known_level: Level,
     /// The level that the cluster may use.
     pub allowed_level: AllowedLevel,
@@ -113,7 +113,7 @@ impl NodeContext {
     }
 
     fn replica(&self, status: &ReplicaStatus, health: &Health) -> ReplicaRow {
-        // A leader without a majority takes no changes, though Raft still calls it the leader.
+        // A leader without a majority accepts no changes, although Raft still calls it the leader.
         let reached = status
             .members
             .iter()

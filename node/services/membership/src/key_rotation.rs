@@ -22,7 +22,7 @@ use crate::keys::seal::{DecryptionKey, Recipients, Sealer};
 use crate::keys::{Tickets, reissue_instructions, tickets, wrappers};
 use crate::limits::{KEY_ENTERED_WITHIN, KEYS_EVERY, SECRET_SEAL_TIMEOUT};
 
-/// Receives the SRS secret, and when it was made in milliseconds since 1970.
+/// Receives the SRS secret and its creation time in milliseconds since 1970.
 pub type SrsKeySink = Box<dyn Fn(&[u8], u64) + Send + Sync>;
 
 /// The worker that rotates keys and secrets.
@@ -41,12 +41,12 @@ pub struct KeyRotator {
 struct OpenedSecret {
     name: SecretName,
     keyring: Keyring,
-    /// `None` if this node cannot open it.
+    /// The decrypted secret. `None` if this node cannot open it.
     content: Option<Vec<u8>>,
 }
 
 impl OpenedSecret {
-    /// Empty if this node cannot open it.
+    /// The decrypted secret, or an empty slice if this node cannot open it.
     fn bytes(&self) -> &[u8] {
         self.content.as_deref().unwrap_or_default()
     }
@@ -59,14 +59,15 @@ impl OpenedSecret {
 /// When this node first saw each pending condition.
 #[derive(Default)]
 struct PendingSince {
-    /// Its key is not registered in the directory.
+    /// This node's key is not registered in the directory.
     registering: Option<Instant>,
-    /// A secret is not sealed to exactly the present keys.
+    /// A secret is not sealed to exactly the current keys.
     unsealed: Option<Instant>,
     stable: Stability,
 }
 
-/// Measures for how long the absent nodes and the keys have been the same. A node that returns needs time to pass a secret on.
+/// Measures how long the dead nodes and the keys have been unchanged. A node that returns needs time to reseal a secret for the
+/// others.
 #[derive(Default)]
 pub(super) struct Stability(Option<(BTreeSet<NodeId>, Vec<Recipients>, Instant)>);
 

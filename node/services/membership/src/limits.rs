@@ -6,9 +6,9 @@ use std::time::Duration;
 pub const NEW_SHELVES_CACHE_BYTES: usize = 1 << 20;
 /// A disk call that takes this long logs a warning.
 pub const SLOW_AFTER: Duration = Duration::from_secs(1);
-/// This many slow calls within [`SLOW_CALLS_FOR`] also move leadership away from a shelf.
+/// This many slow calls within [`SLOW_CALLS_WINDOW`] also move leadership away from a shelf.
 pub const SLOW_CALLS_MAX: usize = 5;
-/// See [`SLOW_CALLS_MAX`].
+/// The time window for [`SLOW_CALLS_MAX`].
 pub const SLOW_CALLS_FOR: Duration = Duration::from_secs(30);
 /// A disk call that takes this long moves leadership away from the shelf (DESIGN D11).
 pub const UNFIT_AFTER: Duration = Duration::from_secs(3);
@@ -20,9 +20,9 @@ pub const SHELF_OPEN_TIMEOUT: Duration = Duration::from_secs(60);
 pub const PROBED_WITHIN: Duration = Duration::from_secs(60);
 /// Interval between checks of the calls in flight.
 pub const WATCH_EVERY: Duration = Duration::from_millis(250);
-/// This many misreads within [`MISREADS_FOR`] move leadership away from a shelf. Good disks misread occasionally.
+/// This many misreads within [`MISREADS_WINDOW`] move leadership away from a shelf. Good disks misread occasionally.
 pub const MISREADS_MAX: usize = 10;
-/// See [`MISREADS_MAX`].
+/// The time window for [`MISREADS_MAX`].
 pub const MISREADS_FOR: Duration = Duration::from_secs(60);
 /// How long `holdfast shelf explain` shows a misread of a healthy shelf.
 pub const MISREADS_SHOWN_FOR: Duration = Duration::from_secs(86_400);
@@ -30,9 +30,9 @@ pub const MISREADS_SHOWN_FOR: Duration = Duration::from_secs(86_400);
 pub const RELAPSE_WITHIN: Duration = Duration::from_secs(3_600);
 /// The longest probation, as a multiple of the shortest.
 pub const PROBATION_TIMES_MAX: u32 = 16;
-/// Initial delay before an unusable shelf is retried. It doubles up to [`LOOK_AGAIN_MAX`].
+/// Initial delay before an unusable shelf is retried. It doubles up to [`SHELF_RETRY_DELAY_MAX`].
 pub const LOOK_AGAIN_MIN: Duration = Duration::from_secs(1);
-/// See [`LOOK_AGAIN_MIN`].
+/// Maximum delay before an unusable shelf is retried.
 pub const LOOK_AGAIN_MAX: Duration = Duration::from_secs(15);
 /// The number of recent attempts retained for a faulty shelf. The verdict is based on them.
 pub const TRIALS_MAX: usize = 50;
@@ -64,13 +64,13 @@ pub const SPACE_UNANSWERED_MAX: u32 = 2;
 pub const RENEWED_WITHIN: Duration = Duration::from_secs(24 * 3_600);
 /// Interval between placement checks while the directory does not change.
 pub const PLACEMENT_EVERY: Duration = Duration::from_secs(1);
-/// Minimum pause between two placement checks. Each asks all nodes, and reads the directory if that has changed.
+/// Minimum interval between two placement checks. Each check queries all nodes, and reads the directory if it has changed.
 pub const PLACEMENT_PAUSE: Duration = Duration::from_millis(100);
 /// Delay before the next step for a group whose members are changing.
 pub const MENDED_AGAIN_AFTER: Duration = Duration::from_millis(100);
 /// Maximum number of concurrent scheduled group comparisons on one node. Shelves hold a view of each group until it is compared.
 pub const COMPARED_AT_ONCE: usize = 8;
-/// The replicas of a group are compared this often, each time at one entry of its log.
+/// Interval between comparisons of a group's replicas. Each comparison is made at one entry of the group's log.
 pub const COMPARED_EVERY: Duration = Duration::from_secs(86_400);
 /// Delay before the first comparison after a node becomes the leader of a group. A new leader is busy.
 pub const COMPARED_FIRST_AFTER: Duration = Duration::from_secs(3_600);
@@ -80,9 +80,9 @@ pub const COMPARED_AGAIN_AFTER: Duration = Duration::from_secs(600);
 pub const RESTARTED_EVERY: Duration = Duration::from_secs(10);
 /// The free space that a shelf needs to keep working: for its log, for flushes and for compaction.
 pub const WORKING_BYTES: u64 = 8 << 30;
-/// Time between looking up the addresses of the other nodes.
+/// Interval between lookups of the other nodes' addresses.
 pub const PEERS_EVERY: Duration = Duration::from_secs(60);
-/// Time between checks of which nodes to watch, while the directory stays as it is. Each lists the members of all groups.
+/// Interval between checks of which nodes to watch, while the directory is unchanged. Each check lists the members of all groups.
 pub const WATCHED_NODES_EVERY: Duration = Duration::from_secs(10);
 /// Time between attempts to save the inventory, and to open the shelves that it names.
 pub const INVENTORY_EVERY: Duration = Duration::from_secs(2);
@@ -92,18 +92,20 @@ pub const KEY_RENEWED_AFTER: Duration = Duration::from_secs(30 * 86_400);
 pub const KEYS_EVERY: Duration = Duration::from_secs(1);
 /// How long registering a node's key in the directory may fail before the node warns.
 pub const KEY_ENTERED_WITHIN: Duration = Duration::from_secs(600);
-/// How long one node may take to seal a secret for all. Then every node that can open it does so, and those without it warn.
+/// How long one node may take to seal a secret for all nodes. After that, every node that can open the secret seals it, and nodes
+/// that lack it warn.
 pub const SECRET_SEAL_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a running node that has renewed its key gets to show that it can open a secret, before the secret counts as lost.
 pub const SECRET_LOST_AFTER: Duration = Duration::from_secs(60);
-/// The age at which the cluster makes a new key for TLS session tickets. A key opens tickets for as long again.
+/// The age at which the cluster creates a new key for TLS session tickets. The old key still decrypts tickets for one more
+/// interval.
 pub const TICKET_KEY_RENEWED_AFTER: Duration = Duration::from_secs(6 * 3_600);
 /// The number of wrapping keys retained for ordered certificates, including the current one. Each removal of a node adds one.
 pub const WRAPPERS_KEPT: usize = 16;
-/// How long a shelf gets to write what is queued and to close.
+/// Timeout for a shelf to finish its queued writes and close.
 pub const SHELF_END_WITHIN: Duration = Duration::from_secs(8);
 
-// The renewals last longer than the ten years of a node's certificate.
+// The allowed renewals must cover more than the ten-year lifetime of a node's certificate.
 const _: () = assert!(KEY_RENEWED_AFTER.as_secs() * cluster_config::limits::KEY_RENEWALS_MAX as u64 > 3_653 * 86_400);
 const _: () = assert!(WATCH_EVERY.as_millis() < SLOW_AFTER.as_millis());
 // Consecutive slow calls must be able to reach the limit within the window.

@@ -24,7 +24,7 @@ impl NodeCalls {
     pub fn new(credentials: &Credentials, local: &NodeContext) -> anyhow::Result<Self> {
         let mut config = tls::admin_client_config(credentials)?;
         config.client_auth_cert_resolver = local.key.clone();
-        // A resumed session would stand for the key of its first handshake, which may have been renewed since.
+        // A resumed session would be authenticated by the key of its first handshake, which may have been renewed since.
         config.resumption = rustls::client::Resumption::disabled();
         let (machines, tls) = (local.machines.clone(), Arc::new(config).into());
         Ok(Self { machines, tls })

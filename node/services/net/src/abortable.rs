@@ -13,7 +13,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 #[derive(Default)]
 pub struct StreamAborter {
     is_aborted: AtomicBool,
-    /// One task reads and writes the stream.
+    /// The waker of the single task that reads and writes the stream.
     task: AtomicWaker,
 }
 

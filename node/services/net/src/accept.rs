@@ -57,7 +57,7 @@ impl Acceptor {
         self.name
     }
 
-    /// The next connection; `None` once the node stops.
+    /// Returns the next connection, or `None` once the node stops.
     pub async fn next(&mut self) -> Option<(Stream, Peer)> {
         loop {
             let accepted = tokio::select! {
@@ -85,7 +85,7 @@ impl Socket {
         match self {
             Self::Tcp(listener) => {
                 let (stream, from): (_, SocketAddr) = listener.accept().await?;
-                // Replies are small and clients wait for each. If setting the option fails, they only arrive later.
+                // Replies are small, and clients wait for each reply. If setting the option fails, replies are merely delayed.
                 let _ = stream.set_nodelay(true);
                 Ok((Stream::Tcp(stream), Peer::Ip(from.ip())))
             }

@@ -9,7 +9,7 @@
 //!
 //! Invariants
 //! - A connection counts until its ticket is dropped or it is displaced. Only unauthenticated clients are displaced.
-//! - A refused connection costs its client nothing, and displaces nobody.
+//! - A refused connection is not charged to its client, and displaces no other connection.
 //! - A login refunds the slot and the rate charge of the client's networks, because many users can share one address.
 
 #[cfg(test)]
@@ -33,13 +33,13 @@ use crate::peer::Peer;
 /// The connection limits of a listener.
 #[derive(Clone, Debug)]
 pub struct AdmissionLimits {
-    /// The most connections at once, of all clients together.
+    /// The maximum number of concurrent connections, over all clients.
     pub total_max: usize,
-    /// The most connections at once from one host. Also the burst size of its connection rate.
+    /// The maximum number of concurrent connections from one host. Also the burst size of the host's connection rate.
     pub client_max: usize,
-    /// Time after which a client may make one more connection.
+    /// The refill interval of the connection rate: a client may make one more connection per interval.
     pub client_interval: Duration,
-    /// Whether the two limits of a client count connections that have logged in, too.
+    /// Whether `client_max` and `client_interval` also apply to connections that have logged in.
     pub counts_logged_in: bool,
     /// The networks that are exempt from the per-client limits (`service.trusted_from`).
     pub trusted: Networks,
@@ -64,12 +64,12 @@ impl AdmissionLimits {
         Self::total(ADMIN_CONNECTIONS_MAX).with_client_max(ADMIN_CONNECTIONS_PER_CLIENT_MAX)
     }
 
-    /// Returns these limits with another maximum of connections per client.
+    /// Returns these limits with a different maximum of connections per client.
     pub fn with_client_max(self, client_max: usize) -> Self {
         Self { client_max, ..self }
     }
 
-    /// For a port without per-client limits.
+    /// Returns the limits for a port that has only a total limit and no per-client limits.
     pub fn total(total_max: usize) -> Self {
         Self {
             total_max,
@@ -81,7 +81,7 @@ impl AdmissionLimits {
     }
 }
 
-/// Connections that are counted together.
+/// Identifies a set of connections that are counted together.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum CountKey {
     Of(LimitKey),
@@ -91,9 +91,9 @@ enum CountKey {
 
 const UNAUTHENTICATED: CountKey = CountKey::Of(LimitKey::Unauthenticated);
 
-/// One connection.
+/// The admission state of one connection.
 struct ConnectionSlot {
-    /// The client before any login. A load balancer is trusted until it has named its client.
+    /// The client as classified before any login. A load balancer is trusted until it has reported the address of its client.
     client: Client,
     /// Whether the connection is still charged to the rate limits of its networks.
     is_charged: bool,
@@ -107,7 +107,7 @@ struct Counts {
     next_number: u64,
     /// The number of live tickets, including those of displaced connections whose sessions have not ended yet.
     tickets: usize,
-    /// Has no empty sets.
+    /// The connection numbers that are counted under each key. Contains no empty sets.
     members: HashMap<CountKey, BTreeSet<u64>>,
     rate: RateLimiter,
     /// The hosts that have authenticated without an account, most recent first. See [`Ticket::mark_authenticated`].
@@ -187,7 +187,7 @@ impl Admission {
 }
 
 impl Ticket {
-    /// Counts the connection for its client, once. Returns whether that client may have one more.
+    /// Assigns the connection to its client. Call it only once. Returns whether that client may have another connection.
     pub fn try_assign_client(&self, peer: Peer) -> bool {
         let (mut counts, limits) = (self.inner.counts(), &self.inner.limits);
         let client = Client::at(peer.ip(), &limits.trusted);
@@ -218,7 +218,7 @@ impl Ticket {
         true
     }
 
-    /// The client has proved the password of `account`. Returns whether the account may have one more connection.
+    /// Records that the client has authenticated as `account`. Returns whether the account may have another connection.
     pub fn log_in(&self, account: AccountId) -> bool {
         let (mut counts, counts_host) = (self.inner.counts(), self.inner.limits.counts_logged_in);
         let Some(slot) = counts.slots.get_mut(&self.number) else {
@@ -248,7 +248,7 @@ impl Ticket {
     }
 
     /// Marks the client as authenticated without an account, for example by its certificate. Neither this connection nor later
-    /// ones from its host are displaced. The per-host limits still apply.
+    /// connections from its host are displaced. The per-host limits still apply.
     pub fn mark_authenticated(&self) {
         let mut counts = self.inner.counts();
         let slot = counts.slots.get(&self.number);
@@ -261,7 +261,7 @@ impl Ticket {
         counts.authenticated_hosts.truncate(VOUCHED_HOSTS_MAX);
     }
 
-    /// Makes the stream of the connection fail when it is displaced.
+    /// Wraps the connection's stream, so that the stream fails when the connection is displaced.
     pub fn guard<S>(&self, stream: S) -> AbortableStream<S> {
         let cutter = self.abort_handle.clone();
         AbortableStream {

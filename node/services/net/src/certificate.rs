@@ -1,9 +1,9 @@
 //! The certificates that mail clients and browsers see, selected by the name that the client asks for (SNI).
 //!
-//! One certificate comes from files: the site's own, or else that of the cluster's CA. The node reads it at startup and at each
-//! SIGHUP. The others were ordered by ACME, and take precedence.
+//! One certificate comes from files: the site's own certificate, or else the one issued by the cluster's CA. The node reads it at
+//! startup and at each SIGHUP. The other certificates are ordered through ACME, and take precedence.
 //!
-//! Invariant: a new certificate ends no session, and a reload that fails changes nothing.
+//! Invariant: installing a new certificate ends no session, and a failed reload changes nothing.
 //!
 //! Must not know: how certificates are ordered.
 
@@ -29,7 +29,7 @@ use rustls::sign::CertifiedKey;
 pub struct Identity {
     /// The chain and the signing key, in the form that rustls uses.
     pub certified: Arc<CertifiedKey>,
-    /// When it expires, in milliseconds since 1970.
+    /// When the certificate expires, in milliseconds since 1970.
     pub expires_ms: u64,
 }
 
@@ -38,7 +38,7 @@ impl Identity {
         let end = chain
             .first()
             .and_then(certificate_der_expiry)
-            .context("it has no certificate")?;
+            .context("the chain has no certificate")?;
         Ok(Self {
             certified: Arc::new(CertifiedKey::from_der(chain, key, &default_provider())?),
             expires_ms: end.duration_since(UNIX_EPOCH)?.as_secs() * 1_000,
@@ -48,7 +48,7 @@ impl Identity {
     /// Parses a chain in PEM and a key in PKCS #8.
     ///
     /// # Errors
-    /// When one cannot be read, or the key is not that of the certificate.
+    /// When the chain or the key cannot be parsed, or the key does not match the certificate.
     pub fn of_pem(chain: &str, key: Vec<u8>) -> anyhow::Result<Self> {
         let chain = CertificateDer::pem_slice_iter(chain.as_bytes()).collect::<Result<_, _>>()?;
         Self::new(chain, PrivateKeyDer::Pkcs8(key.into()))
@@ -66,9 +66,9 @@ impl Identity {
 #[derive(Debug)]
 pub struct ServiceCertificate {
     files: CertificateFiles,
-    /// The names of the service. A client that asks for none of the cluster's names is taken to mean the first.
+    /// The names of the service. A client that asks for none of the cluster's names is treated as asking for the first name.
     names: Vec<Domain>,
-    /// Whether the cluster orders certificates. The files then need not cover these names.
+    /// Whether the cluster orders certificates through ACME. If so, the certificate from the files need not cover `names`.
     is_ordering: bool,
     certificates: RwLock<CertificateSet>,
 }
@@ -81,7 +81,7 @@ struct CertificateSet {
 }
 
 impl CertificateSet {
-    /// Returns `None` if no certificate covers the name. An expired one is the last resort.
+    /// Returns the best certificate for `name`, or `None` if no certificate covers it. An expired certificate is the last resort.
     fn covering(&self, name: &str, now_ms: u64) -> Option<&Identity> {
         let ordered = self.ordered.get(name);
         let is_valid = |identity: &&Identity| now_ms < identity.expires_ms;
@@ -120,7 +120,7 @@ impl ServiceCertificate {
         Ok(())
     }
 
-    /// Replaces the set of ordered certificates. Each is served for its name.
+    /// Replaces the set of ACME certificates. Each certificate is served for the name that is its key.
     pub fn set_ordered(&self, ordered: BTreeMap<String, Identity>) {
         self.certificates_mut().ordered = ordered;
     }
@@ -155,7 +155,7 @@ impl ServiceCertificate {
         UNIX_EPOCH + Duration::from_millis(ends.min().unwrap_or(0))
     }
 
-    /// Whether every name of the service has an ordered certificate.
+    /// Whether every name of the service has an ACME certificate.
     pub fn is_ordered(&self) -> bool {
         let choice = self.certificates();
         self.names.iter().all(|name| choice.ordered.contains_key(name.as_str()))
@@ -177,7 +177,8 @@ impl ResolvesServerCert for ServiceCertificate {
     }
 }
 
-/// Accepts a certificate even if mail clients will complain about it: other servers deliver without verifying it.
+/// Reads the certificate files. Accepts a certificate even if mail clients will reject it, because other servers deliver without
+/// verifying it.
 fn read(files: &CertificateFiles, names: &[Domain], is_ordering: bool) -> anyhow::Result<Identity> {
     let checked = check_service_certificate(files, names, SystemTime::now());
     for problem in checked.err().into_iter().flatten() {

@@ -25,7 +25,7 @@ impl NetworkSize {
     }
 }
 
-/// A network that a client is in. It is shown as `192.0.2.0/26`.
+/// A network that contains a client. It is displayed as `192.0.2.0/26`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClientNetwork {
     first: IpAddr,
@@ -33,7 +33,7 @@ pub struct ClientNetwork {
 }
 
 impl ClientNetwork {
-    /// The network of this size around `client`. An IPv4 address in IPv6 form counts as IPv4.
+    /// Returns the network of this size that contains `client`. An IPv4-mapped IPv6 address counts as IPv4.
     pub fn of(client: IpAddr, size: NetworkSize) -> Self {
         let client = client.to_canonical();
         let bits = size.prefix_bits(client);
@@ -44,7 +44,7 @@ impl ClientNetwork {
         Self { first, size }
     }
 
-    /// The three networks around `client`, the smallest first.
+    /// Returns the three networks that contain `client`, the smallest first.
     pub fn all_of(client: IpAddr) -> [Self; 3] {
         [NetworkSize::Host, NetworkSize::Site, NetworkSize::Provider].map(|size| Self::of(client, size))
     }

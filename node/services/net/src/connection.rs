@@ -26,14 +26,14 @@ use crate::peer::Peer;
 pub use binding::Bindings;
 pub use ending::{AsSocket, Socket};
 
-/// Both directions of a stream.
+/// A bidirectional stream.
 trait Duplex: AsSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin {}
 
 impl<S: AsSocket + AsyncRead + AsyncWrite + Send + Sync + Unpin> Duplex for S {}
 
 /// A client connection with optional TLS.
 pub struct Connection {
-    /// Its admission ticket. Declared first, so that the slot is released before the client sees the stream close.
+    /// The admission ticket. Declared first, so that the slot is released before the client sees the stream close.
     ticket: Option<Ticket>,
     /// `None` only during the TLS handshake.
     stream: Option<Box<dyn Duplex>>,
@@ -41,9 +41,9 @@ pub struct Connection {
     tls: Option<Arc<ServerConfig>>,
     is_secure: bool,
     bindings: Option<Box<Bindings>>,
-    /// A read or write has failed. The system reports a reset only once, and later reads look like an orderly end.
+    /// Whether a read or write has failed. The kernel reports a reset only once, and later reads look like a clean EOF.
     is_broken: bool,
-    /// Bytes have come since the last write, so TCP may hold back their ACK until there is a reply to carry it.
+    /// Whether bytes have arrived since the last write. If so, TCP may delay their ACK until there is a reply to carry it.
     ack_pending: bool,
 }
 
@@ -91,7 +91,7 @@ impl Connection {
         self.is_secure
     }
 
-    /// The channel bindings of its TLS session, if that has any.
+    /// Returns the channel bindings of the TLS session, if there are any.
     pub fn bindings(&self) -> Option<&Bindings> {
         self.bindings.as_deref()
     }
@@ -102,7 +102,7 @@ impl Connection {
         self
     }
 
-    /// Counts the connection for an account that has logged in. Returns whether the account may have one more.
+    /// Assigns the connection to an account that has logged in. Returns whether the account may have another connection.
     pub fn try_assign_account(&self, account: AccountId) -> bool {
         self.ticket.as_ref().is_none_or(|ticket| ticket.log_in(account))
     }
@@ -146,7 +146,7 @@ impl Connection {
         self.stream.as_mut().ok_or_else(|| io::ErrorKind::NotConnected.into())
     }
 
-    /// Appends what the client sent to `buffer`, at most `limit` bytes; zero at its end. Cancel safe.
+    /// Appends at most `limit` bytes from the client to `buffer`. Returns the number of bytes read, or zero at EOF. Cancel safe.
     ///
     /// # Errors
     /// When the connection is broken.
@@ -163,7 +163,7 @@ impl Connection {
         })
         .await;
         self.ack_pending = true;
-        // Many clients end TLS without its closing alert.
+        // Many clients close a TLS connection without sending `close_notify`.
         self.is_broken |= read
             .as_ref()
             .is_err_and(|error| error.kind() != io::ErrorKind::UnexpectedEof);
@@ -175,7 +175,7 @@ impl Connection {
     /// # Errors
     /// When the connection is broken.
     pub async fn write_all(&mut self, bytes: &[u8]) -> io::Result<()> {
-        // It stays broken if this fails or is cancelled.
+        // The connection remains marked as broken if the write fails or is cancelled.
         let was_broken = std::mem::replace(&mut self.is_broken, true);
         let stream = self.stream()?;
         stream.write_all(bytes).await?;
@@ -194,12 +194,12 @@ impl Connection {
     }
 }
 
-/// Sends an ACK at once while the session waits for the rest of a command. A client that uses Nagle's algorithm sends that rest
-/// only after our ACK, which Linux delays by 40 ms.
+/// Sends an ACK at once while the session waits for the remainder of a command. A client that uses Nagle's algorithm sends the
+/// remainder only after our ACK, which Linux delays by 40 ms.
 fn acknowledge_now(socket: Option<Socket<'_>>) {
     #[cfg(target_os = "linux")]
     if let Some(Socket::Tcp(tcp)) = socket {
-        // If this fails, the ACK only comes later.
+        // If this fails, the ACK is merely delayed.
         let _ = tcp.set_quickack(true);
     }
     #[cfg(not(target_os = "linux"))]
@@ -227,7 +227,7 @@ mod tests {
         let mut client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
         let (stream, from) = listener.accept().await.unwrap();
         let (mut connection, mut input) = (Connection::plain(stream, Peer::Ip(from.ip()), None), BytesMut::new());
-        // As after some commands and replies.
+        // Enable delayed ACKs, as the kernel does after a few commands and replies.
         tcp(&connection).set_quickack(false).unwrap();
         client.write_all(b"a").await.unwrap();
         assert_eq!(connection.read(&mut input, 9).await.unwrap(), 1);

@@ -1,4 +1,5 @@
-//! HTTP/1.1: one connection with one request, for the admin API and the metrics; and the client for URLs of the cluster file.
+//! HTTP/1.1: a server that handles one request per connection, for the admin API and the metrics, and a client for the URLs in
+//! the cluster file.
 
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
@@ -48,7 +49,8 @@ where
 /// Sends requests with bodies of the type `B`, by HTTPS only.
 pub type HttpsClient<B> = Client<HttpsConnector<HttpConnector>, B>;
 
-/// Trusts the certificates in `root` and no others. Without that file it trusts those of the machine. Blocks.
+/// Builds a client that trusts only the certificates in the file `root`, or the system's root certificates if `root` is `None`.
+/// Blocks.
 pub fn https_client<B: Body<Data: Send> + Send>(root: Option<&Path>) -> anyhow::Result<HttpsClient<B>> {
     let (builder, provider) = (HttpsConnectorBuilder::new(), Arc::new(default_provider()));
     let builder = match root {

@@ -11,42 +11,44 @@ pub const PROXY_HEADER_BYTES_MAX: usize = 4 << 10;
 pub const PROXY_HEADER_WITHIN: Duration = Duration::from_secs(5);
 /// The listen backlog: connections that the kernel queues until they are accepted.
 pub const BACKLOG: u32 = 1_024;
-/// Pause after a failed accept, for example when file descriptors run out. Some may be closed meanwhile.
+/// The delay after a failed accept, for example when file descriptors run out. Some descriptors may be closed in the meantime.
 pub const ACCEPT_PAUSE: Duration = Duration::from_millis(200);
-/// Bytes taken from a socket at a time.
+/// The maximum number of bytes read from a socket in one call.
 pub const SOCKET_READ_BYTES: usize = 16 << 10;
 /// Timeout for a DNS query.
 pub const QUESTION_WITHIN: Duration = Duration::from_secs(10);
-/// Maximum concurrent DNS queries of a node. Each needs up to four descriptors for each resolver that it asks.
+/// Maximum concurrent DNS queries of a node. Each query needs up to four file descriptors for each resolver that it contacts.
 pub const QUESTIONS_MAX: usize = 1_024;
 /// Maximum concurrent DNS queries that are not slow yet. A larger burst would overflow the socket of the resolver.
 pub const QUESTIONS_FRESH_MAX: usize = 128;
 /// After this time a query counts as slow and releases its permit, so that dead name servers do not delay working ones.
 pub const QUESTION_SLOW_AFTER: Duration = Duration::from_millis(250);
-/// The size at which a rate limit table is first swept for evictable clients. What remains is bounded by the clients that a node
-/// admits within the refill time of one bucket.
+/// The size at which a rate limit table is first swept for evictable clients. The number of remaining entries is bounded by the
+/// number of clients that a node admits within the refill time of one bucket.
 pub const CLIENTS_SWEPT_AT: usize = 1_024;
 /// Minimum interval between log lines about refusals for one network. Each line has the number of suppressed refusals.
 pub const REFUSALS_TOLD_EVERY: Duration = Duration::from_secs(60);
-/// Maximum number of networks logged within that interval. Refusals for other networks appear only in the metrics.
+/// Maximum number of networks logged within `REFUSAL_LOG_INTERVAL`. Refusals for other networks appear only in the metrics.
 pub const REFUSALS_NETWORKS_MAX: usize = 1_024;
-/// Connections of one account from one address. A mail client that watches every folder has one for each.
+/// Maximum connections of one account from one address. A mail client that watches every folder opens one connection per folder.
 pub const ACCOUNT_CONNECTIONS_PER_CLIENT_MAX: usize = 256;
-/// Connections of one account from all addresses: a mailbox that some hundred people share.
+/// Maximum connections of one account from all addresses. This allows for a mailbox that several hundred people share.
 pub const ACCOUNT_CONNECTIONS_MAX: usize = 2_048;
-/// Hosts of administrators, or of LMTP clients, that a node remembers. Unauthenticated clients never displace their connections.
+/// Maximum number of authenticated hosts (administrators or LMTP clients) that a node remembers. Unauthenticated clients never
+/// displace the connections of these hosts.
 pub const VOUCHED_HOSTS_MAX: usize = 32;
-/// Concurrent connections to the admin port. A new host must complete its first handshake before this many others arrive.
+/// Maximum concurrent connections to the admin port. A new host must complete its first handshake before this many other
+/// connections arrive.
 pub const ADMIN_CONNECTIONS_MAX: usize = 1_024;
 /// Timeout for the request headers from an administrator's tool.
 pub const ADMIN_HEAD_WITHIN: Duration = Duration::from_secs(10);
-/// Timeout for one call, including the longest check of an account.
+/// Timeout for one admin API call. It allows for the longest check of an account.
 pub const ADMIN_CALL_WITHIN: Duration = Duration::from_secs(120);
-/// Admin connections from one address. The limit leaves slots for other addresses.
+/// Maximum admin connections from one address. The limit leaves slots for other addresses.
 pub const ADMIN_CONNECTIONS_PER_CLIENT_MAX: usize = 16;
 
 const _: () = assert!(VOUCHED_HOSTS_MAX * ADMIN_CONNECTIONS_PER_CLIENT_MAX < ADMIN_CONNECTIONS_MAX);
-// Two unix addresses are the most that a header has before its fields.
+// The largest address block that precedes the TLV fields is a pair of unix addresses.
 const _: () = assert!(PROXY_HEADER_BYTES_MAX > 16 + 216 && PROXY_HEADER_BYTES_MAX <= 16 + u16::MAX as usize);
 const _: () = assert!(PROXY_HEADER_WITHIN.as_secs() <= node_base::limits::SESSIONS_END_WITHIN.as_secs());
 

@@ -12,7 +12,7 @@ pub enum Peer {
 }
 
 impl Peer {
-    /// The address by which limits count the client; a unix socket counts as loopback.
+    /// Returns the address by which limits count the client. A unix socket counts as loopback.
     #[must_use]
     pub fn ip(self) -> IpAddr {
         match self {

@@ -4,7 +4,7 @@
 //! - No byte after the header is read, so TLS or the protocol starts at the right position.
 //! - A header is bounded in size and time. A wrong signature is rejected at its first wrong byte.
 //!
-//! Must not know: which load balancers may send one, and the protocol that follows it.
+//! Must not know: which load balancers may send a header, and the protocol that follows the header.
 
 use std::io;
 use std::net::IpAddr;
@@ -17,9 +17,10 @@ use crate::limits::{PROXY_HEADER_BYTES_MAX, PROXY_HEADER_WITHIN};
 
 /// The signature of version 2. Neither a mail protocol nor TLS starts like this.
 const SIGNATURE: &[u8; 12] = b"\r\n\r\n\0\r\nQUIT\n";
-/// The signature, a byte for version and command, one for family and transport, and two for the length of the rest.
+/// The size of the fixed part: the signature, one byte for version and command, one for family and transport, and two for the
+/// length of the remainder.
 const HEAD_BYTES: usize = SIGNATURE.len() + 4;
-/// How version 1 starts.
+/// The prefix of a version 1 header.
 const VERSION_1_PREFIX: &[u8] = b"PROXY ";
 /// The version 2 LOCAL command: the load balancer's own connection, such as a health check.
 const LOCAL: u8 = 0x20;
@@ -36,7 +37,7 @@ pub enum ProxyError {
     /// The connection does not start with a version 2 header.
     #[error("there is no PROXY header of version 2; have the balancer send it, or take it out of service.proxy_from")]
     Missing,
-    /// The header did not arrive within `PROXY_HEADER_WITHIN`.
+    /// The header did not arrive within `PROXY_HEADER_TIMEOUT`.
     #[error("no PROXY header came within {} s", PROXY_HEADER_WITHIN.as_secs())]
     TooSlow,
     /// The header has this many bytes, more than `PROXY_HEADER_BYTES_MAX`.
@@ -54,7 +55,8 @@ pub enum ProxyError {
 }
 
 /// Reads the PROXY header from `balancer`, and returns the client's address. Returns the balancer's address if the header names
-/// no client. A loopback client also counts as the balancer, because that loopback is not ours.
+/// no client. A loopback client also counts as the balancer, because the address refers to the balancer's machine and not to this
+/// one.
 pub async fn read_client_address<S>(stream: &mut S, balancer: IpAddr) -> Result<IpAddr, ProxyError>
 where
     S: AsyncRead + Unpin,
@@ -149,7 +151,7 @@ mod tests {
         bytes
     }
 
-    /// The signature and what follows it, with the length of `rest` before it.
+    /// Builds a header from the signature, `command`, `family`, the length of `payload`, and `payload`.
     fn raw(command: u8, family: u8, rest: &[u8]) -> Vec<u8> {
         let len = u16::try_from(rest.len()).unwrap().to_be_bytes();
         [&SIGNATURE[..], &[command, family], &len, rest].concat()

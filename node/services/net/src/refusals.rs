@@ -1,4 +1,5 @@
-//! Rate-limits the log lines about refused clients: enough to act on, however many refusals there are.
+//! Rate-limits the log lines about refused clients, so that the log has enough to act on but stays small however many refusals
+//! there are.
 //!
 //! Invariant: one line per minute for each kind and network, for at most [`REFUSALS_NETWORKS_MAX`] networks.
 
@@ -22,13 +23,13 @@ pub enum Refused {
     Limit(ReachedLimit),
     /// A failed login attempt.
     LogIn,
-    /// A login with the right password to a disabled account.
+    /// A login to a disabled account with the correct password.
     Disabled,
 }
 
 struct LastLogged {
     at: Instant,
-    /// The refusals suppressed since then.
+    /// The number of refusals suppressed since `at`.
     suppressed: u64,
 }
 
@@ -47,7 +48,7 @@ impl Refusals {
         }
     }
 
-    /// Counts a refusal. If it should be logged, returns the number of suppressed refusals before it.
+    /// Counts a refusal. If the refusal should be logged, returns the number of refusals suppressed since the last log line.
     pub fn count(&self, refused: Refused, client: IpAddr) -> Option<u64> {
         let (key, now) = ((refused, ClientNetwork::of(client, NetworkSize::Host)), Instant::now());
         let is_recent = |entry: &LastLogged| now.saturating_duration_since(entry.at) < REFUSALS_TOLD_EVERY;

@@ -39,20 +39,20 @@ struct Inner {
 pub struct Answer {
     /// The records of that type, after following any CNAME. May be empty.
     pub records: Vec<RData>,
-    /// The name to which CNAME records lead, as [`text_of`] writes it.
+    /// The name to which CNAME records lead, in the form that [`name_to_string`] returns.
     pub alias_of: Option<String>,
     /// False for NXDOMAIN.
     pub name_exists: bool,
     /// Whether DNSSEC authenticates the records and the aliases. False if there are neither.
     pub is_secure: bool,
-    /// How long it may be cached.
+    /// How long the answer may be cached.
     pub ttl: Duration,
 }
 
 /// The lookup failed. Retry later.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LookupError {
-    /// The resolver has records, and their signatures are wrong or missing.
+    /// The resolver has records, but their signatures are invalid or missing.
     #[error("the {kind} records of {name} are bogus: they fail the check of DNSSEC")]
     Bogus {
         /// The DNS name that was looked up.
@@ -60,7 +60,7 @@ pub enum LookupError {
         /// The record type that was asked for.
         kind: RecordType,
     },
-    /// Anything else.
+    /// Any other failure.
     #[error("look up the {kind} records of {name}: {why}")]
     Failed {
         /// The DNS name that was looked up.
@@ -73,7 +73,8 @@ pub enum LookupError {
 }
 
 impl Resolver {
-    /// Creates a resolver that queries `named`, or else the machine's resolvers. Blocks while it reads the machine's files.
+    /// Creates a resolver that queries `configured_servers`, or the system's resolvers if that list is empty. Blocks while it
+    /// reads the system's files.
     pub fn new(named: &[SocketAddr]) -> Self {
         let hosts_file = Hosts::from_system().unwrap_or_default();
         if !named.is_empty() {
@@ -81,7 +82,7 @@ impl Resolver {
         }
         let addresses = match system_conf::read_system_conf() {
             Ok((config, _)) => Vec::from_iter(config.name_servers.iter().map(|server| server.ip)),
-            // As the C library does.
+            // Fall back to localhost, as the C library does.
             Err(_) => vec![Ipv4Addr::LOCALHOST.into()],
         };
         let is_local = addresses.iter().all(IpAddr::is_loopback);
@@ -146,7 +147,7 @@ impl Resolver {
         }
     }
 
-    /// The addresses that the machine's hosts file has for `name`.
+    /// Returns the addresses that the machine's hosts file lists for `name`.
     pub fn in_hosts_file(&self, name: &str) -> Vec<IpAddr> {
         let queries = [RecordType::A, RecordType::AAAA].map(|kind| query(name, kind));
         let found = queries
@@ -182,7 +183,7 @@ impl Resolver {
         }
         let of = |owner: Name| response.answers.iter().filter(move |record| record.name == owner);
         let mut owner = query.name().clone();
-        // A chain has no more links than the answer has records. This ends a loop.
+        // A CNAME chain has no more links than the answer has records. This bound terminates a CNAME loop.
         for _ in response
             .answers
             .iter()
@@ -218,12 +219,12 @@ impl Answer {
         }
     }
 
-    /// Its A and AAAA records.
+    /// Returns the addresses of the A and AAAA records.
     pub fn addresses(&self) -> impl Iterator<Item = IpAddr> {
         self.records.iter().filter_map(RData::ip_addr)
     }
 
-    /// Its TXT records, each with its strings joined.
+    /// Returns the TXT records, each with its strings joined.
     pub fn texts(&self) -> impl Iterator<Item = String> {
         self.records.iter().filter_map(|record| match record {
             RData::TXT(text) => Some(String::from_utf8_lossy(&text.txt_data.concat()).into_owned()),
@@ -232,7 +233,7 @@ impl Answer {
     }
 }
 
-/// A name in lower case, without its final dot. The root is empty.
+/// Formats a name in lower case, without its final dot. The root name yields an empty string.
 pub fn text_of(name: &Name) -> String {
     name.to_lowercase().to_ascii().trim_end_matches('.').to_owned()
 }

@@ -17,7 +17,7 @@ use tokio::net::{UnixListener, UnixSocket};
 
 use crate::limits::BACKLOG;
 
-/// Who may deliver: the socket's user and group.
+/// The file mode of the socket: only its user and group may deliver.
 const SOCKET_MODE: u32 = 0o660;
 
 /// A socket that is bound but not listening yet.

@@ -1,8 +1,8 @@
-//! The wall clock, for traces, dates and logs. Expiry uses log time instead.
+//! The wall clock, for traces, dates and logs. Expiry uses the timestamps of the replicated log instead.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// Milliseconds since 1970.
+/// Returns the current time in milliseconds since 1970.
 pub fn now_ms() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)

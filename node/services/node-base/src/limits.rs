@@ -4,7 +4,7 @@ use std::time::Duration;
 
 /// The number of keep-alive pings sent to the service manager in each watchdog period.
 pub const SIGNS_OF_LIFE_PER_WATCHDOG: u32 = 4;
-/// Pause before a background worker starts again after a panic.
+/// The delay before a background worker is restarted after a panic.
 pub const WORKER_PAUSE: Duration = Duration::from_secs(5);
 /// How long a background worker counts as failing after a panic.
 pub const WORKER_FAILING_FOR: Duration = Duration::from_secs(300);
@@ -16,7 +16,7 @@ pub const DROPPED_TOLD_EVERY: Duration = Duration::from_secs(600);
 pub const EVENTS_WAITING_MAX: usize = 1_000;
 /// Delay before events that the journal could not accept are sent again.
 pub const EVENTS_RETRY_EVERY: Duration = Duration::from_secs(1);
-/// How long an event waits for further changes of the same administrator.
+/// How long an event stays open to collect further changes by the same administrator.
 pub const EVENTS_SERIES_WITHIN: Duration = Duration::from_secs(2);
 /// Timeout for saving the pending events to the state directory.
 pub const EVENTS_SAVED_WITHIN: Duration = Duration::from_secs(1);

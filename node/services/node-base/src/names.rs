@@ -1,5 +1,5 @@
-//! The operator's names for nodes and shelves, by id. Removed ones keep their names. A removed node is shown as `former:NAME`,
-//! since another one may have taken the name.
+//! The operator's names for nodes and shelves, by id. Removed nodes and shelves keep their names. A removed node is shown as
+//! `former:NAME`, since another node may have taken the name.
 
 use std::collections::HashMap;
 use std::sync::{PoisonError, RwLock, RwLockReadGuard};

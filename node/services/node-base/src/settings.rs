@@ -10,7 +10,7 @@ pub struct Settings {
     pub node: String,
     /// The name in greetings.
     pub host: Domain,
-    /// Largest message taken, in bytes, without the headers that the delivery adds.
+    /// The size of the largest message accepted, in bytes, excluding the headers that delivery adds.
     pub message_bytes_max: u64,
     /// Clients that may send a password without TLS.
     pub plaintext_passwords_from: Networks,

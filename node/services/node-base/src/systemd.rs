@@ -2,7 +2,8 @@
 //!
 //! Invariants
 //! - Notifications are optional. Without `NOTIFY_SOCKET` none is sent, and a failed one only logs a warning.
-//! - The watchdog ping runs on the same runtime as the sessions, so it shows that they are scheduled. A hung disk stops neither.
+//! - The watchdog ping runs on the same runtime as the sessions, so a ping shows that sessions are being scheduled. A hung disk
+//!   stops neither the pings nor the sessions.
 
 use std::time::Duration;
 
@@ -11,7 +12,7 @@ use tokio::time::{MissedTickBehavior, interval};
 
 use crate::limits::SIGNS_OF_LIFE_PER_WATCHDOG;
 
-/// Whether a service manager has started the node. It starts the node again after a failure.
+/// Whether a service manager has started the node. The service manager restarts the node after a failure.
 pub fn is_managed() -> bool {
     std::env::var_os("NOTIFY_SOCKET").is_some()
 }

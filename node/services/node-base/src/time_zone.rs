@@ -1,7 +1,7 @@
 //! The time zone of the cluster, in which this node dates new mail.
 //!
-//! Invariant: a message gets its offset once, when it arrives, and the offset is stored with the instant. So FETCH and SEARCH
-//! need no zone data, all nodes name the same day, and no INTERNALDATE ever changes (RFC 3501 2.3.1.1).
+//! Invariant: a message gets its UTC offset once, when it arrives, and the offset is stored with the timestamp. Hence FETCH and
+//! SEARCH need no zone data, all nodes report the same calendar day, and no INTERNALDATE ever changes (RFC 3501 2.3.1.1).
 
 pub mod limits;
 
@@ -17,7 +17,7 @@ use crate::events::{EventKind, Journal};
 use crate::time_zone::limits::{TIME_ZONE_EVERY, TIME_ZONE_FIRST_EVERY};
 use crate::worker::Worker;
 
-/// A cheap handle to the zone. It is UTC until the node has read the policy.
+/// A cheap handle to the cluster's time zone. The zone is UTC until the node has read the policy.
 #[derive(Clone)]
 pub struct ClusterZone(watch::Sender<TimeZone>);
 
@@ -28,17 +28,17 @@ impl Default for ClusterZone {
 }
 
 impl ClusterZone {
-    /// The date of a message that arrives now.
+    /// Returns the date for a message that arrives now.
     pub fn now(&self) -> InternalDate {
         self.date_at(Timestamp::now())
     }
 
-    /// A time in milliseconds since 1970, in this zone.
+    /// Converts a time in milliseconds since 1970 to a date and time in this zone.
     pub fn at(&self, time_ms: u64) -> ZonedDateTime {
         instant_of(time_ms).to_zoned_datetime(self.0.borrow().clone())
     }
 
-    /// Like [`Self::at`], as an IMAP date.
+    /// Like [`Self::zoned_datetime`], but returns an IMAP date.
     pub fn date_of(&self, time_ms: u64) -> InternalDate {
         self.date_at(instant_of(time_ms))
     }
@@ -66,7 +66,7 @@ pub async fn look_up(name: &str) -> Option<TimeZone> {
     (!zone.is_unknown()).then_some(zone)
 }
 
-/// Follows the policy, and updates of the machine's zone data.
+/// The worker that keeps the time zone in step with the policy and with updates of the machine's zone data.
 pub struct ZoneFollower {
     /// The shared time zone that this worker keeps current.
     pub zone: ClusterZone,
@@ -96,7 +96,7 @@ impl Worker for ZoneFollower {
 }
 
 impl ZoneFollower {
-    /// `reported` is the missing zone that was last reported to the journal.
+    /// Switches to the zone called `name`. `reported` is the missing zone that was last reported to the journal.
     async fn follow(&self, name: Option<String>, reported: &mut Option<String>) {
         let zone = match &name {
             Some(name) => look_up(name).await,

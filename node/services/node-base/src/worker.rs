@@ -1,4 +1,4 @@
-//! Runs the background work of a node, and starts a worker again after a panic.
+//! Runs the background workers of a node, and restarts a worker after a panic.
 //!
 //! Invariants
 //! - Each worker has a task of its own. A panic stops no other worker.
@@ -25,8 +25,8 @@ pub trait Worker: Send + Sync + 'static {
     /// The name of its status row.
     const NAME: &'static str;
 
-    /// Does the work, and returns only when it is permanently done. It must be cancel safe. After a panic the supervisor calls it
-    /// again, so it must not rely on the local state of an earlier call.
+    /// Runs the worker, and returns only when the worker is permanently done. Must be cancel safe. After a panic the supervisor
+    /// calls this method again, so it must not rely on the local state of an earlier call.
     fn work(&self) -> impl Future<Output = ()> + Send;
 }
 
@@ -66,7 +66,7 @@ impl Record {
 }
 
 impl Supervisor {
-    /// Starts without workers. Events about them go to `journal`.
+    /// Creates a supervisor without workers. Events about workers go to `journal`.
     pub fn new(node: NodeId, journal: Journal) -> Self {
         let records = Arc::default();
         Self { node, journal, records }
@@ -118,7 +118,7 @@ impl Supervisor {
     }
 }
 
-/// Returns the text of a panic on one line. It may quote a message, so control characters are replaced.
+/// Returns the text of a panic on one line. The text may quote a mail message, so control characters are replaced.
 fn panic_message(panic: &(dyn Any + Send)) -> String {
     let formatted = panic.downcast_ref::<String>().map(String::as_str);
     let text = formatted.or_else(|| panic.downcast_ref::<&str>().copied());

@@ -1,4 +1,4 @@
-//! A node that works, with injected faults between its sessions and its mail groups.
+//! A working node, with faults injected between its sessions and its mail groups.
 
 use std::sync::Arc;
 
@@ -13,11 +13,11 @@ pub use replication::testing::Fault;
 
 /// A test node with fault injection.
 pub struct FaultyNode {
-    /// Sessions with the services of this node meet no faults.
+    /// The underlying node. Sessions that use its services see no faults.
     pub node: TestNode,
     /// The wrapper around the groups in which tests set faults.
     pub groups: Arc<FaultyGroups<Replicator<TokioTypes>>>,
-    /// Sessions with these services do.
+    /// The services whose sessions see the injected faults.
     pub services: Arc<TestServices>,
     _front: OtherNode,
 }
@@ -26,8 +26,8 @@ impl FaultyNode {
     /// Makes one piece of a message in the INBOX of `account` unreadable in all replicas.
     pub async fn damage(&self, account: &Account, uid: Uid, piece: usize) {
         let inbox = account.mailbox(MailboxName::inbox(), Freshness::Latest).await;
-        let found = account.details(inbox.expect("it answers").info.id, &[uid], false).await;
-        let blob = found.expect("it answers").0[0].body.pieces[piece].blob;
+        let found = account.details(inbox.expect("the inbox is readable").info.id, &[uid], false).await;
+        let blob = found.expect("the message details are readable").0[0].body.pieces[piece].blob;
         self.groups.set(account.group(), Fault::BlobDamaged(blob));
     }
 }

@@ -33,16 +33,16 @@ use tokio::task::JoinHandle;
 pub const MAIL_GROUPS: u32 = 2;
 /// The password of every test account.
 pub const PASSWORD: &str = "demo";
-/// Time for the node to be ready.
+/// Timeout for the node to become ready.
 const READY_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// The node; everything ends when it is dropped.
+/// A test node. Dropping it stops all its tasks.
 pub struct TestNode {
     /// The services that sessions with this node use.
     pub services: Arc<TestServices>,
     /// Direct access to the node's groups.
     pub replicator: Replicator<TokioTypes>,
-    /// Turns `services.session.stopping` true.
+    /// Sets `services.session.stopping` to true.
     pub stop: watch::Sender<bool>,
     _following: AbortOnDrop,
     _dir: tempfile::TempDir,
@@ -60,9 +60,9 @@ pub struct TestServices {
     pub screening: Screening,
     /// Limits how often refusals are logged.
     pub refusals: Arc<Refusals>,
-    /// What one network or account may use.
+    /// The resource budgets of networks and accounts.
     pub budgets: Arc<Budgets>,
-    /// What the sessions of all protocols share.
+    /// The context that the sessions of all protocols share.
     pub session: Arc<SessionContext>,
     /// Delivers and queues mail.
     pub delivery: Arc<DeliveryContext>,
@@ -117,7 +117,7 @@ fn groups(level: Level) -> Vec<GroupPlan> {
     (0..=MAIL_GROUPS).map(plan).collect()
 }
 
-/// A node with the domain `demo.test` and the accounts `user1@demo.test` to `userN@demo.test`.
+/// Starts a node with the domain `demo.test` and the accounts `user1@demo.test` to `userN@demo.test`.
 pub async fn node_with_accounts(accounts: usize) -> TestNode {
     node_at(
         LevelMark::default(),
@@ -129,13 +129,13 @@ pub async fn node_with_accounts(accounts: usize) -> TestNode {
     .await
 }
 
-/// The same at the level of the allow and deny lists.
+/// Like [`node_with_accounts`], at the level that introduces the allow and deny lists.
 pub async fn node_with_lists(accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::SCREENING.0);
     node_at(level, RelayPolicy::default(), Dkim::default(), None, accounts).await
 }
 
-/// The same at the level of app passwords. It offers SCRAM.
+/// Like [`node_with_accounts`], at the level that introduces app passwords. The node offers SCRAM.
 pub async fn node_with_scram(accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::APP_PASSWORDS.0);
     let node = node_at(level, RelayPolicy::default(), Dkim::default(), None, accounts).await;
@@ -144,7 +144,7 @@ pub async fn node_with_scram(accounts: usize) -> TestNode {
     node
 }
 
-/// The same with `[inbound]`, at its level.
+/// Like [`node_with_accounts`], with an `[inbound]` section and at the level that the section requires.
 pub async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::SCREENING.0);
     node_at(
@@ -157,33 +157,33 @@ pub async fn node_that_screens(inbound: InboundConfig, accounts: usize) -> TestN
     .await
 }
 
-/// The same with `[inbound]` and `[outbound]`. `zone` has all records of the DNS.
+/// Like [`node_with_accounts`], with `[inbound]` and `[outbound]` sections. `zone` contains all DNS records.
 pub async fn node_that_checks_senders(zone: &str, accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::SCREENING.0);
     let inbound = Some((InboundConfig::default(), zone));
     node_at(level, relay_policy(), Dkim::default(), inbound, accounts).await
 }
 
-/// The same with `[outbound]`, at its level. `10.1.0.0/16` may relay, `10.1.0.9` is a balancer, and an hour has 5 recipients.
-/// Nothing sends what is queued.
+/// Like [`node_with_accounts`], with an `[outbound]` section and at the level that the section requires. `10.1.0.0/16` may relay,
+/// `10.1.0.9` is a load balancer, and the limit is 5 recipients per hour. No worker sends the queued mail.
 pub async fn node_with_outbound(accounts: usize) -> TestNode {
     node_that_signs(Dkim::default(), accounts).await
 }
 
-/// The same at the level that keeps undeliverable mail.
+/// Like [`node_with_outbound`], at the level that retains undeliverable mail.
 pub async fn node_at_forwarding_level(accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::FORWARDING.0);
     node_at(level, relay_policy(), Dkim::default(), None, accounts).await
 }
 
-/// The same with DKIM keys.
+/// Like [`node_with_outbound`], with DKIM keys.
 pub async fn node_that_signs(dkim: Dkim, accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::MAIL_OUT.0);
     node_at(level, relay_policy(), dkim, None, accounts).await
 }
 
 fn relay_policy() -> RelayPolicy {
-    let networks = |text: &str| Networks::new(vec![text.parse().expect("a network")]).expect("leaves others out");
+    let networks = |text: &str| Networks::new(vec![text.parse().expect("a network")]).expect("the network excludes some addresses");
     let config = OutboundConfig {
         relay_from: networks("10.1.0.0/16"),
         resolvers: Vec::new(),
@@ -220,19 +220,19 @@ async fn node_at(
         max_level: Level::MAX_SUPPORTED,
     });
     let engine = MemDisk::new("test").open();
-    let shelf = Shelf::start(engine.label().clone(), Arc::new(engine)).expect("starts");
+    let shelf = Shelf::start(engine.label().clone(), Arc::new(engine)).expect("the shelf starts");
     for plan in groups() {
         let (replica, place) = plan.voters[0];
-        let store = shelf.create_replica(replica, plan.group).expect("creates");
+        let store = shelf.create_replica(replica, plan.group).expect("the replica is created");
         let app: Arc<dyn StateMachine> = match plan.group {
             GroupId::SYSTEM => Arc::new(DirectoryMachine),
             _ => Arc::new(MailMachine),
         };
-        replicator.start_replica(store, place, app).await.expect("runs");
+        replicator.start_replica(store, place, app).await.expect("the replica starts");
     }
-    replicator.bootstrap().await.expect("founds");
+    replicator.bootstrap().await.expect("the groups bootstrap");
     for plan in groups() {
-        replicator.read_index(plan.group, READY_TIMEOUT).await.expect("leads");
+        replicator.read_index(plan.group, READY_TIMEOUT).await.expect("the group elects a leader");
     }
     let client: Arc<dyn GroupClient> = Arc::new(replicator.clone());
     let directory = Directory::new(client.clone());
@@ -262,15 +262,15 @@ async fn node_at(
         level: level.clone(),
         policy: None,
     };
-    directory.change(found).await.expect("founds");
+    directory.change(found).await.expect("the cluster bootstraps");
     for plan in groups() {
-        while replicator.raise_level(plan.group, level.level).await.expect("rises") < Some(level.level) {}
+        while replicator.raise_level(plan.group, level.level).await.expect("the group level is raised") < Some(level.level) {}
     }
     let domain = Domain::new("demo.test").expect("a domain");
     directory
         .change(AddDomain { domain: domain.clone() })
         .await
-        .expect("adds");
+        .expect("the domain is added");
     let store = Mailstore::new(client);
     let auth = Authenticator::new(directory.clone()).expect("random bytes");
     for number in 1..=accounts {
@@ -278,11 +278,11 @@ async fn node_at(
         let password = Secret::new(PASSWORD.to_owned());
         accounts::create(&directory, &store, &auth, address, &password, None)
             .await
-            .expect("creates");
+            .expect("the account is created");
     }
     let dir = tempfile::tempdir().expect("a directory");
     let (stop, stopping) = watch::channel(false);
-    let delivery_log = DeliveryLog::open(dir.path(), 30).expect("opens");
+    let delivery_log = DeliveryLog::open(dir.path(), 30).expect("the delivery log opens");
     let access = Access::new(directory.clone());
     let following = spawn(access.clone());
     let delivery = DeliveryContext {
@@ -305,7 +305,7 @@ async fn node_at(
     }
 }
 
-/// A second front node over the same groups: it knows nothing of what the first one has seen.
+/// A second node that serves sessions from the same groups. It shares none of the first node's cached state.
 pub struct OtherNode {
     /// This node's own services, over the groups of the first node.
     pub services: Arc<TestServices>,
@@ -313,12 +313,12 @@ pub struct OtherNode {
 }
 
 impl OtherNode {
-    /// Builds a front node that reaches the groups through the replicator of `node`.
+    /// Builds a second node that reaches the groups through the replicator of `node`.
     pub fn of(node: &TestNode) -> Self {
         Self::over(node, Arc::new(node.replicator.clone()))
     }
 
-    /// The same with another way to the groups. The directory is there in any case.
+    /// Builds a second node that reaches the mail groups through `client`. The directory is always reached directly.
     pub fn over(node: &TestNode, client: Arc<dyn GroupClient>) -> Self {
         let directory = node.services.directory.clone();
         let dir = tempfile::tempdir().expect("a directory");
@@ -335,7 +335,7 @@ impl OtherNode {
             screening: first.screening.clone(),
             store: Mailstore::new(client),
             directory,
-            delivery_log: DeliveryLog::open(dir.path(), 30).expect("opens"),
+            delivery_log: DeliveryLog::open(dir.path(), 30).expect("the delivery log opens"),
             settings: first.settings.clone(),
         };
         let services = TestServices::new(delivery, auth, session.access.clone(), session.stopping.clone());

@@ -1,8 +1,8 @@
-//! Runs transcripts against sessions of protocols of lines (SMTP, LMTP, POP3).
+//! Runs transcripts against sessions of line-based protocols (SMTP, LMTP, POP3).
 //!
 //! - `C: text` sends a line; `S: text` expects the next line, in which `…` stands for anything.
-//! - `C= text` sends octets without an end of line, `\r`, `\n` and `\0` written so.
-//! - `S# number` skips so many lines; `S!` expects that the session has ended.
+//! - `C= text` sends octets without a line ending. The escapes `\r`, `\n` and `\0` are decoded.
+//! - `S# number` skips that many lines; `S!` expects that the session has ended.
 
 use std::io;
 use std::sync::Arc;
@@ -17,24 +17,24 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-/// Bytes that a stream holds between the two ends: less than a message, so that nobody can send ahead of the other.
+/// The buffer size of the in-memory stream. It is smaller than a message, so that neither side can send far ahead of the other.
 const STREAM_BYTES: usize = 4 << 10;
 /// Timeout for one line.
 const LINE_TIMEOUT: Duration = Duration::from_secs(60);
 /// The name in the certificate.
 const HOST: &str = "mail.demo.test";
 
-/// The client's end of a stream, in clear or under TLS.
+/// The client's end of a stream, in plaintext or with TLS.
 pub trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl<S: AsyncRead + AsyncWrite + Send + Unpin> Stream for S {}
 
-/// One end of a session.
+/// The client's end of a session.
 pub struct Client {
     stream: BufReader<Box<dyn Stream>>,
 }
 
-/// A certificate, with those who trust it.
+/// A self-signed certificate, with a server configuration that serves it and a client configuration that trusts it.
 pub struct TestTls {
     /// The server's TLS settings, with the self-signed certificate.
     pub server: Arc<ServerConfig>,
@@ -79,11 +79,11 @@ impl TestTls {
         let name = ServerName::try_from(HOST).expect("a name");
         let connector = TlsConnector::from(self.client.clone());
         let stream = timeout(LINE_TIMEOUT, connector.connect(name, stream)).await;
-        stream.expect("in time").expect("a handshake")
+        stream.expect("the handshake does not time out").expect("a handshake")
     }
 }
 
-/// A stream in memory: our end, and the session's as a connection in clear.
+/// Creates an in-memory stream. Returns the client's end, and the session's end as a plaintext connection.
 pub fn pair(peer: Peer, tls: Option<&TestTls>) -> (Client, Connection) {
     let (ours, theirs) = tokio::io::duplex(STREAM_BYTES);
     let connection = Connection::plain(theirs, peer, tls.map(|tls| tls.server.clone()));
@@ -100,12 +100,13 @@ impl Client {
 
     /// Starts TLS, after the session has agreed to it.
     pub async fn start_tls(self, tls: &TestTls) -> Self {
-        assert!(self.stream.buffer().is_empty(), "nothing is said before TLS");
+        assert!(self.stream.buffer().is_empty(), "no plaintext is left unread before TLS");
         let stream = BufReader::new(tls.handshake(self.stream.into_inner()).await);
         Self { stream }
     }
 
-    /// The same. Returns what the client binds to, too: `tls-exporter` and the server's certificate.
+    /// Like [`Self::start_tls`], but also returns the channel binding inputs: the `tls-exporter` value and the server's
+    /// certificate.
     pub async fn start_bound_tls(self, tls: &TestTls) -> (Self, [u8; 32], Vec<u8>) {
         let stream = tls.connect(self.stream.into_inner()).await;
         let (_, session) = stream.get_ref();
@@ -127,7 +128,7 @@ impl Client {
         sent.expect("the session reads in time").expect("the session reads");
     }
 
-    /// The next line without its end; `None` when the session has ended.
+    /// Reads the next line without its line ending. Returns `None` when the session has ended.
     pub async fn line(&mut self) -> Option<String> {
         let mut line = Vec::new();
         let read = timeout(LINE_TIMEOUT, self.stream.read_until(b'\n', &mut line)).await;
@@ -136,14 +137,14 @@ impl Client {
         Some(String::from_utf8_lossy(line).into_owned())
     }
 
-    /// The octets of a message up to the dot, dots unstuffed.
+    /// Reads a message up to the terminating dot, and removes the dot-stuffing.
     pub async fn message(&mut self) -> Vec<u8> {
         let mut message = Vec::new();
         loop {
             let mut line = Vec::new();
             let read = timeout(LINE_TIMEOUT, self.stream.read_until(b'\n', &mut line)).await;
             let len = read.expect("a line in time").expect("the stream does not fail");
-            assert!(len > 0, "the message breaks off");
+            assert!(len > 0, "the message is truncated");
             match line.as_slice() {
                 b".\r\n" => return message,
                 [b'.', rest @ ..] => message.extend_from_slice(rest),
@@ -152,7 +153,7 @@ impl Client {
         }
     }
 
-    /// Sends a line, and returns the line that answers it.
+    /// Sends a line, and returns the reply line.
     pub async fn ask(&mut self, line: &str) -> String {
         self.send(format!("{line}\r\n").as_bytes()).await;
         self.line()
@@ -190,7 +191,7 @@ impl Client {
                     line.unwrap_or_else(|| panic!("the session ended before {place}"));
                 }
             }
-            _ => panic!("what is {place}"),
+            _ => panic!("unknown directive at {place}"),
         }
     }
 }
@@ -199,7 +200,7 @@ fn unescape(text: &str) -> String {
     text.replace("\\r", "\r").replace("\\n", "\n").replace("\\0", "\0")
 }
 
-/// Whether `line` is `pattern`, in which `…` stands for anything.
+/// Whether `line` matches `pattern`, in which `…` matches any text.
 pub(crate) fn is_like(line: &str, pattern: &str) -> bool {
     match pattern.split_once('…') {
         None => line == pattern,

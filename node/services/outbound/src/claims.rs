@@ -1,7 +1,7 @@
 //! The claims that this node holds in one group, each with its expiry on this node's monotonic clock.
 //!
-//! Invariant: a claim expires [`CLAIM_USED_FOR`] after an instant that precedes the proposal of the entry that granted or renewed
-//! it. So the holder stops before the group grants another claim (DESIGN D28).
+//! Invariant: a claim expires [`CLAIM_LOCAL_TTL`] after an instant that precedes the proposal of the log entry that granted or
+//! renewed the claim. Hence the holder stops before the group grants another claim (DESIGN D28).
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,14 +13,14 @@ use tokio::time::Instant;
 
 use super::limits::{CLAIM_USED_FOR, RENEWED_WITH_LEFT};
 
-/// A row, and the entry that granted the claim on it.
+/// Identifies a claim by its row and by the log entry that granted it.
 pub(super) type ClaimName = (OutboundRowId, LogIndex);
 
 /// The claims that are to be renewed. Cheap to clone.
 #[derive(Clone, Default)]
 pub(super) struct Claims(Arc<Mutex<HashMap<ClaimName, watch::Sender<Instant>>>>);
 
-/// One claim. It is renewed, and holds its semaphore permits, until it is dropped.
+/// A held claim. The claim is renewed, and its semaphore permits are held, until this guard is dropped.
 pub(super) struct ClaimGuard {
     pub(super) name: ClaimName,
     end: watch::Sender<Instant>,
@@ -29,7 +29,7 @@ pub(super) struct ClaimGuard {
 }
 
 impl Claims {
-    /// Registers a claim that was requested at `asked_at`.
+    /// Registers a claim that was requested at `requested_at`.
     pub(super) fn hold(&self, name: ClaimName, asked_at: Instant, permits: Option<OwnedSemaphorePermit>) -> ClaimGuard {
         let end = watch::Sender::new(asked_at + CLAIM_USED_FOR);
         self.lock().insert(name, end.clone());
@@ -41,7 +41,7 @@ impl Claims {
         }
     }
 
-    /// The claims that need a renewal.
+    /// Returns the claims that need a renewal.
     pub(super) fn due_for_renewal(&self, now: Instant) -> Vec<ClaimName> {
         let claims = self.lock();
         let ending = claims
@@ -50,7 +50,7 @@ impl Claims {
         ending.map(|(name, _)| *name).collect()
     }
 
-    /// Records that the group has granted a renewal requested at `asked_at`.
+    /// Records that the group has granted a renewal requested at `requested_at`.
     pub(super) fn renewed(&self, name: &ClaimName, asked_at: Instant) {
         if let Some(end) = self.lock().get(name) {
             end.send_replace(asked_at + CLAIM_USED_FOR);

@@ -1,4 +1,4 @@
-//! The bytes of a queued message, in the form that the next server takes.
+//! The bytes of a queued message, in the form that the next server accepts.
 //!
 //! | message | what changes on the way out |
 //! |---|---|
@@ -8,7 +8,7 @@
 //!
 //! Invariants
 //! - The stored message never changes. Each attempt converts it again.
-//! - A signature of ours leaves only with the bytes that it was made for.
+//! - A signature of ours is sent only with the exact bytes that it was computed over.
 
 use std::io;
 use std::sync::Arc;
@@ -35,9 +35,10 @@ pub(super) type Body = Arc<dyn Fn() -> Pieces + Send + Sync>;
 pub(super) struct Queued {
     pub(super) prefix: Bytes,
     pub(super) body: Body,
-    /// Whether it leaves by an alias or forwarding. Other messages were completed when they came in.
+    /// Whether the message is sent on by an alias or by forwarding. All other messages were already completed when they were
+    /// received.
     pub(super) is_forwarded: bool,
-    /// Whether it came with SMTPUTF8.
+    /// Whether the message was received with SMTPUTF8.
     pub(super) is_utf8: bool,
     pub(super) dkim: Dkim,
 }
@@ -80,8 +81,8 @@ impl Queued {
         Ok(stream::once(ready(Ok(prefix.into()))).chain(body).boxed())
     }
 
-    /// Whether it has 8-bit text that can be encoded. The UTF-8 header of a message that came with SMTPUTF8 cannot: it may have
-    /// addresses without an ASCII form. Such a message fails at a server without SMTPUTF8.
+    /// Whether the message has 8-bit text that can be encoded. The UTF-8 header of a message that was received with SMTPUTF8
+    /// cannot be encoded, because it may have addresses without an ASCII form. Such a message fails at a server without SMTPUTF8.
     async fn needs_conversion(&self) -> io::Result<bool> {
         let (mut pieces, mut header) = ((self.body)(), HeaderFilter::new::<&str>(&[], true));
         while let Some(piece) = pieces.try_next().await? {
@@ -136,7 +137,7 @@ mod tests {
         is_seven_bit: true,
     };
 
-    /// Signed by `dkim`.
+    /// Returns a queued message that is signed by `dkim`.
     async fn queued(dkim: &Dkim, message: &str) -> Queued {
         let pieces = Vec::from_iter(message.as_bytes().chunks(5).map(Bytes::copy_from_slice));
         Queued {
@@ -148,7 +149,7 @@ mod tests {
         }
     }
 
-    /// The signatures, and the message below the prefix.
+    /// Returns the signatures that would be sent, and the message that follows the prefix.
     async fn sent(queued: &Queued, form: Form) -> (String, String) {
         let pieces: Vec<_> = queued.open(form).try_collect().await.unwrap();
         let text = String::from_utf8(pieces.concat()).unwrap();

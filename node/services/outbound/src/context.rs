@@ -15,9 +15,9 @@ pub(super) struct OutboundContext<P> {
     pub(super) delivery_log: DeliveryLog,
     pub(super) settings: Settings,
     pub(super) zone: ClusterZone,
-    /// Turns true when the node stops.
+    /// Becomes true when the node stops.
     pub(super) stopping: watch::Receiver<bool>,
-    /// One permit for each recipient under a claim.
+    /// One permit for each claimed recipient.
     pub(super) recipient_permits: Arc<Semaphore>,
     /// One permit for each DSN that is being written.
     pub(super) dsn_permits: Semaphore,

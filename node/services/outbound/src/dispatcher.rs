@@ -22,10 +22,11 @@ use super::limits::{CLAIMED_RECIPIENTS_MAX, CLAIMS_END_WITHIN, COUNTED_EVERY, NO
 use super::runner::QueueRunner;
 use super::smtp_client::SmtpClient;
 
-/// Starts and supervises the queue runners. It exits when the node stops.
+/// Starts and supervises the queue runners. Exits when the node stops.
 pub(super) struct Dispatcher<P> {
     pub(super) context: Arc<OutboundContext<P>>,
-    /// Shutdown waits for this worker as for a session, because releasing claims needs the groups.
+    /// Shutdown waits for this worker as it does for a session, because the groups must still be running when claims are
+    /// released.
     pub(super) _session: TaskTrackerToken,
 }
 
@@ -144,8 +145,8 @@ fn describe_metrics() {
         "holdfast_outbound_queued",
         "messages for other sites in the groups that this node leads, once for each domain"
     );
-    describe_gauge!("holdfast_outbound_held", "those of them that wait for an administrator");
-    describe_gauge!("holdfast_outbound_oldest_seconds", "the age of the oldest of them");
+    describe_gauge!("holdfast_outbound_held", "queued outbound messages that are held for an administrator");
+    describe_gauge!("holdfast_outbound_oldest_seconds", "the age of the oldest queued outbound message");
     describe_counter!(
         "holdfast_outbound_attempts_total",
         "attempts at recipients of other sites, by result"

@@ -6,8 +6,8 @@
 //! | is any other unauthenticated client, and may be forged | failures, one a day, and only in a local account | the same |
 //! | is `<>` | nothing | |
 //!
-//! Failed forwarded mail that is not bounced to its sender and has no copy in a mailbox is retained as undeliverable before its
-//! DSN counts as sent.
+//! Forwarded mail that has failed, is not bounced to its sender, and has no copy in a mailbox is retained as undeliverable before
+//! its DSN counts as sent.
 
 use std::collections::BTreeSet;
 
@@ -38,10 +38,10 @@ enum Kind {
 /// The target of a DSN.
 struct Addressee {
     recipients: DsnRecipients,
-    /// As the To field has it; empty for the postmaster.
+    /// The address for the To field; empty for the postmaster.
     name: String,
-    /// Whether one DSN covers everything that the originator queued on one day. Otherwise unauthenticated clients could flood a
-    /// mailbox.
+    /// Whether a single DSN covers everything that the originator queued on one day. Without this limit, unauthenticated clients
+    /// could flood a mailbox.
     is_daily: bool,
 }
 
@@ -57,7 +57,8 @@ impl PendingDsn {
         to.pending_dsn == Some(self.number) && Kind::of(to.progress) == self.kind
     }
 
-    /// A failure is also pending when the sender wants no bounce, if the message must be retained.
+    /// Whether the DSN lists this recipient. A failure DSN is also pending when the sender wants no bounce but the message must
+    /// be retained; such a recipient is not listed.
     fn reports(self, to: &OutboundRecipient) -> bool {
         self.concerns(to) && (self.kind != Kind::Failed || to.dsn.effective_notify().failure)
     }
@@ -82,7 +83,7 @@ impl Kind {
 }
 
 impl<P: OutboundEnv> SendTask<P> {
-    /// Sends the row's pending DSNs. Returns the numbers of those that need no retry.
+    /// Sends the row's pending DSNs. Returns the numbers of the DSNs that need no retry.
     pub(super) async fn send_dsns(&self) -> Vec<u32> {
         let _permit = self.context.dsn_permits.acquire().await;
         let recipients = self.entry.row.recipients.iter();
@@ -129,7 +130,7 @@ impl<P: OutboundEnv> SendTask<P> {
             .await
     }
 
-    /// Those of the selected recipients for whom the message would be lost with its row, if there are any.
+    /// Returns the selected recipients for whom the message would be lost when its row is removed, or `None` if there are none.
     fn lost(&self, is_selected: impl Fn(&OutboundRecipient) -> bool) -> Option<RecipientSelection> {
         let all = (0..).zip(&self.entry.row.recipients);
         let lost = all.filter(|(_, to)| to.would_be_lost() && is_selected(to));

@@ -23,10 +23,11 @@ pub(super) trait OutboundEnv: Send + Sync + 'static {
     /// Whether this node can send to `host`.
     fn can_reach(&self, host: &Host) -> bool;
 
-    /// `None` until this node knows whether it can send.
+    /// Returns this node's view of which nodes can send, or `None` until this node knows whether it can send.
     fn sender_view(&self) -> impl Future<Output = Option<SenderView>> + Send;
 
-    /// Milliseconds since 1970. This only decides when to ask a group; log time decides what is due.
+    /// Milliseconds since 1970. This clock only decides when to query a group; the timestamps of the group's log decide what is
+    /// due.
     fn now_ms(&self) -> u64;
 }
 
@@ -55,7 +56,8 @@ impl NodeOutboundEnv {
         !self.fitness.addresses().is_empty()
     }
 
-    /// A sender that has just started must not hand its mail to others: that would change the address of retries.
+    /// Whether this node is a sender that has just started and awaits its first address check. Such a node must not hand its mail
+    /// to other nodes, because retries would then come from a different address.
     fn awaits_check(&self) -> bool {
         let NodeContext {
             config,

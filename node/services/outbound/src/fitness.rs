@@ -1,7 +1,7 @@
 //! Checks which sender addresses of this node may be used: the PTR record must name the HELO name, which must resolve back to the
-//! address (forward-confirmed reverse DNS). Large providers refuse mail from any other address, and remember it.
+//! address (forward-confirmed reverse DNS). Large providers refuse mail from any other address, and remember that address.
 //!
-//! Invariant: an address is used only after the DNS has confirmed it. A resolver that fails changes no verdict.
+//! Invariant: an address is used only after the DNS has confirmed it. A resolver failure changes no verdict.
 
 pub mod limits;
 
@@ -22,7 +22,7 @@ use tokio::time::sleep;
 
 use crate::fitness::limits::{FIT_SENDERS_EVERY, UNFIT_SENDERS_EVERY};
 
-/// The check result for one address. A text says what to fix.
+/// The check result for one address. The strings say what to fix.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Verdict {
     Fit,
@@ -36,14 +36,15 @@ enum Verdict {
 pub struct Fitness(watch::Sender<BTreeMap<IpAddr, Verdict>>);
 
 impl Fitness {
-    /// The addresses from which this node may send by MX. None on a node that is no sender, and before the first check.
+    /// Returns the addresses from which this node may send directly to MX hosts. Empty on a node that is not a sender, and before
+    /// the first check.
     pub fn addresses(&self) -> Vec<IpAddr> {
         let verdicts = self.0.borrow();
         let fit = verdicts.iter().filter(|(_, verdict)| **verdict == Verdict::Fit);
         fit.map(|(address, _)| *address).collect()
     }
 
-    /// One sentence for each address that `node` does not use.
+    /// Returns a one-sentence explanation for each address that `node` does not use.
     pub fn problems(&self, node: &str) -> Vec<String> {
         let verdicts = self.0.borrow();
         let problems = verdicts
@@ -73,7 +74,7 @@ impl Verdict {
         }
     }
 
-    /// `names` are those of the PTR records, `addresses` those of the HELO name.
+    /// Derives the verdict. `names` are the names in the PTR records; `addresses` are the addresses of the HELO name.
     fn of(
         sender: &Sender,
         names: Result<Vec<String>, LookupError>,
@@ -147,7 +148,7 @@ impl SenderCheck {
 
 #[cfg(test)]
 impl Fitness {
-    /// With these addresses, all of them fit.
+    /// Returns a `Fitness` in which all these addresses are fit.
     pub fn of(addresses: &[IpAddr]) -> Self {
         let fit = addresses.iter().map(|address| (*address, Verdict::Fit));
         Self(watch::Sender::new(fit.collect()))
@@ -174,7 +175,7 @@ mod tests {
             kind: RecordType::A,
         };
         let fitness = Fitness::of(&[]);
-        // One check after the other. `None` is a resolver that fails.
+        // The checks run in sequence. `None` stands for a resolver failure.
         for (names, addresses, problem) in [
             (None, Some(address), Some("bogus")),
             (Some(&["out.a.org"][..]), Some(address), None),

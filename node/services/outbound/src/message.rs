@@ -16,20 +16,21 @@ use tokio::time::Instant;
 
 pub(crate) use mailstore::command::Verdict;
 
-/// One row under a claim: one message for one domain.
+/// One claimed queue row: one message for one domain.
 pub struct ClaimedMessage {
-    /// What all its recipients have after the `@`.
+    /// The part after the `@`, which all recipients share.
     pub host: Host,
     pub sender: ReversePath,
     pub(crate) dsn: MessageDsn,
-    /// At least one.
+    /// Never empty.
     pub recipients: Vec<(Mailbox, RecipientDsn)>,
-    /// Whether it came with the parameter SMTPUTF8.
+    /// Whether the message was received with the SMTPUTF8 parameter.
     pub(crate) is_utf8: bool,
-    /// Bytes of its content, for the parameter SIZE.
+    /// The size of the content in bytes, for the SIZE parameter.
     pub bytes: u64,
     pub(crate) content: Arc<dyn Content>,
-    /// When the claim expires. Renewals move this time, also backwards. Nothing that completes a message is written after it.
+    /// When the claim expires. The time can move forward or backward. After it has passed, the client writes nothing that would
+    /// complete a message.
     pub(crate) claim: watch::Receiver<Instant>,
 }
 
@@ -42,9 +43,9 @@ pub(crate) trait Content: Send + Sync {
 /// The form of the message that the next server accepts. The default accepts everything.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Form {
-    /// Which of our signatures it gets.
+    /// Which of our DKIM signatures the server gets.
     pub(crate) signatures: Signatures,
-    /// Whether 8-bit text has to be encoded for it.
+    /// Whether 8-bit text has to be encoded for the server.
     pub(crate) is_seven_bit: bool,
 }
 
@@ -78,9 +79,9 @@ pub(crate) enum Protection {
     Clear,
     /// TLS with any certificate.
     Encrypted,
-    /// TLS with a certificate that a CA vouches for: MTA-STS, or a smarthost.
+    /// TLS with a certificate verified against a CA, as required for MTA-STS or a smarthost.
     Verified,
-    /// TLS with a certificate that a signed TLSA record names.
+    /// TLS with a certificate that matches a signed TLSA record.
     Dane,
 }
 
@@ -92,7 +93,7 @@ pub struct NotTried {
 }
 
 impl Protection {
-    /// One word, for logs and metrics.
+    /// Returns a one-word name for logs and metrics.
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Clear => "clear",
@@ -103,7 +104,7 @@ impl Protection {
     }
 }
 
-/// As in `mx.example.org (192.0.2.1, encrypted)`.
+/// Formats the host as `mx.example.org (192.0.2.1, encrypted)`.
 impl fmt::Display for Remote {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} ({}, {})", self.name, self.address, self.protection.name())

@@ -2,7 +2,7 @@
 //! Each claimed row runs as a separate [`SendTask`].
 //!
 //! Invariants
-//! - Each loop has at most one entry in flight. Work that arrives meanwhile is batched into the next entry.
+//! - Each loop has at most one log entry in flight. Work that arrives meanwhile is batched into the next entry.
 //! - A result is retained until the group has accepted it.
 //! - The node releases its claims only while no send task runs.
 
@@ -30,7 +30,7 @@ use super::limits::{
 use super::send_task::SendTask;
 use super::sender_view::{NextClaim, SenderView};
 
-/// The result of a claim.
+/// The result of a send task: the settlement for the group, and the claim that it settles.
 type Outcome = (Settlement, ClaimGuard);
 
 /// Claims, renews and settles the rows of one group's outbound queue.
@@ -95,7 +95,8 @@ impl<P: OutboundEnv> QueueRunner<P> {
         }
     }
 
-    /// Releases any claims that this node holds at startup: they belong to a previous process.
+    /// Subscribes to the queue, and releases any claims that this node holds at startup, because they belong to a previous
+    /// process.
     async fn begin(&self, view: &watch::Receiver<SenderView>) -> Result<OutboundFeed, StoreError> {
         let (feed, own) = (self.queue.follow().await?, view.borrow().node);
         if feed.summary().sub_queue(SubQueue::ClaimedBy(own)).is_some() {
@@ -104,7 +105,7 @@ impl<P: OutboundEnv> QueueRunner<P> {
         Ok(feed)
     }
 
-    /// Claims what is due, or waits until that may have changed.
+    /// Claims the rows that are due, or waits until rows may have become due.
     async fn claim_or_wait(
         &self,
         view: &mut watch::Receiver<SenderView>,
@@ -129,10 +130,10 @@ impl<P: OutboundEnv> QueueRunner<P> {
         Ok(())
     }
 
-    /// Returns this node's next claim, and the time until it is due.
+    /// Returns this node's next claim, and the time until that claim is due.
     fn next_claim(&self, view: &SenderView, feed: &OutboundFeed) -> Option<(NextClaim, Duration)> {
         let claim = view.next_claim(feed.summary())?;
-        // A new message is due at once, also where the clock is behind the leader's.
+        // A new message is due at once, even if this node's clock is behind the leader's.
         let now_ms = self.context.env.now_ms().max(feed.summary().changed_ms);
         Some((claim, Duration::from_millis(claim.due_ms.saturating_sub(now_ms))))
     }
@@ -150,7 +151,7 @@ impl<P: OutboundEnv> QueueRunner<P> {
             .clone()
             .acquire_many_owned(RECIPIENTS_PER_CLAIM)
             .await;
-        let mut permits = permits.expect("nobody closes the semaphore");
+        let mut permits = permits.expect("the semaphore is never closed");
         let claim = ClaimOutbound {
             node: view.node,
             sub_queue: due.lane,
@@ -176,7 +177,7 @@ impl<P: OutboundEnv> QueueRunner<P> {
                 entry,
             };
             let outcomes = sends.outcomes.clone();
-            // After a panic nobody renews the claim, so the row is tried again when that has ended.
+            // After a panic the claim is no longer renewed, so the row is retried when the claim expires.
             sends
                 .tasks
                 .spawn(async move { drop(outcomes.send((task.run(&held).await, held))) });
@@ -220,7 +221,7 @@ impl<P: OutboundEnv> QueueRunner<P> {
         Ok(())
     }
 
-    /// Returns when no send task is left and all outcomes are committed.
+    /// Commits the outcomes of send tasks. Returns when no send task is left and all outcomes are committed.
     async fn settle_loop(&self, mut outcomes: mpsc::UnboundedReceiver<Outcome>) {
         let mut waiting = VecDeque::new();
         loop {
@@ -238,7 +239,7 @@ impl<P: OutboundEnv> QueueRunner<P> {
         }
     }
 
-    /// Retries until the group answers.
+    /// Retries `request` until the group responds.
     async fn retry_forever<T, F: Future<Output = Result<T, StoreError>>>(&self, ask: impl Fn() -> F) -> T {
         loop {
             match ask().await {
@@ -254,7 +255,7 @@ impl<P: OutboundEnv> QueueRunner<P> {
     }
 }
 
-/// How many of the first outcomes fit into one entry.
+/// Returns how many outcomes from the front of the queue fit into one log entry.
 fn batch_len(outcomes: &VecDeque<Outcome>) -> usize {
     let mut recipients = 0;
     let fits = |(settlement, _): &&Outcome| {

@@ -25,7 +25,7 @@ pub(super) struct SendTask<P> {
     pub(super) context: Arc<OutboundContext<P>>,
     pub(super) queue: OutboundQueue,
     pub(super) node: NodeId,
-    /// Where the row was claimed from.
+    /// The sub-queue from which the row was claimed.
     pub(super) lane: SubQueue,
     pub(super) entry: OutboundEntry,
 }
@@ -100,7 +100,7 @@ impl<P: OutboundEnv> SendTask<P> {
         }
     }
 
-    /// Counts an attempt, and writes its line of the delivery log.
+    /// Counts an attempt in the metrics, and writes its line to the delivery log.
     fn record(&self, to: &OutboundRecipient, attempt: &Attempt) {
         let OutboundEntry { name, message, row } = &self.entry;
         let result = match attempt.verdict {

@@ -1,6 +1,6 @@
-//! Decides which node claims from which lane (a sub-queue of a group), and when. No I/O, no clock.
+//! Decides which node claims from which sub-queue of a group, and when. Does no I/O and reads no clock.
 //!
-//! Invariant: every lane becomes due for every node in the end, so no mail waits for one node for ever.
+//! Invariant: every sub-queue eventually becomes due for every node, so no mail waits forever for one node.
 
 use std::collections::BTreeSet;
 
@@ -9,13 +9,13 @@ use mailstore::record::{OutboundSummary, SubQueue, SubQueueSummary};
 
 use super::limits::{DRAINED_WAITS_MS, STALLED_AFTER_MS, TAKEN_OVER_AFTER_MS};
 
-/// Who can send, as this node sees it.
+/// Which nodes can send, as this node sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct SenderView {
     pub(super) node: NodeId,
-    /// The nodes of the cluster that answer and are not drained.
+    /// The nodes of the cluster that respond and are not drained.
     pub(super) healthy: BTreeSet<NodeId>,
-    /// Whether this node can send to every host: it has a fit address, or a smarthost takes everything.
+    /// Whether this node can send to every host: it has a fit address, or a smarthost relays all mail.
     pub(super) reaches_all: bool,
 }
 
@@ -23,14 +23,14 @@ pub(super) struct SenderView {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct NextClaim {
     pub(super) lane: SubQueue,
-    /// Whether the lane is meant for another node.
+    /// Whether the sub-queue is assigned to another node.
     pub(super) is_takeover: bool,
-    /// In milliseconds since 1970.
+    /// When the claim is due, in milliseconds since 1970.
     pub(super) due_ms: u64,
 }
 
 impl SenderView {
-    /// `None` if nothing waits.
+    /// Returns the claim that is due first, or `None` if no mail is queued.
     pub(super) fn next_claim(&self, queue: &OutboundSummary) -> Option<NextClaim> {
         let claims = queue.sub_queues.iter().map(|lane| self.claim_for(lane));
         claims.min_by_key(|claim| claim.due_ms)

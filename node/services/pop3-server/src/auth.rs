@@ -1,4 +1,4 @@
-//! USER and PASS, AUTH (RFC 1939 7, RFC 5034). A log-in locks the maildrop, unless another session holds it.
+//! USER, PASS and AUTH (RFC 1939 7, RFC 5034). A login locks the maildrop, unless another session holds the lock.
 
 use auth::{LoginError, Pass};
 use mail_model::PlainCredentials;
@@ -19,7 +19,7 @@ impl Session {
         }
     }
 
-    /// Tells the machine which mechanisms the connection has now.
+    /// Tells the protocol state machine which SASL mechanisms are now available on the connection.
     pub(super) fn offer_mechanisms(&mut self) {
         let mechanisms = self.login_client().mechanisms();
         self.pump.machine.offer_mechanisms(mechanisms);

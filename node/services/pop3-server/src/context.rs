@@ -1,4 +1,4 @@
-//! What the POP3 sessions of a node share.
+//! The state that the POP3 sessions of a node share.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use mail_session::SessionContext;
 use mailstore::Mailstore;
 /// The services that POP3 sessions use.
 pub struct Pop3Context {
-    /// What the sessions of all protocols share.
+    /// The context that the sessions of all protocols share.
     pub session: Arc<SessionContext>,
     /// Mailboxes and messages.
     pub store: Mailstore,

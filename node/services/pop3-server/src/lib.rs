@@ -1,10 +1,10 @@
-//! POP3 sessions (RFC 1939, and what `pop3-wire` lists besides): one task per connection joins the wire machine to the
-//! mail store.
+//! POP3 sessions (RFC 1939, and the extensions that `pop3-wire` lists). One task per connection connects the protocol state
+//! machine to the mail store.
 //!
 //! Invariants
-//! - Only one session in the cluster holds a maildrop at a time. It releases the lock before its final reply.
-//! - QUIT deletes the messages that DELE marked in one command, and `+OK` is sent only after the commit (DESIGN P1). Nothing else
-//!   deletes. If the outcome is uncertain, the connection closes without a reply (DESIGN P6).
+//! - Only one session in the cluster holds a maildrop at a time. The session releases the lock before its final reply.
+//! - QUIT deletes the messages that DELE marked in one command, and `+OK` is sent only after the commit (DESIGN P1). No other
+//!   command deletes messages. If the outcome is uncertain, the connection closes without a reply (DESIGN P6).
 //! - A truncated message is never terminated as if it were complete.
 //! - Messages are streamed: only a few pieces are in memory, whatever the size.
 //!

@@ -1,6 +1,7 @@
 //! Holds the lock on a session's maildrop (RFC 1939 8; DESIGN M9), however slow the client is.
 //!
-//! Invariant: the task that renews the lock ends with this value, so the lock expires after the session ends.
+//! Invariant: the task that renews the lock is aborted when the `LockedMaildrop` is dropped, so the lock expires after the
+//! session ends.
 
 use std::sync::Arc;
 
@@ -18,7 +19,7 @@ pub(super) struct LockedMaildrop {
     renewal: Renewal,
 }
 
-/// Ends its task when it is dropped.
+/// The renewal task, which is aborted on drop.
 struct Renewal(JoinHandle<()>);
 
 impl Drop for Renewal {
@@ -31,7 +32,7 @@ impl LockedMaildrop {
     /// Locks and lists the maildrop of an account.
     ///
     /// # Errors
-    /// See [`StoreError`]; `MaildropInUse` when another session has it.
+    /// See [`StoreError`]; `MaildropInUse` when another session holds the lock.
     pub(super) async fn open(account: Account) -> Result<Self, StoreError> {
         let maildrop = Arc::new(account.open_maildrop().await?);
         let renewal = Renewal(tokio::spawn(renew(maildrop.clone())));
@@ -56,7 +57,7 @@ impl LockedMaildrop {
     pub(super) async fn stop_renewing(self) -> Option<Maildrop> {
         let mut renewal = self.renewal;
         renewal.0.abort();
-        // It ends at once, by the abort or because the lock was lost.
+        // The task ends at once, either through the abort or because the lock was lost.
         let _ = (&mut renewal.0).await;
         Arc::into_inner(self.maildrop)
     }

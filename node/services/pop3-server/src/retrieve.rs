@@ -1,6 +1,7 @@
-//! RETR and TOP (RFC 1939 5, 7): a message on its way out.
+//! RETR and TOP (RFC 1939 5, 7): sends a message to the client.
 //!
-//! Invariant: all bytes of a reply have been read once before `+OK`, since POP3 cannot report an error after it.
+//! Invariant: all bytes of a reply have been read from the store once before `+OK` is sent, since POP3 cannot report an error
+//! after `+OK`.
 
 use bytes::Bytes;
 use mail_session::limits::TOP_BYTES;
@@ -43,7 +44,7 @@ impl Session {
 
 /// A message that is being sent.
 struct Outgoing {
-    /// Its first bytes, if they are in memory.
+    /// The first bytes of the message, if they are in memory.
     start: Option<Bytes>,
     rest: BodyReader,
 }

@@ -17,9 +17,9 @@ pub(super) use mail_session::pump::End;
 pub(super) struct Session {
     pub(super) pump: Pump<Server>,
     pub(super) context: Arc<Pop3Context>,
-    /// AUTH, between its lines.
+    /// The SASL exchange of an AUTH command in progress.
     pub(super) exchange: Option<Exchange>,
-    /// From log-in until QUIT.
+    /// The locked maildrop, held from login until QUIT.
     pub(super) maildrop: Option<LockedMaildrop>,
 }
 
@@ -47,7 +47,7 @@ impl Session {
                 break;
             }
         }
-        // Release before the final reply: the client may reconnect as soon as it has read it.
+        // Release the lock before the final reply: the client may reconnect as soon as it has read that reply.
         if let Some(maildrop) = self.maildrop.take() {
             maildrop.release().await;
         }

@@ -1,9 +1,10 @@
 //! The octets of a message as received, for screening steps that read them repeatedly.
 //!
 //! Invariants
-//! - The first [`FRONT_BYTES`] are in memory. The rest is in an unnamed temporary file, which disappears with its last reader or
-//!   with the process.
-//! - That file never uses the last [`SPOOL_ROOM_BYTES_MIN`] of its file system, because the node stores its own state there.
+//! - The first [`IN_MEMORY_BYTES_MAX`] are in memory. The remainder is in an unnamed temporary file, which disappears with its
+//!   last reader or with the process.
+//! - That file never uses the last [`SPOOL_FREE_BYTES_MIN`] of its file system, because the node stores its state on the same
+//!   file system.
 
 use std::fs::File;
 use std::io::{self, Write};
@@ -25,12 +26,12 @@ pub struct Content {
     front: Bytes,
     rest: Option<Arc<File>>,
     size: u64,
-    /// `None` if the header does not end within `front`.
+    /// The length of the header; `None` if the header does not end within `head`.
     header_bytes: Option<usize>,
 }
 
 impl Content {
-    /// A message that is in memory already.
+    /// Wraps a message that is already in memory.
     pub fn of(message: Bytes) -> Self {
         Self {
             header_bytes: header_end(&message, 0),
@@ -40,22 +41,22 @@ impl Content {
         }
     }
 
-    /// In bytes.
+    /// Returns the size of the message in bytes.
     pub fn size(&self) -> u64 {
         self.size
     }
 
-    /// The header with the empty line that ends it, or as much of it as is in memory.
+    /// Returns the header including its terminating empty line, or as much of the header as is in memory.
     pub fn header(&self) -> &[u8] {
         &self.front[..self.header_bytes.unwrap_or(self.front.len())]
     }
 
-    /// Whether the header goes on beyond [`Self::header`].
+    /// Whether the header continues beyond [`Self::header`].
     pub(crate) fn is_header_cut(&self) -> bool {
         self.header_bytes.is_none() && self.size > self.front.len() as u64
     }
 
-    /// The octets from `offset` on. The body begins at the length of [`Self::header`].
+    /// Streams the octets from `offset` on. The body begins at the length of [`Self::header`].
     pub fn chunks(&self, offset: usize) -> BoxStream<'static, io::Result<Bytes>> {
         let front = self.front.slice(offset.min(self.front.len())..);
         let (file, rest_bytes) = (self.rest.clone(), self.size - self.front.len() as u64);
@@ -78,7 +79,8 @@ async fn read(file: Option<Arc<File>>, start: u64, end: u64) -> io::Result<Bytes
     spawn_blocking(move || file.read_exact_at(&mut chunk, start).map(|()| chunk.into())).await?
 }
 
-/// Where the first empty line ends. No line end before `from` is that of an empty line.
+/// Returns the offset just after the first empty line. The search starts at `from`; the caller guarantees that no empty line ends
+/// earlier.
 fn header_end(message: &[u8], from: usize) -> Option<usize> {
     let ends_empty_line = |at: &usize| {
         matches!(
@@ -89,14 +91,14 @@ fn header_end(message: &[u8], from: usize) -> Option<usize> {
     (from..message.len()).find(ends_empty_line).map(|at| at + 1)
 }
 
-/// Takes the octets of a message as they come.
+/// Collects the octets of a message as they arrive.
 pub struct ContentWriter {
-    /// Where the file is made. `None` if only the header is wanted.
+    /// The directory for the spool file. `None` if only the header is needed.
     dir: Option<PathBuf>,
     front: Vec<u8>,
     header_bytes: Option<usize>,
     size: u64,
-    /// What is not in the file yet.
+    /// The bytes that are not yet written to the spool file.
     buffered: Vec<u8>,
     rest: io::Result<Option<File>>,
 }
@@ -113,7 +115,7 @@ impl ContentWriter {
         }
     }
 
-    /// Appends bytes. After an error it discards them, and [`Self::finish`] returns the error. Not cancel safe.
+    /// Appends bytes. After an error, further bytes are discarded, and [`Self::finish`] returns the error. Not cancel safe.
     pub async fn push(&mut self, bytes: &[u8]) {
         self.size += bytes.len() as u64;
         if self.dir.is_none() && self.header_bytes.is_some() {
@@ -151,7 +153,7 @@ impl ContentWriter {
     /// Completes the message.
     ///
     /// # Errors
-    /// When its file could not be written.
+    /// When the spool file could not be written.
     pub async fn finish(mut self) -> io::Result<Content> {
         self.spool().await;
         Ok(Content {
@@ -163,7 +165,7 @@ impl ContentWriter {
     }
 }
 
-/// Blocks.
+/// Appends `bytes` to the spool file, and creates the file in `dir` if necessary. Blocks.
 fn append(file: Option<File>, dir: &Path, bytes: &[u8]) -> io::Result<File> {
     let space = statvfs(dir)?;
     if space.blocks_available().saturating_mul(space.fragment_size()) < SPOOL_ROOM_BYTES_MIN {

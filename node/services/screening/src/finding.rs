@@ -15,11 +15,11 @@ pub struct Finding {
     pub action: Action,
     /// The category of the finding, such as a rule, spam or a virus.
     pub ground: Ground,
-    /// For recipients and administrators. A sender learns only the ground.
+    /// The reason, for recipients and administrators. A sender learns only the `ground`.
     pub reason: String,
-    /// Whole header lines that stand before the message, maybe none.
+    /// Complete header lines to prepend to the message. May be empty.
     pub fields: String,
-    /// The recipients for whom the finding counts.
+    /// The recipients to whom the finding applies.
     pub scope: Scope,
 }
 
@@ -38,16 +38,16 @@ pub enum Action {
     Refuse,
 }
 
-/// What a finding is about.
+/// The category of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ground {
-    /// Whether the sender is who the message says.
+    /// Whether the sender is who the message claims.
     Forgery,
-    /// Whether a DNS block list has the client.
+    /// Whether a DNS block list lists the client.
     BlockList,
     /// A rule of the site, or a subscribed list.
     Rule,
-    /// A rule of this account, which gets the message or forwards it.
+    /// A rule of this account, which receives or forwards the message.
     OwnRule(AccountId),
     /// Whether the message is unsolicited mail.
     Spam,
@@ -55,7 +55,7 @@ pub enum Ground {
     Virus,
 }
 
-/// The recipients for whom a finding counts.
+/// The recipients to whom a finding applies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Scope {
     /// Every recipient in the envelope.
@@ -65,7 +65,8 @@ pub enum Scope {
 }
 
 impl Finding {
-    /// For a message that the node itself cannot screen. It may have a virus, so no rule lets it pass.
+    /// Returns the finding for a message that the node has failed to screen. The message may contain a virus, so no rule lets it
+    /// pass.
     pub fn failure(error: &anyhow::Error) -> Self {
         Self {
             step: "node".to_owned(),
@@ -89,7 +90,7 @@ impl Scope {
 }
 
 impl Action {
-    /// As header fields, metrics and the delivery log have it.
+    /// Returns the name used in header fields, metrics and the delivery log.
     pub fn name(self) -> &'static str {
         match self {
             Self::Allow => "allow",
@@ -101,7 +102,8 @@ impl Action {
     }
 }
 
-/// A header field, folded at spaces. `text` may come from anybody: it is cut at [`FIELD_TEXT_BYTES_MAX`], and only printable ASCII stays.
+/// Builds a header field, folded at spaces. `text` is untrusted: it is truncated at [`FIELD_TEXT_BYTES_MAX`], and only printable
+/// ASCII is retained.
 pub fn field(name: &str, text: &str) -> String {
     let plain = |letter: char| match letter {
         _ if letter.is_whitespace() => ' ',

@@ -1,10 +1,11 @@
-//! Junk for an address that only forwards. It has no Junk mailbox here, and other sites would blame us for the message. Pure.
+//! Handles junk for an address that only forwards. Such an address has no Junk mailbox here, and other sites would blame us if we
+//! forwarded the message. Does no I/O.
 
 use std::collections::BTreeSet;
 
 use super::{Action, Finding, Recipient, Scope};
 
-/// For each finding that wants Junk, one that refuses the message for the addresses without an account.
+/// For each finding that requests Junk, returns a finding that refuses the message for the addresses without an account.
 pub(super) fn refusals(findings: &[Finding], recipients: &[Recipient]) -> Vec<Finding> {
     let with_account = recipients.iter().filter(|recipient| recipient.account.is_some());
     let with_account = BTreeSet::from_iter(with_account.map(|recipient| &recipient.address));

@@ -10,11 +10,11 @@
 //! `learning` trains the filters with the messages that users move into and out of Junk.
 //!
 //! Invariants
-//! - Nothing is screened before [`Level::SCREENING`]. Without `[inbound]` no step asks another machine.
+//! - Nothing is screened before [`Level::SCREENING`]. Without `[inbound]` no step contacts another machine.
 //! - Each step has its own timeout. A step that cannot answer reports a finding with the action that its policy specifies.
-//! - No verdict drops a message: it is refused while its sender is connected, or stored.
+//! - No verdict drops a message: the message is either refused while its sender is connected, or stored.
 //!
-//! Must not know: protocols of mail, transactions, and how a message is stored.
+//! Must not know: mail protocols, transactions, and how a message is stored.
 
 mod content;
 pub mod filters;
@@ -46,49 +46,49 @@ use self::senders::{BlockListProbe, Identity, Senders};
 pub use self::senders::{ForgedResultsFilter, Pending};
 pub use self::verdict::{Disposition, JUNK_FIELD, Verdict, verdicts};
 
-/// What is known of a message besides its octets.
+/// The metadata of a message that is being screened.
 #[derive(Clone, Debug)]
 pub struct Envelope {
     /// The id of the transaction.
     pub id: String,
     /// The client's address; `None` over a unix socket.
     pub client: Option<IpAddr>,
-    /// Whether the client is the sender's own host: no relay or host of the site, and not over LMTP.
+    /// Whether the client is the sender's own host, that is, neither a relay nor a host of the site, and not connected over LMTP.
     pub is_direct: bool,
-    /// The name that the DNS confirms for the client: see [`Pending::client_name`]. Only the filters get it.
+    /// The name that the DNS confirms for the client: see [`Pending::client_name`]. Only the filters receive this name.
     pub client_name: Option<Domain>,
     /// The client's HELO name.
     pub hello: Option<String>,
     /// The reverse path from MAIL FROM.
     pub sender: ReversePath,
-    /// One for each account and each address elsewhere that gets the message. Empty until the message is whole.
+    /// One entry for each account and each external address that receives the message. Empty until the message is complete.
     pub recipients: Vec<Recipient>,
-    /// Our Received field. Only the filters get it.
+    /// Our Received field. Only the filters receive this field.
     pub received: String,
     /// Whether this is an administrator's dry run, which updates no counters.
     pub is_trial: bool,
 }
 
 impl Envelope {
-    /// Return-Path and Received, as they stand before the message in a mailbox.
+    /// Returns the Return-Path and Received fields that precede the message in a mailbox.
     fn trace_fields(&self) -> String {
         return_path_field(&self.sender) + &self.received
     }
 }
 
-/// Somebody who gets a message.
+/// A recipient of a message.
 #[derive(Clone, Debug)]
 pub struct Recipient {
-    /// The address of the site that leads there.
+    /// The address of this site that resolves to the recipient.
     pub address: Address,
     /// `None` if the message is forwarded to another site.
     pub account: Option<AccountId>,
-    /// The accounts that forward the message there.
+    /// The accounts that forward the message to the recipient.
     pub through: Vec<AccountId>,
 }
 
 impl Recipient {
-    /// The accounts whose own lists count.
+    /// Returns the accounts whose personal lists apply.
     fn owners(&self) -> impl Iterator<Item = AccountId> {
         self.through.iter().copied().chain(self.account)
     }
@@ -97,7 +97,7 @@ impl Recipient {
 /// What all steps have found in a message.
 #[derive(Default)]
 pub struct ScreeningResult {
-    /// The findings for all recipients; the scope of each says for whom it counts.
+    /// The findings for all recipients. The scope of each finding says to whom it applies.
     pub findings: Vec<Finding>,
     /// Whether SPF or DKIM confirms the domain of the reverse path.
     pub is_sender_confirmed: bool,
@@ -105,7 +105,7 @@ pub struct ScreeningResult {
     pub client_name: Option<Domain>,
 }
 
-/// What the checks of the sender give.
+/// The result of the sender checks.
 type SenderChecks = (Identity, Vec<Finding>);
 
 /// All steps of one node. Cheap to clone.
@@ -115,9 +115,9 @@ pub struct Screening(Arc<Steps>);
 #[derive(Default)]
 struct Steps {
     config: Option<InboundConfig>,
-    /// Where large messages wait while they are screened.
+    /// The directory in which large messages are spooled while they are screened.
     spool_dir: PathBuf,
-    /// Caches that the directory has reached the level. A level never decreases.
+    /// Caches that the directory has reached `Level::SCREENING`. A level never decreases.
     has_level: AtomicBool,
     /// `None` without `[inbound]`.
     senders: Option<Senders>,
@@ -140,7 +140,7 @@ impl Screening {
         }))
     }
 
-    /// The filters of the cluster file, as this node reaches them.
+    /// Returns the filters of the cluster file, with the state of their hosts as seen from this node.
     pub fn filters(&self) -> &Filters {
         &self.0.filters
     }
@@ -150,18 +150,18 @@ impl Screening {
         &self.0.lists
     }
 
-    /// The worker that probes the block lists. `None` without any.
+    /// Returns the worker that probes the block lists, or `None` if no block list is configured.
     pub fn block_list_probe(&self) -> Option<BlockListProbe> {
         let has_lists = self.0.config.iter().any(|config| !config.block_lists.is_empty());
         self.0.senders.clone().filter(|_| has_lists).map(BlockListProbe)
     }
 
-    /// Whether any step wants to see messages.
+    /// Whether any step needs to see messages.
     pub fn has_steps(&self) -> bool {
         self.0.config.is_some() || !self.0.lists.is_idle()
     }
 
-    /// Returns the problems that need an administrator, except those of filter hosts. `level` is the one that the cluster may
+    /// Returns the problems that need an administrator, except those of filter hosts. `level` is the level that the cluster may
     /// use.
     pub fn problems(&self, node: &str, level: Option<Level>) -> Vec<String> {
         let is_early = self.0.config.is_some() && level.is_some_and(|level| level < Level::SCREENING);
@@ -172,7 +172,7 @@ impl Screening {
         problems
     }
 
-    /// Whether the level is reached.
+    /// Whether the cluster has reached `Level::SCREENING`.
     pub async fn has_level(&self, directory: &Directory) -> Result<bool, Unavailable> {
         let has_level = &self.0.has_level;
         if !has_level.load(Ordering::Relaxed) && directory.level(Read::Local).await? >= Level::SCREENING {
@@ -187,7 +187,7 @@ impl Screening {
         config.is_some_and(|config| config.trusted_relays.contains(client))
     }
 
-    /// Returns a writer that captures the part of a message that the steps read. Without `[inbound]` that is the header.
+    /// Returns a writer that captures the part of a message that the steps read. Without `[inbound]` that is only the header.
     pub fn content_writer(&self) -> ContentWriter {
         ContentWriter::new(self.0.config.as_ref().map(|_| self.0.spool_dir.clone()))
     }
@@ -231,8 +231,8 @@ impl Screening {
         }
     }
 
-    /// Runs the checks of the sender and the filters side by side. Only the filters wait for the name of the client: spam filters add
-    /// points for a client without one.
+    /// Runs the sender checks and the filters concurrently. Only the filters wait for the client's name, because spam filters add
+    /// points for a client without a name.
     async fn check_and_filter(
         &self,
         mut pending: Pending,

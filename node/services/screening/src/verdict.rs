@@ -1,8 +1,9 @@
-//! Turns findings into a verdict for each recipient. Pure.
+//! Turns findings into a verdict for each recipient. Does no I/O.
 //!
 //! Invariants
-//! - Recipients who share one answer are refused only if the findings refuse each of them. If not, those get the message in Junk.
-//! - If one of them is deferred, all are.
+//! - Recipients who share one reply are refused only if the findings refuse each of them. Otherwise the recipients that would be
+//!   refused get the message in Junk.
+//! - If one of the recipients who share a reply is deferred, all of them are.
 //! - No allow rule overrides a virus, or the absence of a virus scanner.
 
 use std::ops::Range;
@@ -12,37 +13,37 @@ use mail_model::AccountId;
 use super::limits::FIELDS_BYTES_MAX;
 use super::{Action, Finding, Ground, field};
 
-/// Marks Junk for mail clients and for other sites.
+/// The header field that marks junk for mail clients and for other sites.
 pub const JUNK_FIELD: &str = "X-Spam-Flag: YES\r\n";
 
 /// The screening result for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verdict {
-    /// The outcome of all findings that count for this recipient.
+    /// The outcome of all findings that apply to this recipient.
     pub disposition: Disposition,
-    /// Whole header lines for this recipient, at most [`FIELDS_BYTES_MAX`].
+    /// Complete header lines for this recipient, at most [`FIELDS_BYTES_MAX`].
     pub fields: String,
     /// The disposition and all findings for this recipient, in one line. The deciding step comes first.
     pub summary: String,
-    /// The account whose own list denies the message, or calls it Junk.
+    /// The account whose personal list denies the message, or classifies it as Junk.
     pub unwanted_by: Option<AccountId>,
 }
 
-/// Where a message goes.
+/// What happens to a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Disposition {
-    /// It is accepted and delivered normally.
+    /// The message is accepted and delivered normally.
     Inbox,
-    /// It is accepted and delivered as junk.
+    /// The message is accepted and delivered as junk.
     Junk,
-    /// It is rejected temporarily, so that the sender tries again.
+    /// The message is rejected temporarily, so that the sender tries again.
     Deferred,
-    /// It is rejected permanently, on this ground.
+    /// The message is rejected permanently, on this ground.
     Refused(Ground),
 }
 
 impl Disposition {
-    /// As metrics and the delivery log have it.
+    /// Returns the name used in metrics and the delivery log.
     pub fn name(self) -> &'static str {
         match self {
             Self::Inbox => "inbox",
@@ -72,7 +73,7 @@ fn applying(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Fin
     findings.iter().filter(move |finding| finding.scope.has(recipient))
 }
 
-/// The findings for a recipient that request an action and are not overridden.
+/// Returns the findings for a recipient that request an action and are not overridden.
 fn effective(findings: &[Finding], recipient: usize) -> impl Iterator<Item = &Finding> {
     let is_allowed = applying(findings, recipient).any(|finding| finding.action == Action::Allow);
     applying(findings, recipient).filter(move |finding| match finding.action {
@@ -163,7 +164,7 @@ mod tests {
             (vec![(Defer, Spam, BOTH), (Allow, Rule, BOTH)], "inbox inbox"),
             (vec![(Defer, Virus, FIRST), (Allow, Rule, BOTH)], "deferred deferred"),
             (vec![(Refuse, Spam, BOTH), (Defer, Virus, BOTH)], "refused refused"),
-            // Junk would have it unscanned.
+            // Delivering to Junk would store the message without a virus scan.
             (vec![(Refuse, Spam, FIRST), (Defer, Virus, FIRST)], "deferred deferred"),
         ] {
             let findings = Vec::from_iter(found.iter().map(|one| finding(one.0, one.1, one.2)));

@@ -16,7 +16,7 @@ impl Session {
         }
     }
 
-    /// Tells the machine which mechanisms the connection has now.
+    /// Tells the protocol state machine which SASL mechanisms are now available on the connection.
     pub(super) fn offer_mechanisms(&mut self) {
         let mechanisms = self.login_client().mechanisms();
         self.pump.machine.offer_mechanisms(mechanisms);

@@ -1,4 +1,4 @@
-//! Charges the message of a transaction to the budgets of the node, and defers it when one of them is used up.
+//! Charges the message of a transaction to the budgets of the node, and defers the message when a budget is exhausted.
 
 use mail_session::channel::now;
 use net::budget::{Client, ReachedLimit};
@@ -10,7 +10,7 @@ use super::reply_map;
 use super::session::Session;
 
 impl Session {
-    /// The client to charge. Only hosts that the operator named can speak LMTP.
+    /// Returns the client to charge. An LMTP client is trusted, because only hosts that the operator has named can speak LMTP.
     pub(super) fn client(&self) -> Client {
         match (&self.user, self.profile) {
             (Some(user), _) => Client::Account(user.account),
@@ -35,7 +35,7 @@ impl Session {
         }
     }
 
-    /// Charges `bytes` more of the message.
+    /// Charges a further `bytes` bytes of the message.
     pub(super) fn charge_chunk(&mut self, bytes: usize) {
         let client = self.client();
         let (Charge::Open(upload), Some(message)) = (&mut self.charge, &self.message) else {

@@ -27,7 +27,7 @@ impl Charge {
     }
 }
 
-/// The reply that defers a message because of `limit`.
+/// Returns the reply that defers a message because of `limit`.
 pub(super) fn reply(limit: ReachedLimit) -> Reply {
     match limit {
         ReachedLimit::Messages | ReachedLimit::MessageBytes => replies::too_much_mail(),

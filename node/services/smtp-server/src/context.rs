@@ -1,4 +1,4 @@
-//! What the SMTP and LMTP sessions of a node share.
+//! The state that the SMTP and LMTP sessions of a node share.
 
 use std::sync::Arc;
 
@@ -7,10 +7,10 @@ use mail_session::SessionContext;
 use net::budget::Budgets;
 /// The services that SMTP and LMTP sessions use.
 pub struct SmtpContext {
-    /// What the sessions of all protocols share.
+    /// The context that the sessions of all protocols share.
     pub session: Arc<SessionContext>,
     /// Delivers and queues mail.
     pub delivery: Arc<DeliveryContext>,
-    /// What one network or account may use.
+    /// The resource budgets of networks and accounts.
     pub budgets: Arc<Budgets>,
 }

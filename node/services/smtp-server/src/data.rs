@@ -2,8 +2,8 @@
 //!
 //! Invariants
 //! - A message that fails midway is still read to its end, because the client reads a reply only then.
-//! - An acknowledged delivery is closed once the client has seen the reply. One without a Message-ID is closed when the reply is
-//!   sent. All others stay open, so that a retry of the message is recognized (DESIGN M14).
+//! - An acknowledged delivery is closed once the client has seen the reply. A delivery without a Message-ID is closed when the
+//!   reply is sent. All other deliveries stay open, so that a retry of the message is recognized (DESIGN M14).
 
 use bytes::Bytes;
 use delivery::Answer;
@@ -31,7 +31,8 @@ impl Session {
         }
     }
 
-    /// The machine replies for every recipient, after it has discarded the rest of the message.
+    /// Aborts the transaction. The protocol state machine replies for every recipient, after it has discarded the rest of the
+    /// message.
     pub(super) fn data_refused(&mut self, fault: Fault) {
         self.charge = Charge::None;
         if let Some(transaction) = self.transaction.take() {
@@ -55,8 +56,8 @@ impl Session {
         if delivered.has_message_id {
             self.unconfirmed.push(open);
         } else {
-            // Automated senders repeat identical messages and disconnect without QUIT. Only the reply can separate two such
-            // messages.
+            // Automated senders repeat identical messages and disconnect without QUIT. Only the reply separates two such
+            // messages, so close the delivery as soon as the reply is sent.
             let has_left = self.pump.flush().await;
             open.close();
             has_left?;
@@ -64,8 +65,8 @@ impl Session {
         Ok(())
     }
 
-    /// Answers the end of a message. The only place where a message is acknowledged (DESIGN P1): everything that a `250`
-    /// stands for was committed and applied by the group that answered for it.
+    /// Replies to the end of a message. This is the only place where a message is acknowledged (DESIGN P1): everything that a
+    /// `250` stands for has been committed and applied by the responsible group.
     fn acknowledge(&mut self, answers: &[Answer]) -> Result<(), End> {
         for answer in answers {
             self.pump.machine.conclude(&reply_map::answer(answer))?;

@@ -1,8 +1,8 @@
-//! SMTP, LMTP and submission sessions (RFC 5321, RFC 2033, RFC 6409): one task per connection joins the wire machine to
-//! [deliveries](delivery). One file per command; `reply_map` has the replies.
+//! SMTP, LMTP and submission sessions (RFC 5321, RFC 2033, RFC 6409). One task per connection connects the protocol state machine
+//! to [deliveries](delivery). There is one file per command; `reply_map` contains the replies.
 //!
 //! Invariant: only [`Session::acknowledge`] acknowledges a message, after the groups of its recipients have committed and applied
-//! it (DESIGN P1). An uncertain outcome gets 451 (DESIGN P6).
+//! the message (DESIGN P1). An uncertain outcome gets 451 (DESIGN P6).
 //!
 //! Must not know: the grammar of commands, where mail goes and why, consensus, databases. Who may connect is decided by the
 //! listener.

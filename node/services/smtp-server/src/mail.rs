@@ -1,4 +1,4 @@
-//! MAIL (RFC 5321 3.3): a transaction begins.
+//! MAIL (RFC 5321 3.3): begins a transaction.
 
 use delivery::{Origin, Refusal, Relayer, Transaction, check_sender};
 use mail_model::ReversePath;
@@ -27,7 +27,7 @@ impl Session {
             declared_bytes,
         );
         self.transaction = Some(transaction);
-        // A message that was deferred at its first BDAT has ended without an event.
+        // Reset the charge: a message that was deferred at its first BDAT ends without an event.
         self.charge = Charge::None;
         Ok(self.pump.machine.accept()?)
     }
@@ -44,7 +44,7 @@ impl Session {
         }
     }
 
-    /// The client, if it may relay. LMTP is only for final delivery.
+    /// Returns the client as a relayer, if it may relay. LMTP is only for final delivery.
     pub(super) fn relayer(&self) -> Option<Relayer> {
         match (self.profile, &self.user) {
             (Profile::Submission, Some(user)) => Some(Relayer::Account(user.account, user.group)),

@@ -28,7 +28,7 @@ impl Session {
     /// Delays a network that guesses addresses, which also limits the queries to the leader of the system group.
     ///
     /// The delay follows the reply, so that no refusal is stale when it is sent (DESIGN D16). Disconnecting does not help the
-    /// client: its connection counts until the delay is over.
+    /// client: its connection keeps counting toward the limits until the delay is over.
     async fn slow_down(&mut self) -> Result<(), End> {
         let pause = self.context.budgets.senders.count_refused(self.client());
         if pause.is_zero() {

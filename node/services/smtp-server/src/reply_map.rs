@@ -43,7 +43,7 @@ pub(super) fn answer(answer: &Answer) -> Reply {
     }
 }
 
-/// The delivery log's record of a refusal.
+/// Returns the delivery log's record of a refusal.
 pub(super) fn logged(reply: &Reply) -> LoggedOutcome {
     let (code, enhanced, text) = (reply.code(), reply.enhanced(), reply.text());
     if reply.is_permanent() {

@@ -18,10 +18,10 @@ use super::charge::Charge;
 use crate::SmtpContext;
 pub(super) use mail_session::pump::End;
 
-const _: () = assert!(CHUNK_BYTES_MAX <= 256 << 10, "a chunk is less than a piece of a body");
+const _: () = assert!(CHUNK_BYTES_MAX <= 256 << 10, "a chunk must be smaller than a piece of a body");
 const _: () = assert!(
     STORED_WITHIN.as_secs() < FINAL_REPLY_TIME_MAX.as_secs(),
-    "the reply has its way to go"
+    "the reply needs time to reach the client"
 );
 const _: () = assert!(ACCOUNTS_MAX >= RECIPIENTS_MAX);
 const _: () = assert!(HELLO_BYTES_MAX <= mail_message::limits::TRACE_NAME_BYTES_MAX);
@@ -31,20 +31,20 @@ pub(super) struct Session {
     pub(super) pump: Pump<Server>,
     pub(super) context: Arc<SmtpContext>,
     pub(super) profile: Profile,
-    /// AUTH, between its lines.
+    /// The SASL exchange of an AUTH command in progress.
     pub(super) exchange: Option<Exchange>,
     /// The logged-in user.
     pub(super) user: Option<LoggedIn>,
-    /// From an accepted MAIL to the end of its message.
+    /// The current transaction, from an accepted MAIL to the end of its message.
     pub(super) transaction: Option<Transaction>,
-    /// The budget charge of its message.
+    /// The budget charge of the transaction's message.
     pub(super) charge: Charge,
-    /// The part of its message received so far.
+    /// The part of the transaction's message that has been received so far.
     pub(super) message: Option<Message>,
-    /// Acknowledged deliveries, until the client shows that it has seen the reply (DESIGN M14).
+    /// Acknowledged deliveries, held until the client shows that it has seen the reply (DESIGN M14).
     pub(super) unconfirmed: Vec<OpenDeliveries>,
-    /// The client was still waiting when the last of these replies was ready. A proxy acknowledges a reply also for a client that
-    /// has left.
+    /// Whether the client was still waiting when the last acknowledgement was ready. This matters because a proxy acknowledges a
+    /// reply at the TCP level even if its client has already disconnected.
     was_waiting: bool,
 }
 
@@ -97,7 +97,7 @@ impl Session {
     }
 
     /// Offers DSN only to clients that may relay. A DSN for any other client could go to a forged sender, and that client's own
-    /// server confirms the handover.
+    /// server already confirms the handover to its user.
     async fn offer_dsn(&mut self) {
         let DeliveryContext {
             relay_policy,
@@ -159,7 +159,8 @@ impl Session {
         Ok(())
     }
 
-    /// Once the client continues after our `250`, an identical message counts as a new one (DESIGN M14).
+    /// Closes the deliveries whose reply the client has seen. Once the client continues after our `250`, an identical message
+    /// counts as a new one (DESIGN M14).
     fn close_seen_deliveries(&mut self) {
         if !self.pump.machine.is_final_reply_unseen() {
             self.unconfirmed.drain(..).for_each(OpenDeliveries::close);

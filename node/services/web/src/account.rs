@@ -37,7 +37,7 @@ struct AccountPageState {
     refuses_weak: bool,
 }
 
-/// `refuses_weak` is `refuse_weak_passwords` of the cluster file.
+/// `refuses_weak_passwords` is the setting `refuse_weak_passwords` of the cluster file.
 pub(super) fn routes<S>(context: Arc<WebContext>, refuses_weak: bool) -> Router<S> {
     let routes = Router::new().route("/account", get(sign_in).post(submit));
     routes.with_state(AccountPageState { context, refuses_weak })
@@ -72,7 +72,7 @@ enum Action {
 struct Notice {
     status: StatusCode,
     text: String,
-    /// An app password that was just made.
+    /// An app password that was just created.
     made: Option<Secret>,
 }
 
@@ -91,7 +91,7 @@ struct Page {
     notice: Option<Notice>,
     /// Whether an OAuth issuer is configured, so that some users may have no password.
     has_issuer: bool,
-    /// `None` for the form that signs in.
+    /// `None` for the sign-in form.
     signed_in: Option<SignedIn>,
 }
 
@@ -120,7 +120,8 @@ async fn sign_in(State(state): State<AccountPageState>) -> Page {
     state.page(String::new(), None, None)
 }
 
-/// Browsers that send no `Sec-Fetch-Site` send `Origin`. A request with neither is not from a browser.
+/// Whether the request comes from a page of another site. Browsers that send no `Sec-Fetch-Site` send `Origin`. A request with
+/// neither header is not from a browser.
 fn is_from_another_site(headers: &HeaderMap, uri: &Uri) -> bool {
     if let Some(site) = headers.get("sec-fetch-site") {
         return site != "same-origin" && site != "none";
@@ -140,7 +141,7 @@ async fn submit(
     headers: HeaderMap,
     form: Result<Form<Fields>, FormRejection>,
 ) -> Result<Page, ErrorPage> {
-    // Another site could use up the login attempts of its visitor's network.
+    // Reject cross-site forms: another site could use up the login attempts of its visitor's network.
     if is_from_another_site(&headers, &uri) {
         return Err(ErrorPage::new(
             StatusCode::FORBIDDEN,
@@ -209,7 +210,7 @@ impl AccountPageState {
     }
 }
 
-/// The notice for a failed login.
+/// Returns the notice for a failed login.
 fn refusal(error: &LoginError) -> Notice {
     match error {
         LoginError::Denied => Notice::new(

@@ -1,6 +1,6 @@
 //! The administrator's part of the service page: nodes, shelves, groups, tolerated failures, queues, and lists.
 //!
-//! The link from `holdfast sign-in` carries a pass. The browser stores it as a cookie, which every node accepts.
+//! The link from `holdfast sign-in` carries a sign-in token. The browser stores the token as a cookie, which every node accepts.
 //!
 //! Invariant: these pages change nothing in the cluster.
 
@@ -30,7 +30,7 @@ use tokio::time::{Instant, timeout_at};
 use super::limits::{GROUPS_ANSWER_WITHIN, GROUPS_ASKED_AT_ONCE};
 use super::{ErrorPage, Site, Time, rendered};
 
-/// With this prefix, browsers take the cookie from no other host of the domain.
+/// The name of the cookie. With the `__Host-` prefix, browsers accept the cookie from no other host of the domain.
 const COOKIE: &str = "__Host-pass=";
 
 pub(super) fn routes() -> Router<Arc<Site>> {
@@ -46,7 +46,7 @@ struct Link {
     pass: String,
 }
 
-/// Moves the pass from the URL into a cookie.
+/// Moves the sign-in token from the URL into a cookie.
 async fn sign_in(State(site): State<Arc<Site>>, Query(link): Query<Link>) -> Result<impl IntoResponse, ErrorPage> {
     let text = "This link is incomplete, or its time is over. Run holdfast sign-in for a new one.";
     let pass = check(&site, &link.pass).ok_or_else(|| ErrorPage::new(StatusCode::FORBIDDEN, text))?;
@@ -113,7 +113,7 @@ async fn page(State(site): State<Arc<Site>>, headers: HeaderMap) -> Result<Html<
     })))
 }
 
-/// The rules with the most hits.
+/// Returns the rules with the most hits.
 async fn rules(site: &Site, end: Instant) -> Option<Vec<RuleRow>> {
     if !site.local.machines.has_reached(Level::SCREENING) {
         return Some(Vec::new());
@@ -144,7 +144,7 @@ async fn queue(site: &Site, group: GroupId, end: Instant) -> Option<Queue> {
 }
 
 impl Page<'_> {
-    /// The CSS class and text of the headline.
+    /// Returns the CSS class and text of the headline.
     fn headline(&self) -> (&'static str, &'static str) {
         match (
             self.status.is_healthy_without_warnings(),

@@ -1,4 +1,4 @@
-//! The cluster's own CA. Users must install it if it signed the certificate that their mail clients see.
+//! The cluster's own CA. Users must install this CA if it signed the certificate that their mail clients see.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -17,9 +17,9 @@ use super::{ErrorPage, Site};
 /// The certificate of the cluster's CA.
 pub(super) struct Authority {
     pub(super) certificate: CertificateDer<'static>,
-    /// Its subject, as it appears in the issuer field of certificates.
+    /// The subject of the CA, as it appears in the issuer field of certificates.
     subject: Vec<u8>,
-    /// SHA-256 of the certificate, as programs show it.
+    /// The SHA-256 fingerprint of the certificate, in the format that programs display.
     pub(super) fingerprint: String,
 }
 

@@ -23,6 +23,6 @@ pub struct WebContext {
     pub zone: ClusterZone,
     /// Checks and filters incoming mail.
     pub screening: Screening,
-    /// What the cluster file says.
+    /// The settings from the cluster file.
     pub settings: Settings,
 }

@@ -1,6 +1,6 @@
 //! The service page: service status, mail client setup, and recent history.
 //!
-//! Invariant: it needs no quorum. Unreadable parts are marked as missing, and the rest is shown.
+//! Invariant: the page needs no quorum. Unreadable parts are marked as missing, and all other parts are shown.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -36,7 +36,7 @@ pub(super) struct Measured {
     history: Result<Vec<HistoryItem>, Unavailable>,
 }
 
-/// How many mailboxes this node can open.
+/// Whether this node can open all, some or none of the mailboxes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Mailboxes {
     All,
@@ -136,7 +136,7 @@ async fn measure(site: Arc<Site>) -> Measured {
     }
 }
 
-/// Asks each mail group for its latest position, as a session does when it opens a mailbox.
+/// Asks each mail group for its latest log position, as a session does when it opens a mailbox.
 async fn mailboxes(site: &Site) -> Mailboxes {
     let groups = site.mail_groups();
     let (all, end) = (groups.len(), Instant::now() + GROUPS_ANSWER_WITHIN);
@@ -153,7 +153,7 @@ async fn mailboxes(site: &Site) -> Mailboxes {
     }
 }
 
-/// The state of the filters as the other nodes see it.
+/// Returns the state of the filters as the other nodes see it.
 async fn filters(site: &Site, cluster: &ClusterConfig) -> Vec<FilterRow> {
     if cluster.inbound.iter().all(|inbound| inbound.filters.is_empty()) {
         return Vec::new();
@@ -176,7 +176,7 @@ fn filter_warnings(rows: &[FilterRow]) -> BTreeSet<&'static str> {
         .collect()
 }
 
-/// The newest events, including those not yet in the journal.
+/// Returns the newest events, including those not yet in the journal.
 async fn events(site: &Site) -> Result<Vec<Event>, Unavailable> {
     let directory = &site.context.directory;
     let newest = directory.events(None, 1, Read::Local).await?.rows.pop();
@@ -193,7 +193,7 @@ async fn events(site: &Site) -> Result<Vec<Event>, Unavailable> {
 }
 
 impl Site {
-    /// The groups that hold accounts.
+    /// Returns the groups that hold accounts.
     pub(super) fn mail_groups(&self) -> Vec<GroupId> {
         let view = self.local.directory_view.borrow();
         view.open_groups().filter(|group| *group != GroupId::SYSTEM).collect()
@@ -201,7 +201,7 @@ impl Site {
 }
 
 impl Page<'_> {
-    /// The CSS class and text of the headline.
+    /// Returns the CSS class and text of the headline.
     fn headline(&self) -> (&'static str, &'static str) {
         match (self.measured.mailboxes, self.measured.report.verdict) {
             (Mailboxes::None, _) => ("bad", "Mailboxes cannot be opened at the moment"),
@@ -213,7 +213,7 @@ impl Page<'_> {
     }
 }
 
-/// The class of a cell in the style sheet.
+/// Returns the CSS class for a table cell that shows this state.
 fn tone(state: &selftest::State) -> &'static str {
     match state {
         selftest::State::Ok => "good",

@@ -1,10 +1,10 @@
-//! Summarizes the cluster's journal for end users. Pure.
+//! Summarizes the cluster's journal for end users. Does no I/O.
 //!
 //! Invariants
 //! - Event texts are never shown, because they may name accounts, addresses and paths.
-//! - All events of one incident form one item, however many nodes report it and however often it flaps.
-//! - A node counts as down if it says so, if most others do, or if it restarts. A partitioned node wrongly reports all others as
-//!   down.
+//! - All events of one incident form one item, however many nodes report the incident and however often the state flaps.
+//! - A node counts as down if it reports its own shutdown, if most other nodes report it, or if it restarts. One reporter is not
+//!   enough, because a partitioned node wrongly reports all other nodes as down.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ use super::limits::{HISTORY_ITEMS_MAX, TROUBLES_JOINED_WITHIN};
 
 /// One history item.
 pub(super) struct HistoryItem {
-    /// When it began, in milliseconds since 1970.
+    /// When the incident began, in milliseconds since 1970.
     pub(super) time_ms: u64,
     pub(super) text: String,
 }
@@ -36,14 +36,14 @@ struct Incident {
     ended_ms: Option<u64>,
     /// Whether the shutdown was requested.
     is_planned: bool,
-    /// The nodes that report it, while they are too few to confirm it.
+    /// The nodes that report the incident, while they are too few to confirm it.
     unconfirmed_reporters: Option<BTreeSet<NodeId>>,
 }
 
 #[derive(Default)]
 struct Incidents(Vec<Incident>);
 
-/// Summarizes `events` for the users of a cluster with this many nodes, oldest first.
+/// Summarizes `events` for the users of a cluster with `node_count` nodes, oldest first.
 pub(super) fn of(mut events: Vec<Event>, nodes: usize, name_of: impl Fn(NodeId) -> String) -> Vec<HistoryItem> {
     events.sort_by_key(|event| event.time_ms);
     let mut incidents = Incidents::default();
@@ -92,7 +92,7 @@ impl Incidents {
         }
     }
 
-    /// The index of the topic's incident that is ongoing or has just ended.
+    /// Returns the index of the topic's incident that is ongoing or has just ended.
     fn current(&self, topic: Topic, now_ms: u64) -> Option<usize> {
         let is_recent = |ended_ms| u128::from(now_ms - ended_ms) < TROUBLES_JOINED_WITHIN.as_millis();
         let last = self.0.iter().rposition(|episode| episode.topic == topic);
@@ -121,7 +121,7 @@ impl Incidents {
     }
 
     fn started(&mut self, node: NodeId, now_ms: u64) {
-        // A restarted node never retracts what its previous process reported about others.
+        // A restarted node never retracts what its previous process reported about other nodes.
         let is_sole_reporter = |witnesses: &BTreeSet<NodeId>| witnesses.iter().eq([&node]);
         self.0
             .retain(|old| !old.unconfirmed_reporters.as_ref().is_some_and(is_sole_reporter));
@@ -172,7 +172,8 @@ mod tests {
 
     use super::*;
 
-    /// Events of three nodes, each given as its second, the reporting node, its kind, and the node or shelf that it is about.
+    /// Summarizes events of three nodes. Each event is given as its time in seconds, the reporting node, its kind, and the node
+    /// or shelf that it is about.
     fn history_texts(events: &[(u64, u8, &str, u8)]) -> Vec<String> {
         let event = |&(time_s, node, kind, about): &(u64, u8, &str, u8)| Event {
             time_ms: time_s * 1_000,

@@ -1,7 +1,7 @@
 //! Caches one measurement for all requests within a short time.
 //!
-//! Invariant: at most one measurement starts per [`MEASURED_EVERY`], however many visitors connect or disconnect. Without
-//! visitors, none starts.
+//! Invariant: at most one measurement starts per [`MEASUREMENT_INTERVAL`], however many visitors connect or disconnect. Without
+//! visitors, no measurement starts.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -23,8 +23,8 @@ impl<T> Default for Latest<T> {
 }
 
 impl<T: Send + Sync + 'static> Latest<T> {
-    /// Returns the cached result, or runs `measure` if it is stale. Yields `None` after a panic. The measurement continues if the
-    /// caller is dropped.
+    /// Returns the cached result, or runs `measure` if the cached result is stale. Yields `None` after a panic. The measurement
+    /// continues if the caller is dropped.
     pub(super) fn get(&self, measure: impl Future<Output = T> + Send + 'static) -> Measurement<T> {
         let mut latest = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         latest.take_if(|(began, _)| began.elapsed() >= MEASURED_EVERY);

@@ -1,11 +1,11 @@
 //! The HTTP server of a node (DESIGN D34), for browsers and mail clients.
 //!
-//! `server` implements HTTP. `front` is the service page, `admin` its part for administrators, and `account` the page for account
-//! owners. `settings` serves mail client configuration, and `mta_sts` the policy for other servers. The templates are in
+//! `server` implements HTTP. `service_page` is the service page, `admin` its part for administrators, and `account` the page for
+//! account owners. `settings` serves mail client configuration, and `mta_sts` the policy for other servers. The templates are in
 //! `node/services/web/templates`.
 //!
 //! Invariants
-//! - The HTTP port serves no pages and no settings. It redirects to HTTPS, even while that is down (incident i27).
+//! - The HTTP port serves no pages and no settings. It redirects to HTTPS, even while HTTPS is down (incident i27).
 //! - Without an account's password, no response reveals whether the account exists.
 //!
 //! Must not know: how ports are bound, what a mailbox holds.
@@ -131,7 +131,8 @@ impl Site {
             .merge(mta_sts::routes(self.local.config.service.mta_sts.as_ref()))
             .fallback(async || ErrorPage::new(StatusCode::NOT_FOUND, "There is no such page."))
             .with_state(Arc::new(self));
-        // A browser applies the header to all ports of a name. A demo must not do that to localhost.
+        // Send HSTS only on the standard port: a browser applies the header to all ports of a name, and a demo must not do that
+        // to localhost.
         if port != Listener::Https.standard_port() {
             return routes;
         }
@@ -142,7 +143,7 @@ impl Site {
         }))
     }
 
-    /// The name by which users know the service.
+    /// Returns the name by which users know the service.
     fn name(&self) -> &Domain {
         &self.context.settings.host
     }
@@ -158,13 +159,13 @@ impl Site {
     }
 }
 
-/// A time in three forms.
+/// A time, formatted in three ways for the templates.
 struct Time {
-    /// Machine-readable.
+    /// The machine-readable timestamp, with date, time and UTC offset.
     exact: String,
-    /// Day and minute.
+    /// The date and the time to the minute, as in `1 May 2025, 14:30 UTC`.
     minute: String,
-    /// The time of day.
+    /// The time of day to the second, as in `14:30:05 UTC`.
     second: String,
 }
 

@@ -4,50 +4,51 @@ use std::time::Duration;
 
 use inspect::limits::{PROBE_ACCEPTED_WITHIN, PROBE_TALK_WITHIN};
 
-/// Concurrent connections to the HTTP and HTTPS ports. They do not count against the limit for mail clients.
+/// Maximum concurrent connections to the HTTP and HTTPS ports. They do not count against the limit for mail clients.
 pub const WEB_CONNECTIONS_MAX: usize = 1_024;
-/// Such connections per client. A browser opens up to six, and many people can share one address.
+/// Maximum concurrent web connections per client. A browser opens up to six, and many people can share one address.
 pub const WEB_CONNECTIONS_PER_CLIENT_MAX: usize = 64;
-/// Interval at which a client may open one more connection after it has used up that burst.
+/// Interval at which a client may open one more connection after it has used up its burst of `WEB_CONNECTIONS_PER_CLIENT_MAX`.
 pub const WEB_CONNECTION_EVERY: Duration = Duration::from_millis(50);
 /// Burst size of the per-client request rate limit.
 pub const WEB_REQUESTS_AT_ONCE: u64 = 200;
-/// Time in which that burst is refilled.
+/// The time in which the request burst is refilled.
 pub const WEB_REQUESTS_REFILLED_AFTER: Duration = Duration::from_secs(10);
 /// Concurrent streams on one HTTP/2 connection.
 pub const WEB_STREAMS_MAX: u32 = 16;
-/// Largest head of a request.
+/// Maximum size of the headers of a request.
 pub const WEB_HEAD_BYTES_MAX: u32 = 16 << 10;
-/// Largest body of a request.
+/// Maximum size of the body of a request.
 pub const WEB_BODY_BYTES_MAX: usize = 16 << 10;
 /// HTTP/2 flow control window: body bytes that a client may send before the node reads them.
 pub const WEB_WINDOW_BYTES: u32 = 64 << 10;
-/// How long a client of HTTP/1.1 may take for the head of a request.
+/// Timeout for an HTTP/1.1 client to send the headers of a request.
 pub const WEB_HEAD_WITHIN: Duration = Duration::from_secs(10);
-/// How long the body of a request and its answer may take.
+/// Timeout for receiving the body of a request and producing its response.
 pub const WEB_ANSWER_WITHIN: Duration = Duration::from_secs(15);
-/// How long a connection accepts new requests. It closes after their responses, whatever the client does.
+/// How long a connection accepts new requests. The connection closes after the responses to these requests, whatever the client
+/// does.
 pub const WEB_CONNECTION_KEPT: Duration = Duration::from_secs(45);
 
 /// Minimum interval between two measurements of the services. A node measures only when its page is requested.
 pub const MEASURED_EVERY: Duration = Duration::from_secs(10);
-/// Timeout for all mail groups to answer for a page. A leader failover takes less.
+/// Timeout for all mail groups to respond while a page is rendered. A leader failover takes less time.
 pub const GROUPS_ANSWER_WITHIN: Duration = Duration::from_secs(4);
-/// Mail groups that a page asks at once.
+/// Maximum number of mail groups that a page queries concurrently.
 pub const GROUPS_ASKED_AT_ONCE: usize = 256;
 /// Timeout for another node's report for the administrator's page.
 pub const REPORT_WITHIN: Duration = Duration::from_secs(3);
 /// Number of recent events from which the service page builds its history.
 pub const HISTORY_EVENTS_MAX: u32 = 2_000;
-/// Items in that history.
+/// Maximum number of items in the history on the service page.
 pub const HISTORY_ITEMS_MAX: usize = 20;
 /// A problem that recurs within this time is shown as one item.
 pub const TROUBLES_JOINED_WITHIN: Duration = Duration::from_secs(60);
 /// How long the newest announcement stays at the top of the page.
 pub const ANNOUNCEMENT_ON_TOP_FOR: Duration = Duration::from_secs(7 * 86_400);
-/// Timeout for the directory to commit an owner's change. After it, the page says that the outcome is unknown.
+/// Timeout for the directory to commit an owner's change. After this timeout, the page says that the outcome is unknown.
 pub const OWNERS_CHANGE_WITHIN: Duration = Duration::from_secs(8);
-/// Timeout for rereading the app passwords after a change. A new one is shown even without the list.
+/// Timeout for rereading the app passwords after a change. A new app password is shown even if the list cannot be read.
 pub const OWNERS_LIST_WITHIN: Duration = Duration::from_secs(2);
 
 const _: () = assert!(OWNERS_CHANGE_WITHIN.as_secs() + OWNERS_LIST_WITHIN.as_secs() < WEB_ANSWER_WITHIN.as_secs());

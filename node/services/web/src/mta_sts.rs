@@ -1,6 +1,6 @@
 //! Serves the MTA-STS policy of the site's own domains (RFC 8461 section 3.3).
 //!
-//! Invariant: the answer depends on the cluster file alone, so it needs no majority.
+//! Invariant: the response depends only on the cluster file, so serving it needs no quorum.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use cluster_config::mta_sts::{PATH, Policy};
 
 use super::redirect::requested_host;
 
-/// Without a policy there is no route.
+/// Returns the route for the policy. Without a policy there is no route.
 pub(super) fn routes<S: Clone + Send + Sync + 'static>(policy: Option<&Policy>) -> Router<S> {
     let Some(policy) = policy else {
         return Router::new();

@@ -12,7 +12,7 @@ use mail_model::Domain;
 /// Where this node serves HTTPS.
 #[derive(Clone)]
 pub(super) struct Origin {
-    /// Not empty. The first is the default.
+    /// The names of the service. Never empty; the first name is the default.
     names: Vec<Domain>,
     port: u16,
 }
@@ -30,7 +30,7 @@ impl Origin {
     }
 }
 
-/// The host name of the request, without the port.
+/// Returns the host name of the request, without the port.
 pub(super) fn requested_host(uri: &Uri, headers: &HeaderMap) -> Option<Domain> {
     let of_header = || Authority::try_from(headers.get(header::HOST)?.as_bytes()).ok();
     let authority = uri.authority().cloned().or_else(of_header)?;

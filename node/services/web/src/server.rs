@@ -59,7 +59,7 @@ pub struct WebServer {
 }
 
 impl WebServer {
-    /// Serves `plain` over HTTP and `secure` over HTTPS. Requests from `trusted` are not rate limited.
+    /// Serves `http_routes` over HTTP and `https_routes` over HTTPS. Requests from `trusted` are not rate limited.
     pub(super) fn new(plain: Router, secure: Router, mut tls: ServerConfig, trusted: Networks) -> Self {
         tls.alpn_protocols = vec![HTTP_2.to_vec(), b"http/1.1".to_vec()];
         let [plain, secure] = [plain, secure].map(|routes| routes.layer(DefaultBodyLimit::max(WEB_BODY_BYTES_MAX)));
@@ -73,7 +73,7 @@ impl WebServer {
         }
     }
 
-    /// Runs a connection from `client` to its end.
+    /// Serves a connection from `client` until it closes.
     pub async fn serve<S>(&self, stream: S, client: IpAddr, is_secure: bool)
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
@@ -169,7 +169,7 @@ mod tests {
         WebServer::new(routes, Router::new(), tls, Networks::default())
     }
 
-    /// Returns what a client reads if it sends this and then waits.
+    /// Returns what a client reads if it sends `request` and then waits.
     async fn response_to(server: &WebServer, sent: &str) -> String {
         let (mut near, far) = tokio::io::duplex(1 << 20);
         near.write_all(sent.as_bytes()).await.unwrap();

@@ -1,5 +1,5 @@
-//! Prevents a mistyped name from locking out a healthy node: the restored node's new key replaces the old one as soon as it
-//! starts.
+//! Prevents a mistyped name from locking out a healthy node: the restored node's new key replaces the old key as soon as the
+//! restored node starts.
 
 use std::fs;
 use std::sync::Arc;
@@ -25,8 +25,8 @@ const ID_TAG: u8 = 0x50;
 
 /// The name of the node that created a shelf. `None` if there is no shelf, or its node is not in the inventory.
 ///
-/// The tool does not link the crate that decodes an identity, so it searches the file for the ids that it knows. Either of the two
-/// copies in the file is enough.
+/// The tool does not link the crate that decodes a shelf's identity file, so the tool searches the file for the node ids that it
+/// knows. Either of the two copies in the file is enough.
 fn owner<'i>(shelf: &ShelfDir, inventory: &'i Inventory) -> Option<&'i str> {
     let identity = fs::read(shelf.path.join(SHELF_IDENTITY_FILE)).ok()?;
     let has = |id: NodeId| {
@@ -82,7 +82,7 @@ pub(super) async fn ensure_not_running(node: &NodeConfig, id: NodeId, ca_data: &
     Ok(())
 }
 
-/// Fails if the state directory already has node files. The error names their owner and says what to do.
+/// Fails if the state directory already has node files. The error names the node that owns the files, and says what to do.
 pub(super) fn ensure_no_files(
     config: &ClusterConfig,
     lost: LostNodeState<'_>,

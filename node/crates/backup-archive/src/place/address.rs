@@ -1,4 +1,4 @@
-//! Parses and prints the address of a place.
+//! Parses and formats the address of a backup destination.
 //!
 //! Invariant: no part of a valid address can become an option of `ssh`, shell code, or another part of a URL.
 
@@ -10,16 +10,16 @@ use std::str::FromStr;
 use crate::limits::PLACE_ADDRESS_BYTES_MAX;
 
 const ACCEPTED_FORMS: &str =
-    "write a place as /DIRECTORY, USER@HOST:DIRECTORY, ssh://USER@HOST:PORT/DIRECTORY or s3://BUCKET/PREFIX";
+    "write a destination as /DIRECTORY, USER@HOST:DIRECTORY, ssh://USER@HOST:PORT/DIRECTORY or s3://BUCKET/PREFIX";
 
-/// The location of an archive. It contains no secret, and its text parses back to the same address.
+/// The location of an archive. An address contains no secret, and its text form parses back to the same address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Address {
-    /// A directory of this machine, by its absolute path.
+    /// A local directory, given by its absolute path.
     Dir(PathBuf),
-    /// A directory of another machine.
+    /// A directory on another machine, reached over SSH.
     Ssh(SshAddress),
-    /// A bucket, or a part of one.
+    /// An S3 bucket, or a prefix within a bucket.
     S3(S3Address),
 }
 
@@ -30,7 +30,7 @@ pub struct SshAddress {
     /// A name, or an IP address without brackets.
     pub(super) host: String,
     pub(super) port: Option<u16>,
-    /// Absolute, or below the user's home. It has no quote and no backslash.
+    /// An absolute path, or a path relative to the user's home directory. Contains no quote and no backslash.
     pub(super) dir: String,
 }
 
@@ -38,7 +38,7 @@ pub struct SshAddress {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct S3Address {
     pub(super) bucket: String,
-    /// Without a slash at either end. It may be empty.
+    /// The key prefix, without a slash at either end. May be empty.
     pub(super) prefix: String,
 }
 
@@ -63,11 +63,11 @@ impl FromStr for Address {
     fn from_str(text: &str) -> Result<Self, InvalidAddress> {
         require(
             text.len() <= PLACE_ADDRESS_BYTES_MAX,
-            "the address of the place is too long",
+            "the address of the destination is too long",
         )?;
         require(
             !text.contains(char::is_control),
-            "the address of a place must not contain control characters",
+            "the address of a destination must not contain control characters",
         )?;
         if text.starts_with('/') {
             return Ok(Self::Dir(Path::new(text).components().collect()));
@@ -146,7 +146,7 @@ impl SshAddress {
         self.user.is_some()
     }
 
-    /// The names under which `ssh` looks for the host in `known_hosts`, in its order.
+    /// The names under which `ssh` looks up the host in `known_hosts`, in lookup order.
     #[must_use]
     pub fn known_hosts_names(&self) -> Vec<String> {
         let with_port = self.port.filter(|port| *port != 22);

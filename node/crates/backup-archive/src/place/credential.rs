@@ -1,12 +1,12 @@
-//! Credentials and connection settings for a place.
+//! Credentials and connection settings for a backup destination.
 
 use std::fmt;
 
 use minicbor::{Decode, Encode};
 use serde::{Deserialize, Serialize};
 
-/// Keys and settings for access to a place. It holds contents instead of file names, so it works on any machine. A local
-/// directory needs none.
+/// Keys and settings for access to a backup destination. Holds file contents instead of file names, so that the credential works
+/// on any machine. A local directory needs no credential.
 #[derive(Clone, Default, PartialEq, Eq, Encode, Decode, Serialize, Deserialize)]
 #[cbor(map)]
 #[serde(default)]
@@ -38,7 +38,7 @@ pub struct Credential {
 }
 
 impl Credential {
-    /// Serializes it as CBOR with numbered fields. The bytes are secret.
+    /// Serializes the credential as CBOR with numbered fields. The bytes are secret.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         // Writing texts to memory cannot fail.

@@ -1,10 +1,11 @@
-//! A place in a directory of this machine.
+//! A backup destination in a local directory.
 //!
 //! Invariants
-//! - Other files are written only to a directory that has a label. So nothing is written below an unmounted mount point.
+//! - Files other than the label are written only to a directory that has a label. So nothing is written below an unmounted mount
+//!   point.
 //! - New files and folders get the owner, group and mode of the directory, as far as the writer may set them. So nodes can read
 //!   and extend an archive that root has written.
-//! - A hung mount blocks at most [`PLACE_CALLS_AT_ONCE`] threads of a process. Callers time out.
+//! - A hung mount blocks at most [`DESTINATION_CALL_CONCURRENCY`] threads of a process. Callers time out.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, DirBuilder, DirEntry, File, Metadata, Permissions};
@@ -28,10 +29,10 @@ use crate::limits::{
 /// The name prefix of a file while it is being written.
 const PARTIAL_FILE_PREFIX: &str = ".part";
 
-/// The directories in use. A new [`Dir`] shares the thread limit with the hung threads of an earlier one.
+/// The directories in use. A new [`Dir`] shares its thread limit with any hung threads of an earlier `Dir` for the same path.
 static ROOTS: Mutex<BTreeMap<PathBuf, Weak<Root>>> = Mutex::new(BTreeMap::new());
 
-/// A [`Place`] in a local directory.
+/// A [`Destination`] in a local directory.
 #[derive(Clone, Debug)]
 pub struct Dir(Arc<Root>);
 
@@ -46,7 +47,7 @@ struct Root {
 }
 
 impl Dir {
-    /// The place in a directory that exists.
+    /// Creates a destination for an existing directory.
     #[must_use]
     pub fn new(path: PathBuf) -> Self {
         let mut roots = ROOTS.lock().unwrap_or_else(PoisonError::into_inner);
@@ -106,7 +107,7 @@ impl Root {
         self.synced_folders.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Creates a folder and its parents. Always syncs them, since another writer may have created one and not synced it yet.
+    /// Creates a folder and its parents. Always syncs them, since another writer may have created a folder and not synced it yet.
     fn make_folder(&self, folder: &Path, like: &Metadata) -> io::Result<()> {
         let is_synced = self.synced_folders().contains(folder);
         if folder == self.path || is_synced && folder.exists() {
@@ -147,8 +148,8 @@ impl Root {
     }
 }
 
-/// Gives a new file the owner and group of `like`, and its mode masked by `bits`. Only root may change the owner, and some file
-/// systems have no owners. In those cases the writer remains the owner.
+/// Gives a new file the owner and group of `template`, and the mode of `template` masked by `mode_mask`. Only root may change the
+/// owner, and some file systems have no owners. In those cases the writer remains the owner.
 fn copy_owner_and_mode(file: &File, like: &Metadata, bits: u32) {
     let _ = fchown(file, Some(like.uid()), Some(like.gid())).or_else(|_| fchown(file, None, Some(like.gid())));
     let _ = file.set_permissions(Permissions::from_mode(like.mode() & bits));
@@ -170,13 +171,13 @@ impl Place for Dir {
                 .tempfile_in(folder)?;
             copy_owner_and_mode(file.as_file(), &like, 0o644);
             for step in bytes.chunks(DIRECTORY_STEP_BYTES) {
-                // The error of the temporary file itself would repeat the path.
+                // Write to the inner file, because an error from the `NamedTempFile` would repeat the path.
                 file.as_file_mut().write_all(step)?;
                 idle_timer.record_progress();
             }
             file.as_file().sync_all()?;
             let named = file.persist_noclobber(path).map(drop).map_err(|failed| failed.error);
-            // Sync also if the file already existed: callers rely on it, and its writer may not have synced yet.
+            // Sync even if the file already existed: callers rely on its durability, and its writer may not have synced yet.
             File::open(folder)?.sync_all()?;
             named
         })

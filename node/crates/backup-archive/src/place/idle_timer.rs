@@ -1,4 +1,4 @@
-//! An idle timeout for slow work: it expires only when no byte has moved for a while.
+//! An idle timeout for slow I/O: it expires only when no byte has been transferred for a given time.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -21,7 +21,7 @@ impl IdleTimer {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
     }
 
-    /// Returns after `silence` has passed without progress.
+    /// Returns after `idle_timeout` has passed without progress.
     pub(super) async fn wait_idle(&self, silence: Duration) {
         let mut end = Instant::now() + silence;
         while Instant::now() < end {
@@ -30,7 +30,7 @@ impl IdleTimer {
         }
     }
 
-    /// Runs `work`. Returns `None` after `silence` without progress, or after [`PLACE_CALL_WITHIN`] in total.
+    /// Runs `future`. Returns `None` after `idle_timeout` without progress, or after [`DESTINATION_CALL_TIMEOUT`] in total.
     pub(super) async fn run_with_timeout<T>(&self, silence: Duration, work: impl Future<Output = T>) -> Option<T> {
         tokio::select! {
             biased;

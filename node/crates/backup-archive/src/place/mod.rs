@@ -1,4 +1,4 @@
-//! Storage backends for the files of an archive: a local directory, a directory over SSH, or S3.
+//! Backup destinations, which store the files of an archive: a local directory, a directory over SSH, or S3.
 //!
 //! A name consists of parts separated by `/`. A part has only ASCII letters, digits, `.` and `-`, and does not begin with a dot.
 
@@ -24,11 +24,11 @@ pub use self::dir::Dir;
 pub use self::ssh::serve;
 use crate::limits::{LISTED_MAX, PLACE_ERROR_BYTES_MAX, PLACE_NAME_BYTES_MAX};
 
-/// The two copies of an archive's label. They are the first files of a place.
+/// The file names of the two copies of an archive's label. They are the first files written to a destination.
 pub(crate) const LABELS: [&str; 2] = ["holdfast-archive", "holdfast-archive.copy"];
 
-/// Returns the place at an address. Does no I/O: the place connects and reconnects on demand. Reuse the result, since it holds
-/// the connection.
+/// Returns the destination at an address. Does no I/O: the destination connects and reconnects on demand. Reuse the result, since
+/// it holds the connection.
 ///
 /// # Errors
 /// If the credential is incomplete or invalid.
@@ -46,37 +46,39 @@ pub trait Place: Send + Sync + 'static {
     /// Creates a file atomically, and returns when it is durable. Never overwrites a file.
     ///
     /// # Errors
-    /// [`PlaceErrorKind::Exists`] if the name is taken.
+    /// [`DestinationErrorKind::Exists`] if the name already exists.
     async fn create(&self, name: &str, bytes: Bytes) -> Result<(), PlaceError>;
 
     /// Reads a file, or a non-empty range that begins within it. The range is clipped at the end of the file.
     ///
     /// # Errors
-    /// [`PlaceErrorKind::NotFound`] if there is no such file.
+    /// [`DestinationErrorKind::NotFound`] if there is no such file.
     async fn read(&self, name: &str, range: Option<Range<u64>>) -> Result<Bytes, PlaceError>;
 
-    /// Lists the direct children of a folder, in any order. `""` is the place itself. Any other missing folder counts as empty.
+    /// Lists the direct children of a folder, in any order. `""` is the root of the destination. Any other missing folder counts
+    /// as empty.
     ///
     /// # Errors
-    /// When the place cannot be read.
+    /// When the destination cannot be read.
     async fn list(&self, folder: &str) -> Result<Listing, PlaceError>;
 
     /// Deletes a file.
     ///
     /// # Errors
-    /// [`PlaceErrorKind::Denied`] with an append-only credential; possibly [`PlaceErrorKind::NotFound`].
+    /// [`DestinationErrorKind::Denied`] with an append-only credential; possibly [`DestinationErrorKind::NotFound`].
     async fn delete(&self, name: &str) -> Result<(), PlaceError>;
 
-    /// Removes old leftovers of interrupted writes from a folder. Listings do not show them, and most places have none.
+    /// Removes old partial files that interrupted writes left in a folder. Listings do not show such files, and most destinations
+    /// have none.
     ///
     /// # Errors
-    /// Possibly [`PlaceErrorKind::Denied`] with an append-only credential.
+    /// Possibly [`DestinationErrorKind::Denied`] with an append-only credential.
     async fn sweep(&self, _folder: &str) -> Result<(), PlaceError> {
         Ok(())
     }
 }
 
-/// An operation of [`Place`], for error messages.
+/// An operation of [`Destination`], for error messages.
 #[derive(Clone, Copy, Debug)]
 enum Operation {
     Write,
@@ -87,7 +89,7 @@ enum Operation {
 }
 
 impl Operation {
-    /// Rejects an invalid name. Every place calls this first, so no name can escape from a place.
+    /// Rejects an invalid name. Every destination calls this first, so no name can refer to a path outside the destination.
     fn validate_name(self, name: &str) -> Result<(), PlaceError> {
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-".contains(&byte);
         let is_part = |part: &str| !part.is_empty() && !part.starts_with('.') && part.bytes().all(is_plain);
@@ -111,21 +113,21 @@ impl fmt::Display for Operation {
     }
 }
 
-/// The result of [`Place::list`].
+/// The result of [`Destination::list`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Listing {
-    /// The last part of each name, and the file's metadata.
+    /// The last path component and the metadata of each file.
     pub files: Vec<(String, FileMetadata)>,
-    /// The last part of each name.
+    /// The last path component of each subfolder.
     pub folders: Vec<String>,
 }
 
 /// The metadata of a stored file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FileMetadata {
-    /// Its length in bytes.
+    /// The file size in bytes.
     pub bytes: u64,
-    /// When it was written, in milliseconds since 1970 by the clock of the place. A writer cannot choose this time.
+    /// When the file was written, in milliseconds since 1970 by the destination's clock. A writer cannot choose this time.
     pub written_ms: u64,
 }
 
@@ -142,7 +144,7 @@ impl Listing {
     }
 }
 
-/// The error of an operation on a place.
+/// The error of an operation on a backup destination.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text}")]
 pub struct PlaceError {
@@ -152,7 +154,7 @@ pub struct PlaceError {
     pub text: String,
 }
 
-/// The kind of a [`PlaceError`].
+/// The kind of a [`DestinationError`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PlaceErrorKind {
     /// There is no such file.
@@ -161,9 +163,9 @@ pub enum PlaceErrorKind {
     Exists,
     /// There is no free space, or a quota is exceeded.
     Full,
-    /// The credential does not allow it.
+    /// The credential does not permit the operation.
     Denied,
-    /// Anything else, such as a place that does not answer.
+    /// Any other error, such as a destination that does not respond.
     Other,
 }
 

@@ -16,7 +16,7 @@ enum Damage {
     Flipped(usize),
 }
 
-/// Three bases that share packs, with the log between and after them.
+/// Three base snapshots that share packs, with the log between and after them.
 async fn populated_archive() -> (Rig, Arc<Memory>) {
     let (rig, place) = Rig::in_memory().await;
     for (at, log) in [(10, [15, 20]), (20, [25, 30]), (30, [33, END])] {
@@ -27,7 +27,7 @@ async fn populated_archive() -> (Rig, Arc<Memory>) {
     }
     assert_eq!(rig.faults().await, [""; 0]);
     assert!(restore(&rig, END, state_at).await);
-    // Two labels, three packs, and nine bases and segments with their receipts.
+    // Two labels, three packs, and nine base snapshots and segments with their receipts.
     assert_eq!(place.files().len(), 23);
     (rig, place)
 }
@@ -121,7 +121,7 @@ async fn latest_state_is_repaired_within_the_documented_number_of_runs() {
         let last = END + VERIFY_RUNS;
         assert_eq!(rig.reader.route(GROUP, u64::MAX).await.unwrap().0.base, position(last));
         assert!(restore(&rig, last, |_| state_at(END)).await, "{case:?}");
-        // No file can be replaced, so a bad label has to be reported.
+        // Files are never overwritten, so a damaged label cannot be repaired and has to be reported.
         let is_label = crate::place::LABELS.contains(&case.0.as_str());
         assert_eq!(rig.writer.verify_base(GROUP, position(last)).await.is_err(), is_label);
     }

@@ -1,4 +1,4 @@
-//! Files that are damaged, cut off or missing.
+//! Tests with damaged, truncated or missing files.
 
 use std::path::Path;
 
@@ -10,7 +10,7 @@ use crate::pack::Packer;
 use crate::place::LABELS;
 use crate::{Flaw, SealingKey, segment};
 
-/// Two bases, each with a pack of its own, and the log around the second.
+/// Two base snapshots, each with its own pack, and the log around the second snapshot.
 async fn populated_archive() -> Rig {
     let rig = Rig::new().await;
     rig.base(10, &State::of(1..=10)).await;
@@ -98,7 +98,7 @@ async fn reader_skips_an_incomplete_base_and_the_next_base_repairs_it() {
 async fn losing_a_shared_pack_of_bodies_does_not_affect_other_mail() {
     let rig = Rig::new().await;
     let mut state = State::default();
-    // This base is complete, and no log continues from it.
+    // This base snapshot is complete, and no log continues from it.
     rig.base(0, &state).await;
     state.blobs.insert(LogIndex(1), noise(0, crate::limits::PACK_BYTES));
     rig.base(1, &state).await;

@@ -1,4 +1,4 @@
-//! A place in memory, for tests with thousands of cases.
+//! An in-memory backup destination, for tests with thousands of cases.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -14,7 +14,7 @@ pub(super) type Files = BTreeMap<String, Bytes>;
 #[derive(Default)]
 pub(super) struct Memory {
     files: Mutex<Files>,
-    /// The files that were read whole.
+    /// The files that were read in full.
     pub(super) reads: Mutex<Vec<String>>,
 }
 

@@ -24,7 +24,7 @@ use crate::{Archive, ArchiveError, BackupKey, BaseStart, BaseWriter, Label, Plac
 
 const GROUP: GroupId = GroupId::SYSTEM;
 
-/// The state after an entry of term 1, whose log time is its index.
+/// The state after an entry of term 1, whose log timestamp equals its index.
 fn position(index: u64) -> LogPosition {
     let entry = EntryId {
         term: 1,
@@ -49,7 +49,7 @@ struct State {
 }
 
 impl State {
-    /// With a row and a blob for each of these entries.
+    /// A state with a row and a blob for each of these entries.
     fn of(indexes: impl IntoIterator<Item = u64>) -> Self {
         let mut state = Self::default();
         for index in indexes {
@@ -76,7 +76,7 @@ impl Rig {
         Self::at(Arc::new(Dir::new(dir.path().to_owned())), dir).await
     }
 
-    /// An archive in memory, in which each base verifies only its subset of packs. Its `dir` stays empty.
+    /// An in-memory archive, in which each base snapshot verifies only its subset of packs. `dir` stays empty.
     async fn in_memory() -> (Self, Arc<Memory>) {
         let place = Arc::new(Memory::default());
         let mut rig = Self::at(place.clone(), TempDir::new().unwrap()).await;
@@ -85,7 +85,7 @@ impl Rig {
     }
 
     async fn at(place: Arc<dyn Place>, dir: TempDir) -> Self {
-        // The key decides where rows are cut.
+        // A fixed key, because the key determines the chunk boundaries of rows.
         let key = BackupKey::for_test(1);
         let sealing = key.sealing_key().unwrap();
         let label = Label {
@@ -114,7 +114,7 @@ impl Rig {
         }
     }
 
-    /// Adds a whole state to a new base. Returns the writer, and how many blobs it requested.
+    /// Adds a whole state to a new base snapshot. Returns the writer, and how many blobs the writer requested.
     async fn fill(&self, start: BaseStart, state: &State) -> (BaseWriter, usize) {
         let mut base = self.writer.base(start, &|| ()).await.unwrap();
         base.add_rows(state.rows.clone().into_iter().collect()).await.unwrap();
@@ -124,7 +124,7 @@ impl Rig {
         (base, lacking.len())
     }
 
-    /// Writes a base as if at its log time. Returns the bytes added, and how many blobs it has asked for.
+    /// Writes a base snapshot as if at its log timestamp. Returns the bytes added, and how many blobs the writer requested.
     async fn base(&self, at: u64, state: &State) -> (u64, usize) {
         let (base, asked) = self.fill(Self::start(at), state).await;
         let added = base.finish().await.unwrap();
@@ -133,7 +133,7 @@ impl Rig {
         (added, asked)
     }
 
-    /// Does one backup run: archives one more entry, and a base of the state after it.
+    /// Performs one backup run: archives one more entry, and a base snapshot of the state after that entry.
     async fn run(&self, at: u64, state: &State) -> Result<u64, ArchiveError> {
         self.log(at - 1, at).await;
         self.fill(Self::start(at), state).await.0.finish().await
@@ -151,7 +151,7 @@ impl Rig {
         name
     }
 
-    /// The index and the state of the base where the route to a moment begins.
+    /// The index and the state of the base snapshot where the route to `moment_ms` begins.
     async fn read(&self, moment_ms: u64) -> Result<(u64, State), ArchiveError> {
         let (route, base) = self.reader.route(GROUP, moment_ms).await?;
         let mut state = State::default();

@@ -5,7 +5,7 @@ use crate::names::PackName;
 use crate::pack::Packer;
 use crate::{PruneReport, frame, prune};
 
-/// Bases at 100, 200 and 300. Between them fifty blobs are deleted, and a hundred are added.
+/// Base snapshots at 100, 200 and 300. Between consecutive snapshots fifty blobs are deleted, and a hundred are added.
 async fn populated_archive() -> (Rig, [State; 3]) {
     let rig = Rig::new().await;
     let states = [0, 1, 2].map(|number| State::of(50 * number + 1..=100 * (number + 1)));
@@ -62,7 +62,7 @@ async fn base_missing_one_body_does_not_supersede_older_bases() {
 #[tokio::test]
 async fn unfinished_base_survives_a_prune() {
     let (rig, [first, _, mut state]) = populated_archive().await;
-    // A blob that only the first base has is stored again. Large blobs fill packs that no base names yet.
+    // A blob that only the first base snapshot has is stored again. Large blobs fill packs that no base snapshot refers to yet.
     state.blobs.insert(LogIndex(390), first.blobs[&LogIndex(1)].clone());
     let large = (391..=392).map(|index| (LogIndex(index), noise(index, crate::limits::PACK_BYTES)));
     state.blobs.extend(large);
@@ -75,7 +75,7 @@ async fn unfinished_base_survives_a_prune() {
 #[tokio::test]
 async fn forged_files_cannot_make_prune_delete_needed_data() {
     let (rig, [_, second, _]) = populated_archive().await;
-    // An empty base that claims to be old, and a pack that claims to hold a needed body.
+    // An empty base snapshot that claims to be old, and a pack that claims to hold a needed body.
     let mut start = Rig::start(900);
     start.position.time_ms = 240;
     rig.fill(start, &State::default()).await.0.finish().await.unwrap();

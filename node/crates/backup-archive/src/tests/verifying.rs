@@ -78,7 +78,7 @@ async fn reader_falls_back_to_an_older_copy_of_a_damaged_or_missing_piece() {
     rig.run(11, &state).await.unwrap();
     place.files().extend(older);
     let [older, later] = <[String; 2]>::try_from(place.names("/packs/")).unwrap();
-    // A body in one, and the list of bodies in the other.
+    // Damage a body in one pack, and the list of bodies in the other pack.
     flip_middle(&place, &later);
     flip_last(&place, &older);
     assert!(rig.read(11).await == Ok((11, state.clone())));
@@ -169,7 +169,7 @@ async fn segments_that_overlap_need_one_receipt_and_may_be_pruned_without_it() {
 
     place.files().insert(receipt, bytes);
     first_base(&rig, 20, &State::of([1])).await;
-    // As the `prune` of release 0.11.0 does.
+    // Delete the files but keep their receipts, as `prune` does in release 0.11.0.
     for file in [first.file(GROUP), position(10).file(GROUP)] {
         place.files().remove(&file).unwrap();
     }
@@ -216,7 +216,7 @@ async fn lost_receipts_are_rewritten_and_obsolete_ones_deleted_or_ignored() {
     receipts.retain(|name, _| name.starts_with("receipts/"));
     prune(&rig.archive, GROUP, u64::MAX, false).await.unwrap();
     assert_eq!(place.names("receipts/"), ["receipts/0/base-1.1.3-3"]);
-    // Release 0.11.0 leaves them.
+    // Restore the obsolete receipts, which release 0.11.0 does not delete.
     place.files().extend(receipts);
     assert_eq!(rig.faults().await, [""; 0]);
 }

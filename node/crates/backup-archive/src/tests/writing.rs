@@ -1,4 +1,4 @@
-//! Tests that written data reads back, and that a base stores only what has changed.
+//! Tests that written data reads back, and that a base snapshot stores only what has changed.
 
 use super::*;
 use crate::limits::PACK_BYTES;

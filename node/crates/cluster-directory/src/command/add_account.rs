@@ -15,13 +15,13 @@ use crate::rows::{self, Rows};
 /// Adds an account in state `Creating`, in the mail group with the fewest accounts.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddAccount {
-    /// Its first address.
+    /// The account's first address.
     #[n(0)]
     pub address: Address,
-    /// Its login credentials.
+    /// The account's login credentials.
     #[n(1)]
     pub credentials: Vec<Credential>,
-    /// Its own quota in bytes, 0 for none; `None` follows the policy.
+    /// The account's quota in bytes, 0 for unlimited; `None` uses the quota of the policy.
     #[n(2)]
     pub quota_bytes: Option<u64>,
 }
@@ -71,7 +71,7 @@ impl AddAccount {
         }
     }
 
-    /// The account that an earlier attempt left behind.
+    /// The account that an interrupted earlier attempt left in state `Creating`.
     fn unfinished_account(&self, rows: &dyn Rows) -> Result<Option<(AccountId, Account)>, CommandError> {
         let Some(id) = rows::owner(rows, &self.address)? else {
             return Ok(None);

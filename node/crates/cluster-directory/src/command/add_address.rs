@@ -1,4 +1,4 @@
-//! AddAddress: one more address for an account.
+//! AddAddress: adds an address to an account.
 
 use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
@@ -11,7 +11,7 @@ use crate::record::AddressOwner;
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
-/// Gives an account an address, by which it receives, sends and logs in.
+/// Gives an account an additional address for receiving, sending and logging in.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddAddress {
     /// The account.

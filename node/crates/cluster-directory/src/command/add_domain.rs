@@ -1,4 +1,4 @@
-//! AddDomain: the cluster accepts mail for another domain. The first one becomes the default for login.
+//! AddDomain: makes the cluster accept mail for another domain. The first domain becomes the default for login.
 
 use mail_model::Domain;
 use minicbor::{Decode, Encode};
@@ -10,10 +10,10 @@ use crate::record::{DomainRecord, Policy};
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
-/// Adds a domain, with `+detail` and without a catch-all.
+/// Adds a domain, with `+detail` subaddressing enabled and without a catch-all.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddDomain {
-    /// Its name.
+    /// The domain name.
     #[n(0)]
     pub domain: Domain,
 }

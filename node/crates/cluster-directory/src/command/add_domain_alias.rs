@@ -10,7 +10,7 @@ use crate::record::{DomainKind, DomainRecord};
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
-/// Makes every address of `of` reachable, with the same local part, in `alias`.
+/// Makes every address of `target_domain` reachable, with the same local part, in `alias`.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddDomainAlias {
     /// The new name.

@@ -1,4 +1,4 @@
-//! AdvanceReplica: a successor replica has reached the next stage: it was created, or has joined its group.
+//! AdvanceReplica: records that a replacement replica has reached the next stage: it was created, or has joined its group.
 
 use mail_model::ReplicaId;
 use minicbor::{Decode, Encode};
@@ -11,13 +11,13 @@ use crate::key;
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
-/// Records the stage of a replica. Stages only advance, and repeating one changes nothing.
+/// Records the stage of a replica. Stages only advance, and repeating a stage changes nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AdvanceReplica {
     /// The replica.
     #[n(0)]
     pub replica: ReplicaId,
-    /// Its new stage.
+    /// The replica's new stage.
     #[n(1)]
     pub stage: Stage,
 }
@@ -40,7 +40,7 @@ impl AdvanceReplica {
         if self.stage == Stage::Member {
             count_move(txn)?;
         }
-        // The replica that it replaces is no longer needed, whether lost or not.
+        // The predecessor is no longer needed, whether or not it was lost.
         if let Some(predecessor_id) = record.succeeds.filter(|_| self.stage == Stage::Member)
             && let Some(mut predecessor) = rows::replica(txn, predecessor_id)?
         {

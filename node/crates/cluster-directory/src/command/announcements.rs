@@ -1,6 +1,6 @@
 //! AddAnnouncement and WithdrawAnnouncement: an administrator changes the announcements on the service page.
 //!
-//! Invariant: their row exists only from [`Level::ONE_NAME`] on.
+//! Invariant: the announcements row exists only from [`Level::ONE_NAME`] on.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
@@ -15,7 +15,7 @@ use crate::{key, rows};
 /// Adds an announcement. Drops the oldest one if there are too many.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddAnnouncement {
-    /// Its text.
+    /// The announcement text.
     #[n(0)]
     pub text: String,
 }
@@ -23,7 +23,7 @@ pub struct AddAnnouncement {
 /// Removes an announcement.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct WithdrawAnnouncement {
-    /// Its number.
+    /// The announcement's number.
     #[n(0)]
     pub number: u64,
 }

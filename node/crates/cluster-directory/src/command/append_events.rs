@@ -10,8 +10,8 @@ use crate::record::{self, Event};
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
-/// Appends events to the journal, in order. An event that is already among the latest is skipped, since it is the retry of a
-/// proposal with an uncertain outcome. The oldest events are dropped when there are too many.
+/// Appends events to the journal, in order. An event that is already among the latest events is skipped, since it comes from the
+/// retry of a proposal with an uncertain outcome. The oldest events are dropped when there are too many.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AppendEvents {
     /// The events.

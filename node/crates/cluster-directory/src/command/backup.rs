@@ -1,8 +1,8 @@
-//! The commands of the backup. `docs/developer/backup.md` has the states.
+//! The backup commands. `docs/developer/backup.md` describes the states.
 //!
 //! Invariants
-//! - A node's report about one destination never applies to another.
-//! - Only [`ResumeBackupLog`] restarts a group's archived log. The group then needs a base from that point on.
+//! - A node's report about one destination never applies to another destination.
+//! - Only [`ResumeBackupLog`] restarts a group's archived log. The group then needs a base snapshot from that point on.
 
 use mail_model::{GroupId, Level, LogIndex, LogPosition, NodeId};
 use minicbor::{Decode, Encode};
@@ -25,7 +25,7 @@ pub struct SetBackupDestination {
     /// The new destination.
     #[n(1)]
     pub place: BackupDestination,
-    /// Whether to start a run, too.
+    /// Whether to also start a backup run.
     #[n(2)]
     pub begins_run: bool,
 }
@@ -37,26 +37,26 @@ pub struct StopBackup {}
 /// Changes the given fields of the [`crate::BackupSchedule`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct ScheduleBackup {
-    /// Minutes after midnight.
+    /// The start time of a run, in minutes after midnight.
     #[n(0)]
     pub at_minute: Option<u32>,
     /// Days between two runs.
     #[n(1)]
     pub every_days: Option<u32>,
-    /// Seconds between two segments.
+    /// Seconds between two log segments.
     #[n(2)]
     pub log_every_s: Option<u32>,
 }
 
-/// Begins a run.
+/// Begins a backup run.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BeginBackupRun {
-    /// For a scheduled run, the latest run that the sender has read. This keeps two leaders from starting two runs.
+    /// For a scheduled run, the time of the latest run that the sender has read. This keeps two leaders from starting two runs.
     #[n(0)]
     pub after_ms: Option<u64>,
 }
 
-/// Resumes the archived log of a group at a later state, because no replica has the entries before it.
+/// Resumes the archived log of a group at a later state, because no replica has the entries before that state.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ResumeBackupLog {
     /// The [`Backup::epoch_ms`] that the sender is working in.
@@ -65,11 +65,11 @@ pub struct ResumeBackupLog {
     /// The group.
     #[n(1)]
     pub group: GroupId,
-    /// Where the sender's archiving stopped; `None` if the archive has nothing of the group. Rejected if another node got
-    /// further.
+    /// The position at which the sender's archiving stopped; `None` if the archive has nothing of the group. The command is
+    /// rejected if another node has archived further.
     #[n(2)]
     pub after: Option<LogPosition>,
-    /// The state that the sender now writes a base of.
+    /// The state of which the sender now writes a base snapshot.
     #[n(3)]
     pub at: LogPosition,
 }
@@ -83,7 +83,7 @@ pub struct ReportBackup {
     /// The node.
     #[n(1)]
     pub node: NodeId,
-    /// Unknown groups are ignored.
+    /// The progress of each group. Unknown groups are ignored.
     #[n(2)]
     pub groups: Vec<(GroupId, BackupProgress)>,
 }
@@ -91,16 +91,16 @@ pub struct ReportBackup {
 /// One node's backup progress for one group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct BackupProgress {
-    /// The end of its latest durable segment.
+    /// The end of the node's latest durable segment.
     #[n(0)]
     pub archived: Option<LogPosition>,
-    /// Its latest durable base.
+    /// The node's latest durable base snapshot.
     #[n(1)]
     pub base: Option<BackupBase>,
-    /// Bytes that its running base has added. `None` clears its earlier report.
+    /// Bytes that the node's running base snapshot has added. `None` clears the node's earlier report.
     #[n(2)]
     pub running_bytes: Option<u64>,
-    /// [`BackupError::run_ms`] and text of its failure. `None` clears its earlier report.
+    /// [`BackupError::run_ms`] and the text of the node's failure. `None` clears the node's earlier report.
     #[n(3)]
     pub error: Option<(u64, String)>,
 }
@@ -109,7 +109,7 @@ impl SetBackupDestination {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let mut backup = load_settings(txn, at)?;
         if self.place.address.len() + self.place.wrapped.len() > BACKUP_PLACE_BYTES_MAX {
-            return Err(Rejection::too_many("octets of a place with its credential", BACKUP_PLACE_BYTES_MAX).into());
+            return Err(Rejection::too_many("octets of a backup destination with its credential", BACKUP_PLACE_BYTES_MAX).into());
         }
         if backup.place != self.replaces {
             return Err(Rejection::BackupChanged.into());
@@ -242,7 +242,7 @@ fn ensure_epoch(txn: &StateTxn<'_>, at: &AppliedAt, epoch_ms: u64) -> Result<(),
     }
 }
 
-/// `None` if there is no such group.
+/// The group's backup row, or `None` if there is no such group.
 fn group_row(txn: &StateTxn<'_>, group: GroupId) -> Result<Option<GroupBackup>, CommandError> {
     let row = rows::read(txn, &key::group_backup(group))?;
     Ok(rows::group(txn, group)?.map(|_| row.unwrap_or_default()))

@@ -1,4 +1,4 @@
-//! ChangeSeats: one step towards the goal of [`super::SetSeats`]. `placement` has the rules, and this file stores the result.
+//! ChangeSeats: one step towards the goal of [`super::SetSeats`]. The rules are in `placement`; this file stores the result.
 
 use mail_model::GroupId;
 use minicbor::{Decode, Encode};
@@ -86,7 +86,7 @@ impl ChangeSeats {
     }
 }
 
-/// Writes the rows that have changed, and notes the ids of removed ones as gone.
+/// Writes the replica rows that have changed, and records the ids of removed replicas as retired.
 fn write_replicas(txn: &mut StateTxn<'_>, before: &[Assignment], after: &[Assignment], was_gone: &RetiredReplicaIds) {
     for row in after.iter().filter(|row| !before.contains(row)) {
         rows::write(txn, key::replica(row.replica), &Replica::from(row));
@@ -188,7 +188,7 @@ mod tests {
             directory.apply_ok(step(1, SeatStep::Forget));
         }
         assert_eq!(directory.rows().len(), rows + 2);
-        // Recovery skips ids that forgotten replicas may still run under.
+        // Recovery skips ids under which replicas that the directory has forgotten may still be running.
         directory.apply_ok(RecoverFromReplica { replica: ReplicaId(3) });
         let given_up = directory.topology().given_up();
         let retired = (4..200).filter(|id| given_up.contains(ReplicaId(*id)));

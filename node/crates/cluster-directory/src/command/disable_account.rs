@@ -31,7 +31,7 @@ impl DisableAccount {
                 Ok(ChangeReply::Done)
             }
             AccountState::Disabled => Ok(ChangeReply::Done),
-            // It may have no mailboxes yet, and a disabled account is expected to have them.
+            // An account that is being created may have no mailboxes yet, and a disabled account is expected to have them.
             state @ AccountState::Creating => Err(Rejection::WrongState { account, state }.into()),
         }
     }

@@ -1,9 +1,10 @@
-//! The commands that change the DKIM keys. `docs/developer/dkim.md` has the states.
+//! The commands that change the DKIM keys. `docs/developer/dkim.md` describes the states.
 //!
 //! Invariants
-//! - If two senders have read the same [`DkimKeys`], only one takes the next step. A former leader therefore changes nothing.
-//! - Each pair counts the domains that sign with its keys.
-//! - Only an administrator removes a pair that signs, or that signed within [`crate::limits::DKIM_KEPT_MS`].
+//! - If two senders have read the same [`DkimKeys`], only one of them takes the next step. A former leader therefore changes
+//!   nothing.
+//! - Each key pair counts the domains that sign with its keys.
+//! - Only an administrator can remove a pair that is signing, or that signed within [`crate::limits::DKIM_KEY_RETENTION_MS`].
 
 use mail_model::Domain;
 use minicbor::{Decode, Encode};
@@ -15,7 +16,7 @@ use crate::record::{self, DkimDomain, DkimKey, DkimKeys, DkimPair};
 use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
-/// Takes the next step.
+/// Applies the next step of DKIM key management.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AdvanceDkim {
     /// The [`DkimKeys::steps`] that the sender has read.
@@ -29,7 +30,7 @@ pub struct AdvanceDkim {
 /// A step of [`AdvanceDkim`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum DkimStep {
-    /// Adds a new pair. It signs nothing yet.
+    /// Adds a new key pair, which does not sign anything yet.
     #[n(0)]
     AddPair(#[n(0)] [DkimKey; 2]),
     /// Sets the keys that these domains sign with. The default value deletes the row of a domain.
@@ -40,7 +41,7 @@ pub enum DkimStep {
     Withdraw(#[n(0)] u64),
 }
 
-/// An administrator requests a new pair.
+/// An administrator requests a new key pair.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RotateDkim {
     /// Whether to remove all current pairs immediately.

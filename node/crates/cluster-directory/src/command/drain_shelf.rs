@@ -18,7 +18,7 @@ pub struct DrainShelf {
     /// `true` starts the drain, `false` cancels it.
     #[n(1)]
     pub drained: bool,
-    /// Its replicas may move to shelves where they are less safe. Needs [`Level::RISKY_DRAINS`].
+    /// Whether the shelf's replicas may move to shelves where they are less safe. Needs [`Level::RISKY_DRAINS`].
     #[cbor(n(2), skip_if = "std::ops::Not::not")]
     pub accept_risk: bool,
 }
@@ -30,7 +30,7 @@ impl DrainShelf {
         let Some(mut record) = rows::shelf(txn, shelf)? else {
             return Err(Rejection::NoSuchShelf { shelf }.into());
         };
-        // Programs of lower levels skip the field.
+        // Releases that support only lower levels ignore this field.
         let accepts_risk = self.drained && self.accept_risk && at.level >= Level::RISKY_DRAINS;
         if (record.drained, record.accepts_risk) != (self.drained, accepts_risk) {
             (record.drained, record.accepts_risk) = (self.drained, accepts_risk);

@@ -29,7 +29,7 @@ impl EnableAccount {
                 Ok(ChangeReply::Done)
             }
             AccountState::Active => Ok(ChangeReply::Done),
-            // Its mailboxes may be missing, so only completing its creation enables it.
+            // The account's mailboxes may be missing, so only completing its creation enables the account.
             state @ AccountState::Creating => Err(Rejection::WrongState { account, state }.into()),
         }
     }

@@ -21,7 +21,8 @@ pub struct BeginErasure {
     /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// The minimum time since its removal, in milliseconds of log time; 0 if an administrator requested the erasure.
+    /// The minimum time since the account's removal, in milliseconds by the log's clock; 0 if an administrator requested the
+    /// erasure.
     #[n(1)]
     pub retention_ms: u64,
 }
@@ -42,7 +43,7 @@ impl BeginErasure {
     }
 }
 
-/// Records that the account's group has erased it. Only the id remains, and it is never reused.
+/// Records that the account's group has erased the account's mail. Only the id remains, and it is never reused.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct EndErasure {
     /// The account.
@@ -72,7 +73,7 @@ mod tests {
     use crate::command::{RecoverFromReplica, RemoveAccount, RestoreAccount};
     use crate::testing::Replica;
 
-    /// Log time per entry in the test replica.
+    /// The amount by which each entry advances the log's clock in the test replica.
     const ENTRY_MS: u64 = 1_000;
 
     fn begin(account: AccountId, entries: u64) -> BeginErasure {

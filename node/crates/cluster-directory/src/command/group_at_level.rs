@@ -9,7 +9,7 @@ use crate::key;
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
-/// Records the level in force in a group. Levels only grow, so an older one changes nothing.
+/// Records the level in force in a group. Levels only increase, so reporting a lower level changes nothing.
 ///
 /// The level may be above the cluster's: a directory that was recovered from an older replica learns the cluster's level from
 /// [`super::ReportVersion`].
@@ -18,7 +18,7 @@ pub struct GroupAtLevel {
     /// The group.
     #[n(0)]
     pub group: GroupId,
-    /// Its level.
+    /// The group's level.
     #[n(1)]
     pub level: Level,
 }

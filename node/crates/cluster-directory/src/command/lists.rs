@@ -1,11 +1,11 @@
 //! SetListRule, RemoveListRule and CountListHits: the allow and deny lists of the site and of each account.
 //!
 //! Invariants
-//! - Their rows exist only from [`Level::SCREENING`] on.
+//! - The rows of the lists exist only from [`Level::SCREENING`] on.
 //! - The head row counts the rules and every change to them, so a node can detect a stale cache by reading one row.
-//! - A rule is set only if the lists are unchanged since its sender read them. Two senders therefore cannot add rules that
+//! - A rule is set only if the lists are unchanged since the sender read them. Two senders therefore cannot add rules that
 //!   together match everyone.
-//! - The rules of a removed account stay until its mail is erased, since it may be restored.
+//! - The rules of a removed account stay until its mail is erased, since the account may be restored.
 
 use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
@@ -17,7 +17,7 @@ use crate::record::{ListRule, ListsHead, RuleName, RuleTerms};
 use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
-/// Adds a rule, or replaces the one of that name. The hit count is preserved if the effect is unchanged.
+/// Adds a rule, or replaces the rule with the same name. The hit count is preserved if the effect is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetListRule {
     /// The rule's name.

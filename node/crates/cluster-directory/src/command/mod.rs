@@ -262,37 +262,38 @@ pub enum ChangeReply {
     /// The requested state now holds; it may have held before.
     #[n(0)]
     Done,
-    /// An account in state `Creating`. The caller creates its mailboxes in its group, then sends [`ActivateAccount`].
+    /// An account in state `Creating`. The caller creates the account's mailboxes in `group`, then sends [`ActivateAccount`].
     #[n(1)]
     AccountAdded {
-        /// Its id.
+        /// The account id.
         #[n(0)]
         account: AccountId,
-        /// Its group.
+        /// The account's group.
         #[n(1)]
         group: GroupId,
-        /// Whether it already existed, left by an interrupted attempt.
+        /// Whether the account already existed from an interrupted attempt.
         #[n(2)]
         resumed: bool,
     },
-    /// Nothing has changed.
+    /// The command was rejected, and nothing has changed.
     #[n(2)]
     Rejected(#[n(0)] Rejection),
-    /// A successor is planned, on the shelf that was named.
+    /// A successor replica is planned on the requested shelf.
     #[n(3)]
     ReplicaPlanned {
-        /// Its id.
+        /// The id of the new replica.
         #[n(0)]
         replica: ReplicaId,
     },
-    /// The announcement is on the page.
+    /// The announcement is on the service page.
     #[n(10)]
     AnnouncementAdded {
-        /// Its number.
+        /// The announcement's number.
         #[n(0)]
         number: u64,
     },
-    /// The node's version report was recorded, and this is the cluster's level. A program that does not support it must exit.
+    /// The node's version report was recorded, and this is the cluster's level. A node whose release does not support that level
+    /// must exit.
     #[n(4)]
     AtLevel(#[n(0)] LevelMark),
 }
@@ -314,7 +315,7 @@ impl DirectoryCommand {
         super::record::encode(self)
     }
 
-    /// The lowest level at which the system group accepts it.
+    /// The lowest level at which the system group accepts the command.
     #[must_use]
     pub fn level(&self) -> Level {
         match self {
@@ -529,7 +530,7 @@ fn require_cluster(rows: &dyn Rows) -> Result<Cluster, CommandError> {
     rows::cluster(rows)?.ok_or_else(|| Rejection::NotBootstrapped.into())
 }
 
-/// Refuses a command of [`Level::ACCOUNT_RULES`] below that level, where older programs cannot read it.
+/// Rejects a command of [`Level::ACCOUNT_RULES`] below that level, where older releases cannot decode it.
 fn ensure_account_rules_level(at: &AppliedAt) -> Result<(), CommandError> {
     if at.level < Level::ACCOUNT_RULES {
         let reason = format!("it needs level {}", Level::ACCOUNT_RULES);
@@ -538,7 +539,7 @@ fn ensure_account_rules_level(at: &AppliedAt) -> Result<(), CommandError> {
     Ok(())
 }
 
-/// The same for [`Level::GROWTH`].
+/// Rejects a command of [`Level::GROWTH`] below that level.
 fn ensure_growth_level(at: &AppliedAt) -> Result<(), CommandError> {
     if at.level < Level::GROWTH {
         let reason = format!("it needs level {}", Level::GROWTH);
@@ -547,7 +548,7 @@ fn ensure_growth_level(at: &AppliedAt) -> Result<(), CommandError> {
     Ok(())
 }
 
-/// The same for [`Level::NODE_KEYS`].
+/// Rejects a command of [`Level::NODE_KEYS`] below that level.
 fn ensure_node_keys_level(at: &AppliedAt) -> Result<(), CommandError> {
     if at.level < Level::NODE_KEYS {
         let reason = format!("it needs level {}", Level::NODE_KEYS);
@@ -556,7 +557,7 @@ fn ensure_node_keys_level(at: &AppliedAt) -> Result<(), CommandError> {
     Ok(())
 }
 
-/// The same for [`Level::ONE_NAME`].
+/// Rejects a command of [`Level::ONE_NAME`] below that level.
 fn ensure_one_name_level(at: &AppliedAt) -> Result<(), CommandError> {
     if at.level < Level::ONE_NAME {
         let reason = format!("it needs level {}", Level::ONE_NAME);
@@ -565,7 +566,7 @@ fn ensure_one_name_level(at: &AppliedAt) -> Result<(), CommandError> {
     Ok(())
 }
 
-/// The same for [`Level::MAIL_OUT`].
+/// Rejects a command of [`Level::MAIL_OUT`] below that level.
 fn ensure_mail_out_level(at: &AppliedAt) -> Result<(), CommandError> {
     if at.level < Level::MAIL_OUT {
         let reason = format!("it needs level {}", Level::MAIL_OUT);

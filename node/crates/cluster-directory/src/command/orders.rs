@@ -1,9 +1,10 @@
-//! The commands by which the cluster orders certificates. `docs/developer/acme.md` has the states.
+//! The commands by which the cluster orders certificates. `docs/developer/acme.md` describes the states.
 //!
 //! Invariants
 //! - There is at most one order.
-//! - If two senders have read the same [`Orders`], only one takes the next step. A former leader therefore changes nothing.
-//! - Only a new certificate replaces a certificate. A failure leaves the old one in place.
+//! - If two senders have read the same [`Orders`], only one of them takes the next step. A former leader therefore changes
+//!   nothing.
+//! - A certificate is replaced only by a new certificate. A failed order leaves the old certificate in place.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +18,7 @@ use crate::record::{self, AcmeAccount, Certificate, Challenge, NameRecord, Order
 use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
-/// Takes the next step.
+/// Applies the next step of a certificate order.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AdvanceOrder {
     /// The [`Orders::steps`] that the sender has read.
@@ -78,7 +79,7 @@ pub enum OrderStep {
 /// A node reports that it serves the challenges of the order.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ConfirmChallenges {
-    /// The [`Orders::steps`] at which it read the challenges.
+    /// The [`Orders::steps`] at which the node read the challenges.
     #[n(0)]
     pub after: u64,
     /// The node.
@@ -204,7 +205,7 @@ fn ensure_name_count(names: &[Domain]) -> Result<&[Domain], Rejection> {
     }
 }
 
-/// Rewrites the rows of these names, and counts that in `orders`.
+/// Rewrites the rows of these names, and counts each change in `orders`.
 fn change_names<'n>(
     txn: &mut StateTxn<'_>,
     orders: &mut Orders,
@@ -264,7 +265,7 @@ mod tests {
         replica.apply_ok(step(2, issued()));
         replica.apply_ok(step(3, begin()));
         replica.apply_ok(step(4, placed()));
-        // Both would be valid in this state, but belong to the previous order.
+        // Both commands would be valid in this state, but belong to the previous order.
         assert_eq!(replica.apply_rejected(step(2, issued())), Rejection::OrderChanged);
         let node = NodeId([1; 16]);
         let late = ConfirmChallenges { after: 2, node };

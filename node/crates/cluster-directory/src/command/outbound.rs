@@ -19,10 +19,10 @@ pub struct SetForwarding {
     /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Empty turns forwarding off.
+    /// The forwarding targets. An empty list turns forwarding off.
     #[n(1)]
     pub targets: Vec<Target>,
-    /// Whether the account gets the mail, too.
+    /// Whether the account also keeps a copy of the mail.
     #[n(2)]
     pub keeps_copy: bool,
 }

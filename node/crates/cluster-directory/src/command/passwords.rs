@@ -1,4 +1,4 @@
-//! The commands by which owners manage their passwords, from [`Level::APP_PASSWORDS`] on.
+//! The commands by which account owners manage their passwords, from [`Level::APP_PASSWORDS`] on.
 //!
 //! Invariant: a command that grants access carries the version of the password that its sender has checked. Someone who knew the
 //! old password therefore cannot bypass an administrator's reset.
@@ -50,10 +50,10 @@ pub struct AddAppPassword {
     /// As [`ChangePassword::version`].
     #[n(1)]
     pub version: u64,
-    /// The name that its owner gave it.
+    /// The name that the owner gave the app password.
     #[n(2)]
     pub name: String,
-    /// Its stored credentials.
+    /// The stored credentials of the app password.
     #[n(3)]
     pub credentials: Vec<Credential>,
 }
@@ -150,7 +150,7 @@ impl RecordAppPasswordUse {
     }
 }
 
-/// The account, if the level allows these commands.
+/// Returns the account, or rejects the command if the level is below [`Level::APP_PASSWORDS`].
 fn load_account(txn: &StateTxn<'_>, at: &AppliedAt, account: AccountId) -> Result<Account, CommandError> {
     if at.level < Level::APP_PASSWORDS {
         let reason = format!("it needs level {}", Level::APP_PASSWORDS);

@@ -1,4 +1,4 @@
-//! RaiseLevel: an administrator moves the cluster to its next level. Older programs cannot be used after that.
+//! RaiseLevel: an administrator raises the cluster to its next level. Older releases cannot be used after that.
 
 use std::collections::BTreeSet;
 
@@ -12,10 +12,10 @@ use crate::query::{self, Topology};
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
-/// Allows the next level. Each group adopts it by an entry in its own log.
+/// Allows the next level. Each group adopts the level through an entry in its own log.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RaiseLevel {
-    /// The level after the cluster's, with the first release that supports it.
+    /// The level after the cluster's current level, with the first release that supports it.
     #[n(0)]
     pub to: LevelMark,
 }
@@ -127,7 +127,7 @@ mod tests {
             replica.apply_rejected(raise(2)),
             Rejection::GroupsBelowLevel { groups: groups.clone() }
         );
-        // The rejection also names the others that block the raise.
+        // The rejection also names the nodes that block the raise.
         replica.apply(version_report(3, 1));
         let nodes = vec!["n3".to_owned()];
         assert_eq!(

@@ -1,6 +1,6 @@
 //! RebootstrapCluster: the first command of a directory that a new cluster has restored from a backup.
 //!
-//! Invariant: afterwards only events name a node, a shelf or a replica of the former cluster.
+//! Invariant: afterwards, only journal events refer to a node, a shelf or a replica of the former cluster.
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -41,10 +41,10 @@ const WRAPPED_KEY_TABLES: &[&[u8]] = &[key::ORDERS, key::CERTIFICATES, key::DKIM
 /// Transfers the directory to another cluster. Domains, accounts, aliases, policy, lists, events and the level are preserved.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RebootstrapCluster {
-    /// The new cluster, with all groups that are open. Its version, level and policy are ignored.
+    /// The new cluster, with all groups that have finished forming. The version, level and policy in this command are ignored.
     #[n(0)]
     pub bootstrap: BootstrapCluster,
-    /// Whether the secret for certificates and DKIM is carried over. If not, their keys are deleted, too.
+    /// Whether the secret for certificates and DKIM is carried over. If not, the certificate and DKIM keys are deleted, too.
     #[n(1)]
     pub keeps_keys: bool,
 }

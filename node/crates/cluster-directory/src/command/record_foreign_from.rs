@@ -1,4 +1,5 @@
-//! RecordForeignFrom: an account has submitted a From field that it has no right to. Administrators can list these records.
+//! RecordForeignFrom: records that an account submitted a From field that it has no right to use. Administrators can list these
+//! records.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};

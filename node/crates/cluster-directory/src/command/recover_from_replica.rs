@@ -1,5 +1,6 @@
 //! RecoverFromReplica: an administrator recovers the directory from one replica, after a permanent loss of quorum. In that
-//! replica's log, this command directly follows the entry that makes it the only member, so that no other change comes first.
+//! replica's log, this command directly follows the entry that makes the replica the only member, so that no other change comes
+//! first.
 
 use mail_model::{AccountId, GroupId, ReplicaId};
 use minicbor::{Decode, Encode};
@@ -51,7 +52,7 @@ impl RecoverFromReplica {
     }
 }
 
-/// Restarts the retention period of every removed account, because the entry that restored one may have been lost.
+/// Restarts the retention period of every removed account, because a log entry that restored such an account may have been lost.
 pub(super) fn restart_retention(txn: &mut StateTxn<'_>, at: &AppliedAt) -> Result<(), CommandError> {
     for (row, mut removed) in rows::list::<RemovedAccount>(txn, &KeyRange::prefix(key::REMOVED), usize::MAX)? {
         removed.removed_ms = at.log_time_ms;
@@ -60,8 +61,9 @@ pub(super) fn restart_retention(txn: &mut StateTxn<'_>, at: &AppliedAt) -> Resul
     Ok(())
 }
 
-/// A lost entry may have opened a forming group, so the group may hold mail and must not be discarded. Deletes its rows without
-/// retiring its replicas, so the nodes keep their data. No group forms below [`mail_model::Level::GROWTH`].
+/// Deletes the rows of forming groups without retiring their replicas, so that the nodes keep the data. A lost entry may have
+/// opened a forming group, so the group may hold mail and must not be discarded. No group forms below
+/// [`mail_model::Level::GROWTH`].
 fn forget_forming_groups(txn: &mut StateTxn<'_>) -> Result<(), CommandError> {
     let mut seats = rows::seats(txn)?;
     let forming = std::mem::take(&mut seats.forming);
@@ -89,7 +91,7 @@ mod tests {
     fn ids_allocated_by_lost_entries_are_not_reused() {
         let mut left = Replica::with_domain("a.org");
         let mut lost = Replica::with_domain("a.org");
-        // The last entries that the others acknowledged never reached this replica.
+        // The last entries that the other replicas acknowledged never reached the survivor.
         let given = ["ann@a.org", "bob@a.org"].map(|name| lost.add(name));
         left.apply_ok(RecoverFromReplica { replica: ReplicaId(3) });
         assert!(!given.contains(&left.add("eve@a.org")));

@@ -1,5 +1,5 @@
-//! RemoveAccount: makes an account unreachable and frees its addresses. A tombstone records how to restore it, and which mail its
-//! group has to erase later.
+//! RemoveAccount: makes an account unreachable and frees its addresses. A tombstone records how to restore the account, and which
+//! mail its group has to erase later.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};

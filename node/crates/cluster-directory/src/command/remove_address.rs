@@ -11,7 +11,7 @@ use crate::references;
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
-/// Removes an address from an account. If it was the first, the next one becomes the first.
+/// Removes an address from an account. If it was the primary address, the next address becomes the primary one.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemoveAddress {
     /// The account.

@@ -34,7 +34,7 @@ impl RemoveAlias {
         for target in &self.targets {
             let stored = as_stored(txn, target)?;
             let same = targets.iter().position(|own| match (own, target) {
-                // Its domain may have become one of ours.
+                // The domain of a remote target may have become a local domain since.
                 (Target::Remote(remote) | Target::RemoteCased(remote, _), Target::Address(named)) => remote == named,
                 _ => *own == stored,
             });
@@ -71,7 +71,8 @@ fn as_stored(rows: &dyn Rows, target: &Target) -> Result<Target, CommandError> {
     Ok(canonical.map_or_else(|| target.clone(), |(address, _)| Target::Address(address)))
 }
 
-/// Finds the target that leads to the account of `wanted` by any of its addresses, since its primary address may have changed.
+/// Finds the target that leads to the same account as `requested`, by any of the account's addresses, since its primary address
+/// may have changed.
 fn find_target_of_same_account(
     rows: &dyn Rows,
     targets: &[Target],

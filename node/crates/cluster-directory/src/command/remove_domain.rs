@@ -16,7 +16,7 @@ use crate::rows::{self, Rows};
 /// Removes a domain that holds no address any more.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemoveDomain {
-    /// Its name.
+    /// The domain name.
     #[n(0)]
     pub domain: Domain,
 }

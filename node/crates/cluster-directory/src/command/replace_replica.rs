@@ -12,7 +12,7 @@ use crate::record::Replica;
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
-/// Plans the successor of a replica. The node of the target shelf creates it.
+/// Plans the successor of a replica. The node that owns the target shelf creates the successor.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ReplaceReplica {
     /// The replica to replace.

@@ -1,4 +1,4 @@
-//! ReportVersion: a starting node reports which program it runs, and learns the cluster's level.
+//! ReportVersion: a starting node reports which release it runs, and learns the cluster's level.
 
 use mail_model::{Level, LevelMark, NodeId};
 use minicbor::{Decode, Encode};
@@ -16,14 +16,14 @@ pub struct ReportVersion {
     /// The node.
     #[n(0)]
     pub node: NodeId,
-    /// The highest level that its program supports. It may be lower than before.
+    /// The highest level that the node's release supports. It may be lower than in an earlier report.
     #[n(1)]
     pub supported_level: Level,
-    /// The release that it runs, such as `0.1.0`.
+    /// The release that the node runs, such as `0.1.0`.
     #[n(2)]
     pub program: String,
-    /// The highest level recorded on its shelves. The cluster once reached that level, so a directory that was recovered from an
-    /// older replica learns of it here.
+    /// The highest level recorded on the node's shelves. The cluster once reached that level, so a directory that was recovered
+    /// from an older replica learns the level from this field.
     #[n(3)]
     pub shelf_level: LevelMark,
 }
@@ -36,7 +36,8 @@ impl ReportVersion {
         ensure_release_name(&self.program)?;
         ensure_release_name(&self.shelf_level.program)?;
         if self.shelf_level.level > self.supported_level {
-            // No program opens such a shelf, so this is an error. Reject it, because a level can never be lowered again.
+            // No release opens a shelf above its supported level, so the report is wrong. Reject it, because a level can never be
+            // lowered again.
             let (nodes, groups) = (vec![record.name], Vec::new());
             return Err(Rejection::LevelUnsupported { nodes, groups }.into());
         }
@@ -82,7 +83,7 @@ mod tests {
         assert_eq!(known(&replica), [None, Some(Level(5)), None]);
         let program = &replica.topology().nodes[1].record.program;
         assert_eq!(program.as_deref(), Some("0.5.0"));
-        // An older program is installed.
+        // An older release is installed.
         assert_eq!(replica.apply(version_report(2, 0)), at_first);
         assert_eq!(known(&replica), [None, Some(Level(0)), None]);
     }

@@ -10,7 +10,7 @@ use crate::record::{Account, AccountState, AddressOwner, Credential};
 use crate::rejection::CommandError;
 use crate::rows;
 
-/// Restores a removed account with all its addresses. It gets new credentials, since the old ones were discarded.
+/// Restores a removed account with all its addresses. The account gets new credentials, since the old ones were discarded.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RestoreAccount {
     /// The account.

@@ -1,5 +1,5 @@
-//! RetireReplicas: declares replicas lost. It is rejected if a group would be left without a majority of good replicas, so that
-//! nodes which all find their own disk damaged cannot together retire the last replica.
+//! RetireReplicas: declares replicas lost. The command is rejected if a group would be left without a majority of good replicas.
+//! So nodes that all find their own disk damaged cannot together retire the last replica.
 
 use mail_model::ReplicaId;
 use minicbor::{Decode, Encode};
@@ -11,7 +11,7 @@ use crate::key;
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
-/// Permanently retires replicas: all of them or none.
+/// Permanently retires replicas, atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RetireReplicas {
     /// The replicas.
@@ -63,7 +63,7 @@ mod tests {
     #[test]
     fn retiring_a_majority_requires_accept_data_loss() {
         let mut replica = Replica::bootstrapped();
-        // One shelf of three: a replica of each group.
+        // Retire the replicas on one of the three shelves: one replica of each group.
         replica.apply_ok(retire(&[1, 4, 7], false));
         replica.apply_ok(retire(&[1], false));
         let group = GroupId(1);

@@ -16,13 +16,13 @@ use crate::rows;
 /// One change of policy.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum PolicyChange {
-    /// Quota in bytes of accounts without one of their own; `None` is no limit.
+    /// The quota in bytes for accounts without their own quota; `None` means unlimited.
     #[n(1)]
     DefaultQuotaBytes(#[n(0)] Option<u64>),
-    /// The domain assumed for a login name without one.
+    /// The domain assumed for a login name that has no domain.
     #[n(2)]
     DefaultDomain(#[n(0)] Option<Domain>),
-    /// The recipient of mail for `postmaster`; `None` is the oldest account.
+    /// The recipient of mail for `postmaster`; `None` means the oldest account.
     #[n(3)]
     Postmaster(#[n(0)] Option<Target>),
     /// Whether `ann+detail` reaches `ann` in this domain.
@@ -31,7 +31,7 @@ pub enum PolicyChange {
         /// The domain.
         #[n(0)]
         domain: Domain,
-        /// The new state.
+        /// Whether subaddressing is enabled.
         #[n(1)]
         on: bool,
     },
@@ -58,7 +58,7 @@ pub enum PolicyChange {
 /// Changes the policy atomically: if one change is rejected, none applies.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetPolicy {
-    /// Applied in this order.
+    /// The changes, applied in this order.
     #[n(0)]
     pub changes: Vec<PolicyChange>,
 }

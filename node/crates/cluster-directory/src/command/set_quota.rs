@@ -1,4 +1,4 @@
-//! SetQuota: how much an account may hold.
+//! SetQuota: sets how much mail an account may store.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -15,7 +15,7 @@ pub struct SetQuota {
     /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Bytes, 0 for no limit; `None` follows the policy.
+    /// The quota in bytes, 0 for unlimited; `None` uses the quota of the policy.
     #[n(1)]
     pub quota_bytes: Option<u64>,
 }

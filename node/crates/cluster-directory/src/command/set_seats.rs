@@ -12,10 +12,10 @@ use crate::query::{self, Topology};
 use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
-/// Changes the given numbers of the goal. [`super::ChangeSeats`] then moves the groups towards it.
+/// Changes the given fields of the seat goal. [`super::ChangeSeats`] then moves the groups towards that goal.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetSeats {
-    /// The new numbers.
+    /// The new target numbers.
     #[n(0)]
     pub goal: SeatGoal,
     /// The administrator accepts that groups lose voters.
@@ -36,7 +36,7 @@ impl SetSeats {
             ensure_voters(&topology, voters)?;
         }
         let counts = || groups.iter().map(|(group, rows)| (*group, voter_count(rows, *group)));
-        // Repeating a goal needs no second consent.
+        // Repeating the current goal does not require `accept_risk` again.
         let lowers = |(group, now): (GroupId, usize)| {
             let wanted = self.goal.voters(group);
             wanted != before.voters(group) && wanted.is_some_and(|wanted| wanted < now)

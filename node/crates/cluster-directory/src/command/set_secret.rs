@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A new version is sealed only to the current keys of current nodes.
-//! - If two senders have read the same version, only one succeeds.
+//! - If two senders have read the same version, only one of them succeeds.
 
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
@@ -19,7 +19,7 @@ pub struct SetSecret {
     /// The name of the secret.
     #[n(0)]
     pub name: SecretName,
-    /// Its next version.
+    /// The next version of the secret.
     #[n(1)]
     pub secret: SealedSecret,
 }

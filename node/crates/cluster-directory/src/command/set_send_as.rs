@@ -10,13 +10,13 @@ use crate::record::{SendAs, SendAsState};
 use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
-/// Sets one right. A repetition changes nothing.
+/// Grants or revokes one send-as right. Idempotent.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetSendAs {
     /// The account that sends.
     #[n(0)]
     pub account: AccountId,
-    /// The identity that it sends as.
+    /// The identity that the account sends as.
     #[n(1)]
     pub right: SendAs,
     /// `true` grants the right, `false` revokes it.

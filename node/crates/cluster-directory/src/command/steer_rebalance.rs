@@ -10,7 +10,7 @@ use super::{ChangeReply, ensure_growth_level, require_cluster};
 use crate::rejection::CommandError;
 use crate::{key, rows};
 
-/// See [`Rebalance::after_command`]. Needs [`mail_model::Level::GROWTH`].
+/// Applies a command to the rebalance; see [`Rebalance::after_command`]. Needs [`mail_model::Level::GROWTH`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SteerRebalance {
     /// The change.
@@ -31,7 +31,7 @@ impl SteerRebalance {
     }
 }
 
-/// Counts a replica that has become a member, if a rebalance runs.
+/// Counts a replica that has become a member, if a rebalance is running.
 pub(super) fn count_move(txn: &mut StateTxn<'_>) -> Result<(), CommandError> {
     let runs = |rebalance: &Rebalance| rebalance.state == RebalanceState::Running;
     if let Some(mut rebalance) = rows::read(txn, key::REBALANCE)?.filter(runs) {

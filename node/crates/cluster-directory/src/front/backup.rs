@@ -4,7 +4,7 @@ use super::{Directory, Read, Unavailable, unexpected};
 use crate::query::{BackupState, Reply, Request};
 
 impl Directory {
-    /// The settings of the backup, and how far each group is archived. From level 10 on.
+    /// The backup settings, and how far each group is archived. Needs level 10.
     ///
     /// # Errors
     /// When the directory cannot be read.

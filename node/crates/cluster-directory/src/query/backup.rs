@@ -1,4 +1,4 @@
-//! All rows of the backup, from one view.
+//! Reads all backup rows from one view.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,8 @@ pub struct BackupState {
     /// See [`ReportEntries`].
     #[n(2)]
     pub reports: ReportEntries,
-    /// When the directory was last recovered from one replica, in milliseconds since 1970. It may have lost reports then.
+    /// When the directory was last recovered from one replica, in milliseconds since 1970. The recovery may have lost backup
+    /// reports.
     #[n(3)]
     pub recovered_ms: Option<u64>,
 }

@@ -1,4 +1,4 @@
-//! The order that is under way, and the certificates of all names.
+//! Queries for the certificate order in progress, and for the certificates of all names.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use crate::rows::{self, Rows};
 pub struct CertificateRecords {
     /// No row is older than this [`Orders::name_changes`].
     pub changes: u64,
-    /// By name.
+    /// The records, by host name.
     pub records: BTreeMap<Domain, NameRecord>,
 }
 

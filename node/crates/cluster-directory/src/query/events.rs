@@ -12,7 +12,7 @@ use crate::rows;
 /// One line of the journal.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct JournalEntry {
-    /// Its sequence number, one more than that of the previous entry.
+    /// The entry's sequence number, one more than that of the previous entry.
     #[n(0)]
     pub number: u64,
     /// What happened.

@@ -1,7 +1,7 @@
 //! Finds the accounts through which the mail for an address is forwarded to each of its destinations.
 //!
-//! Invariant: an account counts for a destination only if every path to that destination leads through it. So one person's rules
-//! never affect a destination that also gets the mail in another way.
+//! Invariant: an account counts as a forwarder for a destination only if every path to that destination leads through the
+//! account. So one person's rules never affect a destination that also gets the mail in another way.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,7 +16,7 @@ pub struct Forwarder {
     /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// The mail group that holds it.
+    /// The mail group that holds the account.
     #[n(1)]
     pub group: GroupId,
 }
@@ -37,7 +37,7 @@ impl Paths {
             return BTreeMap::new();
         }
         let (mut found, mut changed) = (BTreeMap::from([(start, BTreeSet::new())]), vec![start]);
-        // A set only shrinks once it exists, so this ends.
+        // A target's set only shrinks once it exists, so this loop terminates.
         while let Some(from) = changed.pop() {
             let mut passed = found[from].clone();
             if let &Target::Account(account) = from {

@@ -1,7 +1,7 @@
 //! The addresses that an account may send as (incident i31: "sent with the wrong domain").
 //!
-//! These are its own addresses, and the aliases that expand to it alone. Each is also valid in every alias of its domain, and
-//! with any `+detail` if the domain supports that. An alias for several people belongs to none of them.
+//! These are the account's own addresses, and the aliases that expand to this account alone. Each address is also valid in every
+//! alias of its domain, and with any `+detail` if the domain supports that. An alias for several people belongs to none of them.
 
 use mail_model::{AccountId, Address, Domain};
 use replication::{KeyRange, ShelfError};
@@ -72,7 +72,7 @@ pub(super) fn may_send_as(rows: &dyn Rows, id: AccountId, address: &Address) -> 
     }))
 }
 
-/// Whether `address` is an address of the account, or an alias that names it and nobody else.
+/// Whether `address` is an address of the account, or an alias that leads to this account and nobody else.
 fn belongs_only_to(rows: &dyn Rows, address: &Address, id: AccountId) -> Result<bool, ShelfError> {
     let mut address = address.clone();
     for _ in 0..=EXPANSION_DEPTH_MAX {

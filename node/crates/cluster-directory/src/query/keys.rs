@@ -17,7 +17,7 @@ pub struct Keyring {
     /// The nodes that have registered a key.
     #[n(0)]
     pub keys: BTreeMap<NodeId, NodeKey>,
-    /// `None` until a node has made it.
+    /// The secret; `None` until a node has created it.
     #[n(1)]
     pub secret: Option<SealedSecret>,
 }

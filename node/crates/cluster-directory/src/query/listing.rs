@@ -14,7 +14,7 @@ use crate::rows::{self, Rows};
 /// One page of a listing.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Page<T> {
-    /// In ascending order.
+    /// The rows, in ascending order.
     #[n(0)]
     pub rows: Vec<T>,
     /// Whether more rows follow the last one.
@@ -28,16 +28,16 @@ pub struct AccountSummary {
     /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// The mail group that holds it.
+    /// The mail group that holds the account.
     #[n(1)]
     pub group: GroupId,
-    /// Whether it is in use.
+    /// The account's lifecycle state.
     #[n(2)]
     pub state: AccountState,
-    /// Its addresses; the first is the primary one.
+    /// The account's addresses; the first is the primary one.
     #[n(3)]
     pub addresses: Vec<Address>,
-    /// Its own quota in bytes, 0 for none; `None` follows the policy.
+    /// The account's quota in bytes, 0 for unlimited; `None` uses the quota of the policy.
     #[n(4)]
     pub quota_bytes: Option<u64>,
     /// Creation time, in milliseconds since 1970.
@@ -48,10 +48,10 @@ pub struct AccountSummary {
 /// One line of a list of domains.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DomainSummary {
-    /// Its name.
+    /// The domain name.
     #[n(0)]
     pub domain: Domain,
-    /// Its kind.
+    /// Whether the domain is real or an alias.
     #[n(1)]
     pub kind: DomainKind,
 }
@@ -62,7 +62,7 @@ pub struct AliasSummary {
     /// The alias address.
     #[n(0)]
     pub address: Address,
-    /// Its targets.
+    /// The targets of the alias.
     #[n(1)]
     pub targets: Vec<Target>,
 }
@@ -73,7 +73,7 @@ pub struct RemovedSummary {
     /// The former account.
     #[n(0)]
     pub account: AccountId,
-    /// Its tombstone.
+    /// The account's tombstone.
     #[n(1)]
     pub record: RemovedAccount,
 }

@@ -20,7 +20,7 @@ pub enum ListSelector {
     Of(#[n(0)] Option<AccountId>),
 }
 
-/// Rules, by owner and pattern; the site comes first.
+/// Rules, sorted by owner and pattern; the site's rules come first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ListRules {
     /// The change counter of the lists when the first page was read.

@@ -13,25 +13,25 @@ pub struct LoginRecord {
     /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// The mail group that holds it.
+    /// The mail group that holds the account.
     #[n(1)]
     pub group: GroupId,
     /// The account's primary address, which may differ from the login name.
     #[n(2)]
     pub address: Address,
-    /// Its state. Check it only after the password.
+    /// The account's state. Check the state only after the password has been verified.
     #[n(3)]
     pub state: AccountState,
-    /// A match with any of them is enough.
+    /// The account's credentials. A match with any of them is enough.
     #[n(4)]
     pub credentials: Vec<Credential>,
-    /// Rises with every change of the credentials.
+    /// Increases with every change of the credentials.
     #[n(5)]
     pub credential_version: u64,
-    /// The account's quota in bytes; `None` is no limit.
+    /// The account's quota in bytes; `None` means unlimited.
     #[n(6)]
     pub quota_bytes: Option<u64>,
-    /// Mail clients may log in with any of them.
+    /// The app passwords. Mail clients may log in with any of them.
     #[cbor(n(7), skip_if = "Vec::is_empty")]
     pub app_passwords: Vec<AppPassword>,
 }
@@ -77,7 +77,7 @@ pub(super) fn login(rows: &dyn Rows, name: &str) -> Result<LoginReply, ShelfErro
     }))
 }
 
-/// The account that has `address`, under any name of its domain.
+/// The account that owns `address`, under any name of its domain.
 pub(super) fn owner_of(rows: &dyn Rows, address: &Address) -> Result<Option<AccountId>, ShelfError> {
     match rows::canonical(rows, address)? {
         Some((address, _)) => rows::owner(rows, &address),

@@ -64,7 +64,7 @@ pub(super) enum Request {
     },
     #[n(5)]
     Account(#[n(0)] AccountId),
-    /// The account that has this address among its own.
+    /// Looks up the account that owns this address.
     #[n(6)]
     AccountOf(#[n(0)] Address),
     #[n(7)]
@@ -124,7 +124,7 @@ pub(super) enum Request {
     /// From level 7 on.
     #[n(44)]
     OutboundSettings(#[n(0)] AccountId),
-    /// The accounts after this one that have such a row. From level 7 on.
+    /// Lists the outbound settings of the accounts after this account id. From level 7 on.
     #[n(45)]
     OutboundSettingsPage(#[n(0)] Option<AccountId>),
     /// From level 6 on.
@@ -139,19 +139,19 @@ pub(super) enum Request {
     /// From level 7 on.
     #[n(48)]
     DkimKeys,
-    /// The domains after this one. From level 7 on.
+    /// Lists the DKIM state of the domains after this domain. From level 7 on.
     #[n(49)]
     DkimDomains(#[n(0)] Option<Domain>),
     /// From level 6 on.
     #[n(31)]
     Orders,
-    /// The names after this one. From level 6 on.
+    /// Lists the certificate records of the names after this name. From level 6 on.
     #[n(32)]
     CertificateRecords(#[n(0)] Option<Domain>),
     /// From level 8 on.
     #[n(70)]
     ListChanges,
-    /// The rules after this one. From level 8 on.
+    /// Lists the rules after this rule. From level 8 on.
     #[n(71)]
     ListRules(#[n(0)] ListSelector, #[n(1)] Option<RuleName>),
 }
@@ -217,7 +217,7 @@ pub(super) enum Reply {
     ListRules(#[n(0)] lists::RulesPage),
 }
 
-/// Answers an encoded request by an encoded reply.
+/// Answers an encoded request with an encoded reply.
 pub(super) fn answer(view: &StateView, level: Level, request: &[u8]) -> Result<Vec<u8>, ShelfError> {
     let reply = match record::decode::<Request>(request) {
         Ok(request) => reply(view, level, &request)?,

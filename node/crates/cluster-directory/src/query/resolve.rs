@@ -30,20 +30,21 @@ pub struct Recipient {
     /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// The mail group that holds it.
+    /// The mail group that holds the account.
     #[n(1)]
     pub group: GroupId,
     /// The directory address that matched, without detail and in its real domain. If only the postmaster rule or a catch-all
-    /// matched, the requested address. For bare `postmaster` without such an address, the first address of the account.
+    /// matched, this is the requested address. For a bare `postmaster` without a matching address, it is the account's primary
+    /// address.
     #[n(2)]
     pub address: Address,
     /// The text after the `+` in the requested address.
     #[n(3)]
     pub detail: Option<String>,
-    /// The account's quota in bytes, its own or the policy's; `None` is no limit.
+    /// The account's quota in bytes, from the account or else from the policy; `None` means unlimited.
     #[n(4)]
     pub quota_bytes: Option<u64>,
-    /// The accounts that forward the mail to it. From [`Level::FORWARDING`] on.
+    /// The accounts that forward the mail to this account. From [`Level::FORWARDING`] on.
     #[cbor(n(5), skip_if = "Vec::is_empty")]
     pub forwarders: Vec<Forwarder>,
 }
@@ -51,16 +52,16 @@ pub struct Recipient {
 /// An address at another site that gets the mail.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Forward {
-    /// That address.
+    /// The remote address.
     #[n(0)]
     pub to: Address,
-    /// The local address that leads to it, as in [`Recipient::address`].
+    /// The local address that leads to the remote address, as in [`Recipient::address`].
     #[n(1)]
     pub local_address: Address,
     /// As in [`Recipient::forwarders`].
     #[cbor(n(2), skip_if = "Vec::is_empty")]
     pub forwarders: Vec<Forwarder>,
-    /// The local part of `to` as an administrator wrote it, if that has capitals.
+    /// The local part of `to` as an administrator wrote it, if that spelling has capitals.
     #[n(3)]
     local: Option<String>,
 }
@@ -107,16 +108,16 @@ pub(crate) enum Resolution {
     /// The domain is not local.
     #[n(2)]
     NoSuchDomain,
-    /// It leads to disabled accounts only.
+    /// The address leads to disabled accounts only.
     #[n(3)]
     Disabled,
-    /// It leads to an account that is being created.
+    /// The address leads to an account that is being created.
     #[n(4)]
     NotReady,
-    /// Its expansion exceeds a limit: an administrator has to shorten its aliases.
+    /// The expansion of the address exceeds a limit: an administrator has to shorten the aliases.
     #[n(5)]
     TooManyTargets,
-    /// It leads to the postmaster, and no account is active yet.
+    /// The address leads to the postmaster, and no account is active yet.
     #[n(6)]
     NoPostmaster,
     /// Some recipients are remote. From [`mail_model::Level::MAIL_OUT`] on.
@@ -198,7 +199,7 @@ pub(super) fn resolve(rows: &dyn Rows, requested: &Address) -> Result<Resolution
     }
 }
 
-/// Resolves `postmaster` without a domain. From [`Level::FORWARDING`] on, `postmaster@` the default domain is tried first.
+/// Resolves `postmaster` without a domain. From [`Level::FORWARDING`] on, `postmaster` in the default domain is tried first.
 pub(super) fn postmaster(rows: &dyn Rows, level: Level) -> Result<Resolution, ShelfError> {
     let domain = rows::policy(rows)?
         .default_domain
@@ -342,7 +343,7 @@ fn expand(rows: &dyn Rows, from: Match) -> Result<Resolution, ShelfError> {
 struct Walk {
     /// The stack of targets to visit, each with its alias depth.
     pending: Vec<(Target, usize)>,
-    /// Targets seen, so that the walk terminates even if there is a cycle.
+    /// Visited targets, so that the traversal terminates even if there is a cycle.
     seen: BTreeSet<Target>,
     accounts: BTreeSet<AccountId>,
     remote: Vec<Address>,
@@ -352,7 +353,7 @@ struct Walk {
     /// The alias depth of the last visited target.
     depth: usize,
     rows_read: usize,
-    /// The bound that was reached, if one was.
+    /// The name and value of the limit that was reached, if any.
     exceeded_limit: Option<(&'static str, usize)>,
 }
 
@@ -371,7 +372,7 @@ impl Walk {
         }
     }
 
-    /// The next account, each once; `None` at the end, or once a bound is reached.
+    /// Returns the next account that has not been returned yet; `None` at the end, or once a limit is reached.
     fn next_account(&mut self, rows: &dyn Rows) -> Result<Option<AccountId>, ShelfError> {
         while let Some((target, depth)) = self.pending.pop() {
             self.depth = depth;
@@ -408,7 +409,7 @@ impl Walk {
         Ok(None)
     }
 
-    /// Follows the forwarding of the last visited account. Returns whether the account gets the mail, too.
+    /// Follows the forwarding of the last visited account. Returns whether the account itself also gets the mail.
     fn forward(&mut self, rows: &dyn Rows, account: AccountId) -> Result<bool, ShelfError> {
         let outward = rows::outbound_settings(rows, account)?;
         let targets = Some(outward.forwarded_to).filter(|targets| !targets.is_empty());

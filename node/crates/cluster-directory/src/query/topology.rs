@@ -15,10 +15,10 @@ use crate::rows::{self, Rows};
 /// A node with its id.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct NodeInfo {
-    /// Its id.
+    /// The node id.
     #[n(0)]
     pub id: NodeId,
-    /// Its record.
+    /// The node's record.
     #[n(1)]
     pub record: Node,
 }
@@ -26,10 +26,10 @@ pub struct NodeInfo {
 /// A shelf with its id.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ShelfInfo {
-    /// Its id.
+    /// The shelf id.
     #[n(0)]
     pub id: ShelfId,
-    /// Its record.
+    /// The shelf's record.
     #[n(1)]
     pub record: Shelf,
 }
@@ -37,10 +37,10 @@ pub struct ShelfInfo {
 /// A group with its id.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GroupInfo {
-    /// Its id.
+    /// The group id.
     #[n(0)]
     pub id: GroupId,
-    /// Its record.
+    /// The group's record.
     #[n(1)]
     pub record: Group,
 }
@@ -48,39 +48,39 @@ pub struct GroupInfo {
 /// A replica with its id.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ReplicaInfo {
-    /// Its id.
+    /// The replica id.
     #[n(0)]
     pub id: ReplicaId,
-    /// Its record.
+    /// The replica's record.
     #[n(1)]
     pub record: Replica,
 }
 
-/// The cluster and its parts, each kind in the order of its ids.
+/// The cluster and its nodes, shelves, groups and replicas, each sorted by id.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Topology {
     /// Identity, version and id counters.
     #[n(0)]
     pub cluster: Cluster,
-    /// Its nodes.
+    /// All nodes.
     #[n(1)]
     pub nodes: Vec<NodeInfo>,
-    /// Their shelves.
+    /// The shelves of all nodes.
     #[n(2)]
     pub shelves: Vec<ShelfInfo>,
-    /// Its groups, the system group first.
+    /// All groups, the system group first.
     #[n(3)]
     pub groups: Vec<GroupInfo>,
-    /// Their replicas, including retired ones.
+    /// The replicas of all groups, including retired replicas.
     #[n(4)]
     pub replicas: Vec<ReplicaInfo>,
     /// The goal for seats and groups, and the groups that are forming.
     #[cbor(n(6), skip_if = "Seats::is_empty")]
     pub seats: Seats,
-    /// Retired replicas whose rows are gone.
+    /// Retired replicas whose rows have been deleted.
     #[cbor(n(7), skip_if = "RetiredReplicaIds::is_empty")]
     pub gone: RetiredReplicaIds,
-    /// The present or last rebalance, from [`Level::GROWTH`] on.
+    /// The current or most recent rebalance, from [`Level::GROWTH`] on.
     #[n(5)]
     pub rebalance: Option<Rebalance>,
     /// Removed nodes.
@@ -89,7 +89,7 @@ pub struct Topology {
     /// Removed shelves.
     #[cbor(n(9), skip_if = "Vec::is_empty")]
     pub removed_shelves: Vec<RemovedShelf>,
-    /// How often nodes, shelves, addresses and labels have changed, if ever.
+    /// The number of changes to nodes, shelves, addresses and labels; `None` if there were none.
     #[n(10)]
     pub machine_changes: Option<u64>,
     /// The current term of the floating addresses, if any node has ever held them.
@@ -104,7 +104,7 @@ impl Topology {
         self.drain(shelf).is_some()
     }
 
-    /// How a shelf is drained, if it is.
+    /// The drain mode of a shelf, or `None` if the shelf is not being drained.
     #[must_use]
     pub fn drain(&self, shelf: ShelfId) -> Option<Drain> {
         let info = self
@@ -160,7 +160,7 @@ impl Topology {
         assignments.collect()
     }
 
-    /// The replicas that never run again.
+    /// The replicas that must never run again.
     #[must_use]
     pub fn given_up(&self) -> GivenUpReplicas {
         let retired = self.replicas.iter().filter(|info| info.record.retired);

@@ -5,18 +5,18 @@ use std::fmt;
 use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
 
-/// The lifecycle state of an account: Creating -> Active <-> Disabled. It can be removed in any state, and then has a separate
-/// record.
+/// The lifecycle state of an account: Creating -> Active <-> Disabled. An account can be removed in any state, and then has a
+/// separate record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode)]
 #[cbor(index_only)]
 pub enum AccountState {
-    /// Has its id, its group and its address; its mailboxes are being created. Mail for it is deferred.
+    /// The account has an id, a group and an address; its mailboxes are being created. Mail for the account is deferred.
     #[n(0)]
     Creating,
     /// In use.
     #[n(1)]
     Active,
-    /// Its mail is retained, but logins and new mail are rejected.
+    /// The account's mail is retained, but logins and new mail are rejected.
     #[n(2)]
     Disabled,
 }
@@ -51,19 +51,19 @@ impl fmt::Debug for Credential {
 /// A password for one mail client or device. From level 9 on.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AppPassword {
-    /// Log index of the command that created it, which is unique.
+    /// The log index of the command that created the app password. The index is unique.
     #[n(0)]
     pub id: u64,
-    /// The name that its owner gave it; unique within the account.
+    /// The name that the owner gave the app password; unique within the account.
     #[n(1)]
     pub name: String,
-    /// Its stored credentials.
+    /// The stored credentials.
     #[n(2)]
     pub credentials: Vec<Credential>,
-    /// Log time of its creation, in milliseconds since 1970.
+    /// The log timestamp of the creation, in milliseconds since 1970.
     #[n(3)]
     pub created_ms: u64,
-    /// Log time of the last login that a node has recorded, in milliseconds since 1970.
+    /// The log timestamp of the last login that a node has recorded, in milliseconds since 1970.
     #[n(4)]
     pub used_ms: Option<u64>,
 }
@@ -71,40 +71,40 @@ pub struct AppPassword {
 /// An account that exists.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Account {
-    /// The mail group that holds its mailboxes.
+    /// The mail group that holds the account's mailboxes.
     #[n(0)]
     pub group: GroupId,
-    /// Its state.
+    /// The lifecycle state.
     #[n(1)]
     pub state: AccountState,
-    /// Its addresses, at least one; the first is the primary one.
+    /// The account's addresses, at least one; the first is the primary one.
     #[n(2)]
     pub addresses: Vec<Address>,
-    /// Its own quota in bytes, 0 for none; `None` follows the policy.
+    /// The account's quota in bytes, 0 for unlimited; `None` uses the quota of the policy.
     #[n(3)]
     pub quota_bytes: Option<u64>,
-    /// Its login credentials; if empty, nobody can log in.
+    /// The login credentials; if empty, nobody can log in.
     #[n(4)]
     pub credentials: Vec<Credential>,
-    /// Log index of the command that set the credentials: rises with each change.
+    /// The log index of the command that set the credentials. It increases with each change.
     #[n(5)]
     pub credential_version: u64,
-    /// Log time of its creation, in milliseconds since 1970.
+    /// The log timestamp of the account's creation, in milliseconds since 1970.
     #[n(6)]
     pub created_ms: u64,
-    /// Its app passwords, the oldest first. A new password removes them.
+    /// The app passwords, oldest first. Setting a new password removes them.
     #[cbor(n(7), skip_if = "Vec::is_empty")]
     pub app_passwords: Vec<AppPassword>,
 }
 
 impl Account {
-    /// Its primary address.
+    /// The account's primary address.
     #[must_use]
     pub fn primary(&self) -> Option<&Address> {
         self.addresses.first()
     }
 
-    /// Its quota in bytes, given the policy's `default_bytes`; `None` is no limit.
+    /// The account's quota in bytes, given the policy's `default_bytes`; `None` means unlimited.
     #[must_use]
     pub fn effective_quota(&self, default_bytes: Option<u64>) -> Option<u64> {
         self.quota_bytes.or(default_bytes).filter(|bytes| *bytes > 0)
@@ -114,39 +114,39 @@ impl Account {
 /// The row that maps an address to its account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct AddressOwner {
-    /// An account that lists the address among its own.
+    /// The account that owns the address.
     #[n(0)]
     pub(crate) account: AccountId,
 }
 
-/// The tombstone of a removed account while its group still has its mail. It has enough data to restore the account.
+/// The tombstone of a removed account whose mail has not been erased yet. The tombstone has enough data to restore the account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemovedAccount {
-    /// The mail group that holds its mailboxes.
+    /// The mail group that holds the account's mailboxes.
     #[n(0)]
     pub group: GroupId,
-    /// Its primary address, which may have been reassigned.
+    /// The former primary address, which may have been reassigned.
     #[n(1)]
     pub address: Option<Address>,
-    /// Start of the retention period for its mail, in milliseconds since 1970: the log time of its removal.
+    /// Start of the retention period for the account's mail, in milliseconds since 1970: the log timestamp of the removal.
     #[n(2)]
     pub removed_ms: u64,
-    /// Its other addresses.
+    /// The account's other former addresses.
     #[cbor(n(3), skip_if = "Vec::is_empty")]
     pub more_addresses: Vec<Address>,
-    /// Its own quota, as [`Account::quota_bytes`].
+    /// The account's quota, as [`Account::quota_bytes`].
     #[n(4)]
     pub quota_bytes: Option<u64>,
-    /// Creation time, in milliseconds since 1970; unknown if an older program removed it.
+    /// Creation time, in milliseconds since 1970; unknown if an older release removed the account.
     #[n(5)]
     pub created_ms: Option<u64>,
-    /// Its mail is being erased, so the account can no longer be restored.
+    /// Whether the mail is being erased, so that the account can no longer be restored.
     #[cbor(n(6), skip_if = "std::ops::Not::not")]
     pub is_erased: bool,
 }
 
 impl RemovedAccount {
-    /// Its former addresses, the primary one first.
+    /// The account's former addresses, the primary one first.
     pub fn addresses(&self) -> impl Iterator<Item = &Address> {
         self.address.iter().chain(&self.more_addresses)
     }

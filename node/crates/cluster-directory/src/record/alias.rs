@@ -14,7 +14,7 @@ pub enum Target {
     /// An account, whatever its addresses are.
     #[n(1)]
     Account(#[n(0)] AccountId),
-    /// An address at another site. Only aliases and forwardings name one, from [`mail_model::Level::MAIL_OUT`] on.
+    /// An address at another site. Only aliases and forwardings may have such a target, from [`mail_model::Level::MAIL_OUT`] on.
     #[n(2)]
     Remote(#[n(0)] Address),
     /// A remote address with its local part as written, if that has capitals. Only the remote site may ignore the case (RFC 5321
@@ -24,7 +24,7 @@ pub enum Target {
 }
 
 impl Target {
-    /// The target without the case of its local part. An alias or a forwarding names each of these once.
+    /// The target without the original case of its local part. An alias or a forwarding lists each such target only once.
     pub(crate) fn uncased(&self) -> Self {
         match self {
             Self::RemoteCased(address, _) => Self::Remote(address.clone()),
@@ -36,7 +36,7 @@ impl Target {
         matches!(self, Self::RemoteCased(..))
     }
 
-    /// Adds it to `targets`. If it is there in another case, the new spelling replaces the old one.
+    /// Adds this target to `targets`. If it is already there with different letter case, the new spelling replaces the old one.
     pub(crate) fn add_to(self, targets: &mut Vec<Self>) {
         let is_same = |known: &&mut Self| match (&**known, &self) {
             (Self::Remote(one) | Self::RemoteCased(one, _), Self::Remote(other) | Self::RemoteCased(other, _)) => {
@@ -64,7 +64,7 @@ impl fmt::Display for Target {
 /// An alias: maps one address to many targets, each of which exists locally or is remote.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct Alias {
-    /// Its targets, each once, in the order in which they were added; never empty.
+    /// The targets, without duplicates, in the order in which they were added; never empty.
     #[n(0)]
     pub(crate) targets: Vec<Target>,
 }

@@ -17,10 +17,10 @@ pub(crate) struct Announcements {
 /// One announcement.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Announcement {
-    /// Its number, from 1.
+    /// The announcement's number, counted from 1.
     #[n(0)]
     pub number: u64,
-    /// When it was made, in milliseconds of log time.
+    /// The log timestamp of the announcement, in milliseconds.
     #[n(1)]
     pub time_ms: u64,
     /// Plain text, as the administrator typed it.

@@ -1,6 +1,7 @@
-//! Where the cluster writes its backup, and how far each group is archived there. `docs/developer/backup.md` has the states.
+//! Where the cluster writes its backup, and how far each group is archived. `docs/developer/backup.md` describes the states.
 //!
-//! Invariant: epochs and runs are identified by log time. No identifier is reused, even if a recovered directory has lost some.
+//! Invariant: epochs and runs are identified by log timestamps. No identifier is reused, even if a recovered directory has lost
+//! some of them.
 
 use mail_model::{EntryId, Level, LogIndex, LogPosition, NodeId};
 use minicbor::{Decode, Encode};
@@ -17,7 +18,7 @@ pub struct Backup {
     /// The schedule.
     #[n(2)]
     pub schedule: BackupSchedule,
-    /// When the latest run began. Each group has to write a base for it.
+    /// When the latest run began. Each group has to write a base snapshot for that run.
     #[n(3)]
     pub run_ms: u64,
 }
@@ -25,10 +26,10 @@ pub struct Backup {
 /// The backup destination.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BackupDestination {
-    /// Its address, as an administrator writes it.
+    /// The destination's address, as an administrator writes it.
     #[n(0)]
     pub address: String,
-    /// The sealing key and the credential, wrapped like private keys.
+    /// The sealing key and the credential, encrypted in the same way as private keys.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub wrapped: Vec<u8>,
 }
@@ -36,7 +37,7 @@ pub struct BackupDestination {
 /// The backup schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BackupSchedule {
-    /// When a run begins, in minutes after midnight in the zone of the policy.
+    /// When a run begins, in minutes after midnight in the time zone of the policy.
     #[n(0)]
     pub at_minute: u32,
     /// Days between two runs.
@@ -63,16 +64,16 @@ pub struct GroupBackup {
     /// The position at which the archived log continues. It never decreases.
     #[n(0)]
     pub archived: Option<LogPosition>,
-    /// The latest base.
+    /// The latest base snapshot.
     #[n(1)]
     pub base: Option<BackupBase>,
-    /// The entry at which the archived log restarted, until a base from that point on is complete.
+    /// The entry at which the archived log restarted. Set until a base snapshot from that point on is complete.
     #[n(2)]
     pub needs_base: Option<EntryId>,
     /// The latest gap.
     #[n(3)]
     pub gap: Option<BackupGap>,
-    /// The base that a node is writing now.
+    /// The base snapshot that a node is writing now.
     #[n(4)]
     pub running: Option<RunningBase>,
     /// Why a node cannot archive the group.
@@ -80,44 +81,44 @@ pub struct GroupBackup {
     pub error: Option<BackupError>,
 }
 
-/// A complete base.
+/// A complete base snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BackupBase {
-    /// The log position of its state.
+    /// The log position of the snapshot's state.
     #[n(0)]
     pub position: LogPosition,
     /// The level of that state.
     #[n(1)]
     pub level: Level,
-    /// The latest run when it began.
+    /// The start time of the latest backup run when this snapshot began.
     #[n(2)]
     pub run_ms: u64,
-    /// When it began, in milliseconds since 1970.
+    /// When the snapshot began, in milliseconds since 1970.
     #[n(3)]
     pub began_ms: u64,
-    /// Bytes that it added to the destination.
+    /// Bytes that the snapshot added to the destination.
     #[n(4)]
     pub added_bytes: u64,
 }
 
-/// A period for which the archive has no log. Both ends are log times, in milliseconds since 1970.
+/// A period for which the archive has no log. Both ends are log timestamps, in milliseconds since 1970.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BackupGap {
-    /// The last archived state before it.
+    /// The time of the last archived state before the gap.
     #[n(0)]
     pub after_ms: u64,
-    /// The base that ends it; `None` while it is open.
+    /// The time of the base snapshot that ends the gap; `None` while the gap is open.
     #[n(1)]
     pub until_ms: Option<u64>,
 }
 
-/// A base that is being written.
+/// A base snapshot that is being written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RunningBase {
-    /// The node that writes it.
+    /// The node that writes the snapshot.
     #[n(0)]
     pub node: NodeId,
-    /// Bytes that it has added so far.
+    /// Bytes that the snapshot has added so far.
     #[n(1)]
     pub added_bytes: u64,
     /// Time of the node's last report, in milliseconds since 1970.
@@ -125,13 +126,13 @@ pub struct RunningBase {
     pub reported_ms: u64,
 }
 
-/// A failure of one node.
+/// A backup failure on one node.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BackupError {
-    /// That node.
+    /// The node that failed.
     #[n(0)]
     pub node: NodeId,
-    /// The latest run when its attempt began.
+    /// The start time of the latest backup run when the node's attempt began.
     #[n(1)]
     pub run_ms: u64,
     /// What failed.
@@ -139,19 +140,20 @@ pub struct BackupError {
     pub text: String,
 }
 
-/// The latest consecutive entries of the system group that are all backup reports. They alone do not trigger a new segment.
+/// The latest consecutive entries of the system group that are all backup reports. Such entries alone do not trigger a new
+/// segment.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct ReportEntries {
-    /// The index of the first one.
+    /// The index of the first of these entries.
     #[n(0)]
     pub first: LogIndex,
-    /// The index of the last one.
+    /// The index of the last of these entries.
     #[n(1)]
     pub last: LogIndex,
 }
 
 impl GroupBackup {
-    /// Records durable files. Older ones change nothing, so a report may be late or duplicated.
+    /// Records newly durable files. Older files change nothing, so a report may be late or duplicated.
     pub fn advance(&mut self, archived: Option<LogPosition>, base: Option<BackupBase>) {
         self.archived = self.archived.max(archived);
         let Some(base) = base else { return };
@@ -166,7 +168,7 @@ impl GroupBackup {
         }
     }
 
-    /// Whether the log has a gap that no base has ended yet.
+    /// Whether the log has a gap that no base snapshot has ended yet.
     #[must_use]
     pub fn has_open_gap(&self) -> bool {
         self.gap.is_some_and(|gap| gap.until_ms.is_none())

@@ -17,10 +17,10 @@ pub struct Orders {
     /// Counts the changes to any [`NameRecord`].
     #[n(1)]
     pub name_changes: u64,
-    /// `None` before the first order, and after the CA has forgotten it.
+    /// The ACME account. `None` before the first order, and after the CA has forgotten the account.
     #[n(2)]
     pub account: Option<AcmeAccount>,
-    /// The one order that is under way.
+    /// The order in progress. There is at most one.
     #[n(3)]
     pub order: Option<Order>,
     /// No order begins before this time.
@@ -40,7 +40,7 @@ pub struct AcmeAccount {
     /// The contact address registered with the CA.
     #[n(2)]
     pub contact: Option<String>,
-    /// Its key (PKCS #8), encrypted.
+    /// The account key (PKCS #8), encrypted.
     #[cbor(n(3), with = "minicbor::bytes")]
     pub key: Vec<u8>,
 }
@@ -48,16 +48,16 @@ pub struct AcmeAccount {
 /// An order of one certificate.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Order {
-    /// The names that it is to cover.
+    /// The names that the certificate is to cover.
     #[n(0)]
     pub names: Vec<Domain>,
-    /// Its key (PKCS #8), encrypted.
+    /// The certificate's private key (PKCS #8), encrypted.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub key: Vec<u8>,
-    /// The log time of its last step.
+    /// The log timestamp of the order's last step.
     #[n(2)]
     pub since_ms: u64,
-    /// Its URL, once the CA has it.
+    /// The order's URL, once the CA has accepted the order.
     #[n(3)]
     pub url: Option<String>,
     /// The challenges that the CA will validate.
@@ -68,7 +68,7 @@ pub struct Order {
     pub holders: BTreeSet<NodeId>,
 }
 
-/// How the cluster proves that a name is its own.
+/// How the cluster proves that it controls a name.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum Challenge {
     /// http-01 (RFC 8555 section 8.3).
@@ -96,13 +96,13 @@ pub enum Challenge {
 /// The certificate state of one host name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct NameRecord {
-    /// The latest certificate that covers it.
+    /// The latest certificate that covers the name.
     #[n(0)]
     pub certificate: Option<Certificate>,
-    /// The log time at which that certificate was issued.
+    /// The log timestamp at which that certificate was issued.
     #[n(1)]
     pub issued_ms: u64,
-    /// The last failure, if no certificate came after it.
+    /// The last failure, if no certificate was issued after it.
     #[n(2)]
     pub failure: Option<OrderFailure>,
     /// Whether an administrator's request for a new order is pending.
@@ -113,19 +113,19 @@ pub struct NameRecord {
 /// A certificate with its key.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Certificate {
-    /// The URL of the directory of the CA that issued it.
+    /// The directory URL of the CA that issued the certificate.
     #[n(0)]
     pub authority: String,
     /// The certificate, followed by its intermediates, in PEM.
     #[n(1)]
     pub chain: String,
-    /// Its key (PKCS #8), encrypted.
+    /// The private key (PKCS #8), encrypted.
     #[cbor(n(2), with = "minicbor::bytes")]
     pub key: Vec<u8>,
     /// When renewal is due.
     #[n(3)]
     pub renew_ms: u64,
-    /// When it expires.
+    /// When the certificate expires.
     #[n(4)]
     pub end_ms: u64,
 }

@@ -8,7 +8,7 @@ use super::Target;
 /// Whether a domain is real or an alias.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum DomainKind {
-    /// It holds addresses.
+    /// A real domain, which holds addresses.
     #[n(0)]
     Own {
         /// Whether `ann+detail` reaches `ann`.
@@ -18,7 +18,7 @@ pub enum DomainKind {
         #[n(1)]
         catch_all: Option<Target>,
     },
-    /// Every address in it is the one with the same local part in another domain, which is [`DomainKind::Own`].
+    /// An alias: each address maps to the address with the same local part in another domain, which is [`DomainKind::Own`].
     #[n(1)]
     AliasOf(#[n(0)] Domain),
 }
@@ -26,13 +26,13 @@ pub enum DomainKind {
 /// One domain.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct DomainRecord {
-    /// Its kind.
+    /// Whether the domain is real or an alias.
     #[n(0)]
     pub(crate) kind: DomainKind,
 }
 
 impl DomainRecord {
-    /// A domain as it is when added: with `+detail`, without a catch-all.
+    /// The record of a newly added domain: with `+detail`, without a catch-all.
     pub(crate) fn new() -> Self {
         Self {
             kind: DomainKind::Own {

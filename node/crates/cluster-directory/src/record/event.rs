@@ -12,7 +12,7 @@ use crate::limits::{EVENT_EVIDENCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_M
 /// Something that happened, or that was decided, with its reasons.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Event {
-    /// Its time by the reporting node's clock, in milliseconds since 1970.
+    /// The event's time by the reporting node's clock, in milliseconds since 1970.
     #[n(0)]
     pub time_ms: u64,
     /// The reporting node.
@@ -24,7 +24,7 @@ pub struct Event {
     /// The affected object.
     #[n(3)]
     pub subject: Subject,
-    /// The event in one line, for people.
+    /// A one-line, human-readable description.
     #[n(4)]
     pub text: String,
     /// The supporting observations, one line each.

@@ -7,13 +7,13 @@ use minicbor::{Decode, Encode};
 /// The valid key of a node. `docs/developer/keys.md` has the rules.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct NodeKey {
-    /// The number of the certificate by which the CA admitted the node. A later one has a higher number.
+    /// The number of the certificate by which the CA admitted the node. A later certificate has a higher number.
     #[n(0)]
     pub admission: u64,
-    /// How often the node has renewed its key since.
+    /// How often the node has renewed its key since that admission.
     #[n(1)]
     pub renewals: u32,
-    /// SHA-256 of the public key that the node shows in handshakes.
+    /// SHA-256 of the public key that the node presents in handshakes.
     #[cbor(n(2), with = "minicbor::bytes")]
     pub fingerprint: [u8; 32],
     /// The public key that secrets are sealed to (X25519).
@@ -40,13 +40,13 @@ pub enum SecretName {
 /// A secret of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SealedSecret {
-    /// Counts from 1 how often it was set.
+    /// The version: 1 when the secret is first set, and one more with each update.
     #[n(0)]
     pub version: u64,
-    /// When its content was made, in milliseconds since 1970, by the clock of the node that made it.
+    /// When the content was generated, in milliseconds since 1970, by the clock of the node that generated it.
     #[n(1)]
     pub created_ms: u64,
-    /// The content, once for each node, in the order of their ids.
+    /// The content, sealed once for each node, in the order of the node ids.
     #[n(2)]
     pub envelopes: Vec<Envelope>,
     /// The content, sealed to the key of the CA, which the recovery key decrypts. Empty if the secret must not be recoverable.
@@ -60,7 +60,7 @@ pub struct Envelope {
     /// The node.
     #[n(0)]
     pub node: NodeId,
-    /// Its [`NodeKey::encryption`] at that time.
+    /// The node's [`NodeKey::encryption`] when the secret was sealed.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub key: [u8; 32],
     /// The secret, sealed to that key.

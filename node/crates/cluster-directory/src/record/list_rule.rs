@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 /// The counters for all lists together.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct ListsHead {
-    /// How often a rule was set or removed. Hits do not count. It only grows.
+    /// How often a rule was set or removed. Hits do not count. The counter only increases.
     #[n(0)]
     pub(crate) changes: u64,
     /// How many rules there are.
@@ -20,7 +20,7 @@ pub struct RuleName {
     /// The account that owns the list; `None` for the site's list.
     #[n(0)]
     pub owner: Option<AccountId>,
-    /// What it matches.
+    /// The pattern that the rule matches.
     #[n(1)]
     pub pattern: String,
 }
@@ -43,16 +43,16 @@ pub enum RuleEffect {
 /// The fields of a rule that its author sets.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RuleTerms {
-    /// Its effect.
+    /// The rule's effect.
     #[n(0)]
     pub effect: RuleEffect,
     /// The reason for the rule; may be empty.
     #[n(1)]
     pub comment: String,
-    /// Who set it.
+    /// Who set the rule.
     #[n(2)]
     pub author: String,
-    /// When it stops matching, in milliseconds since 1970. Its row stays until somebody removes it.
+    /// When the rule stops matching, in milliseconds since 1970. The row stays until somebody removes the rule.
     #[n(3)]
     pub expires_ms: Option<u64>,
 }
@@ -60,16 +60,16 @@ pub struct RuleTerms {
 /// One rule.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ListRule {
-    /// The fields that its author set.
+    /// The fields that the rule's author set.
     #[n(0)]
     pub terms: RuleTerms,
-    /// When its effect was set, in milliseconds of log time.
+    /// The log timestamp at which the rule's effect was set, in milliseconds.
     #[n(1)]
     pub created_ms: u64,
     /// Messages whose verdict this rule has decided since then, as far as the nodes have reported them.
     #[n(2)]
     pub hits: u64,
-    /// When the last of them was reported, in milliseconds of log time.
+    /// The log timestamp at which the last hit was reported, in milliseconds.
     #[n(3)]
     pub last_hit_ms: Option<u64>,
 }

@@ -21,10 +21,10 @@ pub struct NodeAddress {
 /// The attributes of a shelf that placement uses.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ShelfAttributes {
-    /// Its failure domains, including the labels of its node.
+    /// The shelf's failure domains, including the labels of its node.
     #[n(0)]
     pub labels: Labels,
-    /// Its share of the replicas, in percent of the usual one.
+    /// The shelf's share of the replicas, in percent of the default share.
     #[n(1)]
     pub weight: u32,
 }
@@ -32,27 +32,27 @@ pub struct ShelfAttributes {
 /// A node that is permanently excluded from the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemovedNode {
-    /// Its id.
+    /// The node id.
     #[n(0)]
     pub id: NodeId,
-    /// Its last name. Another node may have it now.
+    /// The node's last name. Another node may have that name now.
     #[n(1)]
     pub name: String,
-    /// An administrator has declared its key compromised.
+    /// Whether an administrator has declared the node's key compromised.
     #[n(2)]
     pub is_refused: bool,
 }
 
-/// A shelf that is never used again. Retired replicas still name it.
+/// A shelf that is never used again. Retired replicas still refer to it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemovedShelf {
-    /// Its id.
+    /// The shelf id.
     #[n(0)]
     pub id: ShelfId,
-    /// The node that had it.
+    /// The node that owned the shelf.
     #[n(1)]
     pub node: NodeId,
-    /// Its last name.
+    /// The shelf's last name.
     #[n(2)]
     pub name: String,
 }

@@ -50,7 +50,7 @@ pub use sending::{ForeignFrom, SendAs, SendAsState};
 pub(super) use topology::AuthorityKey;
 pub use topology::{Cluster, Group, Node, Replica, Shelf};
 
-/// The record version that this program writes, and the only one that it reads.
+/// The record version that this release writes, and the only version that it reads.
 const VERSION: u8 = 1;
 
 /// Encodes a value for storage or transmission.
@@ -70,14 +70,15 @@ pub(super) fn encode<T: Encode<()>>(value: &T) -> Vec<u8> {
 pub(super) fn decode<T: for<'b> Decode<'b, ()>>(bytes: &[u8]) -> Result<T, String> {
     match bytes.split_first() {
         Some((&VERSION, body)) => minicbor::decode(body).map_err(|error| error.to_string()),
-        Some((version, _)) => Err(format!("version {version}, this program knows {VERSION}")),
+        Some((version, _)) => Err(format!("version {version}, this release supports {VERSION}")),
         None => Err("no bytes".to_owned()),
     }
 }
 
-/// The error for a stored row that fails to decode. The replica stops, since its state would otherwise diverge from the others.
+/// The error for a stored row that fails to decode. The replica stops, since its state would otherwise diverge from the other
+/// replicas.
 ///
-/// The state machine does not know which shelf it runs on; its caller does, and reports that.
+/// The state machine does not know which shelf it runs on. The caller knows the shelf, and reports it.
 pub(super) fn damaged(key: &[u8], reason: impl std::fmt::Display) -> ShelfError {
     let label = ShelfLabel::new("of the directory", 0);
     let detail = format!("row {}: {reason}", key.escape_ascii());

@@ -1,7 +1,7 @@
 //! Where the mail of an account is forwarded, and how much the account may send to other sites. From
 //! [`mail_model::Level::MAIL_OUT`] on.
 //!
-//! Invariant: the row exists only while its account does, and only if it holds something.
+//! Invariant: the row exists only while its account exists, and only if a setting differs from the default.
 
 use minicbor::{Decode, Encode};
 
@@ -13,10 +13,10 @@ pub struct OutboundSettings {
     /// The forwarding targets, without duplicates; empty if the mail is not forwarded.
     #[n(0)]
     pub forwarded_to: Vec<Target>,
-    /// Whether the account gets forwarded mail, too.
+    /// Whether the account also keeps a copy of forwarded mail.
     #[n(1)]
     pub keeps_copy: bool,
-    /// `None` if the default from the cluster file applies.
+    /// The account's rate limit; `None` if the default from the cluster file applies.
     #[n(2)]
     pub allowance: Option<Allowance>,
 }
@@ -24,10 +24,10 @@ pub struct OutboundSettings {
 /// A sending rate limit: the number of remote recipients after which further mail is held.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Allowance {
-    /// In one hour.
+    /// The limit per hour.
     #[n(0)]
     pub per_hour: u32,
-    /// In one day.
+    /// The limit per day.
     #[n(1)]
     pub per_day: u32,
 }

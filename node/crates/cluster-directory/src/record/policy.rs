@@ -8,19 +8,20 @@ use super::Target;
 /// The policy of a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Policy {
-    /// Quota in bytes of accounts that have none of their own; `None` is no limit.
+    /// The quota in bytes for accounts without their own quota; `None` means unlimited.
     #[n(1)]
     pub default_quota_bytes: Option<u64>,
-    /// The domain assumed for a login name without one.
+    /// The domain assumed for a login name that has no domain.
     #[n(2)]
     pub default_domain: Option<Domain>,
-    /// The recipient of mail for `postmaster` where no such address exists; `None` is the oldest account.
+    /// The recipient of mail for `postmaster` where no such address exists; `None` means the oldest account.
     #[n(3)]
     pub postmaster: Option<Target>,
-    /// The IANA name of the zone in which new mail is dated; `None` is UTC. Only front nodes look the name up.
+    /// The IANA name of the time zone in which new mail is dated; `None` means UTC. Only nodes that serve clients look up the
+    /// name.
     #[n(4)]
     pub time_zone: Option<String>,
-    /// Whether submission rejects a From field that the account may not send as. Otherwise it only records the field.
+    /// Whether submission rejects a From field that the account may not send as. If not, submission only records the field.
     #[cbor(n(5), skip_if = "std::ops::Not::not")]
     pub refuses_foreign_from: bool,
     /// Networks, as text, from which every account may send as anybody.

@@ -9,7 +9,7 @@ use minicbor::{Decode, Encode};
 /// Where clients reach a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct PublicEndpoints {
-    /// Its own addresses, as clients see them.
+    /// The node's addresses, as clients see them.
     #[n(0)]
     pub addresses: Vec<IpAddr>,
     /// The port of each enabled listener, keyed by the listener's standard port.
@@ -20,13 +20,13 @@ pub struct PublicEndpoints {
 /// One node's term as holder of the floating addresses. The default is the state before the first term.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct FloatingTerm {
-    /// Grows by one with each change.
+    /// The term number, which increases by one with each change.
     #[n(0)]
     pub number: u64,
-    /// `None` while any node may take them.
+    /// The node that holds the floating addresses; `None` while any node may take them.
     #[n(1)]
     pub holder: Option<NodeId>,
-    /// The holder of an earlier term may still have had the addresses when this term began.
+    /// Whether the holder of an earlier term may still have had the addresses when this term began.
     #[n(2)]
     pub may_overlap: bool,
 }

@@ -1,6 +1,6 @@
 //! An account's send-as rights, and its attempts to send as an address without a right.
 //!
-//! Invariant: the row exists only while its account does, and only if it holds something.
+//! Invariant: the row exists only while its account exists, and only if it holds a right or a record.
 
 use std::fmt;
 
@@ -29,16 +29,16 @@ impl fmt::Display for SendAs {
     }
 }
 
-/// A From field that the account had no right to.
+/// A From field that the account had no right to use.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ForeignFrom {
-    /// The address, or the text of a field without one.
+    /// The address, or the text of the field if it contains no address.
     #[n(0)]
     pub from: String,
     /// The IP address of the client.
     #[n(1)]
     pub peer: String,
-    /// Log time of the record, in milliseconds since 1970.
+    /// The log timestamp of the record, in milliseconds since 1970.
     #[n(2)]
     pub recorded_ms: u64,
 }
@@ -46,7 +46,7 @@ pub struct ForeignFrom {
 /// The send-as rights of one account, and the records of its foreign From fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct SendAsState {
-    /// The rights, in the order in which they were given.
+    /// The rights, in the order in which they were granted.
     #[n(0)]
     pub rights: Vec<SendAs>,
     /// The records, oldest first; one for each address.

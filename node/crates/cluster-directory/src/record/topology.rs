@@ -6,13 +6,13 @@ use placement::{Assignment, Stage, VoteChange};
 
 use super::{NodeAddress, NodeKey, PublicEndpoints, ShelfAttributes};
 
-/// The cluster and its id counters. They only grow, so no id is reused.
+/// The cluster and its id counters. The counters only increase, so no id is reused.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Cluster {
-    /// Its id.
+    /// The cluster id.
     #[n(0)]
     pub id: ClusterId,
-    /// 1 in every cluster. The level determines which features a cluster may use (DESIGN D21).
+    /// Always 1. The level, not this version, determines which features a cluster may use (DESIGN D21).
     #[n(1)]
     pub version: u32,
     /// The id of the next account.
@@ -24,14 +24,14 @@ pub struct Cluster {
     /// The id of the next replica.
     #[n(4)]
     pub next_replica: ReplicaId,
-    /// Log time of the bootstrap, in milliseconds since 1970.
+    /// The log timestamp of the bootstrap, in milliseconds since 1970.
     #[n(5)]
     pub bootstrapped_ms: u64,
     /// When the directory was last recovered from a single replica, in milliseconds since 1970. If two replicas conflict, the one
     /// with the later time wins.
     #[n(6)]
     pub recovered_ms: Option<u64>,
-    /// The highest level that its groups may adopt. It only grows.
+    /// The highest level that the cluster's groups may adopt. The level only increases.
     #[cbor(n(7), skip_if = "Level::is_first")]
     pub level: Level,
     /// The first release that supports that level, see [`LevelMark::program`].
@@ -40,7 +40,7 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Its level, with the release that it needs.
+    /// The cluster's level, with the release that the level needs.
     #[must_use]
     pub fn level_mark(&self) -> LevelMark {
         LevelMark {
@@ -67,23 +67,23 @@ pub(crate) struct AuthorityKey {
 /// One node.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Node {
-    /// Its name in the cluster file.
+    /// The node's name in the cluster file.
     #[n(0)]
     pub name: String,
-    /// The highest level that its program supports, as reported at the node's last start. `None` until it has reported one, which
-    /// release 66f3db8 never does.
+    /// The highest level that the node's release supports, as reported at the node's last start. `None` until the node has
+    /// reported a level, which release 66f3db8 never does.
     #[n(1)]
     pub supported_level: Option<Level>,
-    /// The release that it ran then, such as `0.1.0`.
+    /// The release that the node ran at its last start, such as `0.1.0`.
     #[n(2)]
     pub program: Option<String>,
     /// For an initial node, `None` until it has registered the address, at [`Level::GROWTH`].
     #[n(3)]
     pub address: Option<NodeAddress>,
-    /// `None` until the node has registered it, at [`Level::NODE_KEYS`].
+    /// The node's key; `None` until the node has registered it, at [`Level::NODE_KEYS`].
     #[n(4)]
     pub key: Option<NodeKey>,
-    /// `None` until the node has registered it, at [`Level::ONE_NAME`].
+    /// The node's public endpoints; `None` until the node has registered them, at [`Level::ONE_NAME`].
     #[n(5)]
     pub public: Option<PublicEndpoints>,
 }
@@ -105,19 +105,19 @@ impl Node {
 /// One shelf.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Shelf {
-    /// The node that it belongs to.
+    /// The node that owns the shelf.
     #[n(0)]
     pub node: NodeId,
-    /// Its name on that node.
+    /// The shelf's name on that node.
     #[n(1)]
     pub name: String,
-    /// An administrator has marked it for draining: its replicas move to other shelves.
+    /// Whether an administrator has marked the shelf for draining: its replicas move to other shelves.
     #[cbor(n(2), skip_if = "std::ops::Not::not")]
     pub drained: bool,
-    /// The administrator accepts that its replicas move to shelves where they are less safe.
+    /// Whether the administrator accepts that the shelf's replicas move to shelves where they are less safe.
     #[cbor(n(3), skip_if = "std::ops::Not::not")]
     pub accepts_risk: bool,
-    /// For an initial shelf, `None` until its node has registered them, at [`Level::GROWTH`].
+    /// The shelf's attributes. For an initial shelf, `None` until its node has registered them, at [`Level::GROWTH`].
     #[n(4)]
     pub attributes: Option<ShelfAttributes>,
 }
@@ -125,10 +125,10 @@ pub struct Shelf {
 /// One group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Group {
-    /// The number of its accounts, including those being created; 0 for the system group.
+    /// The number of accounts in the group, including those being created; 0 for the system group.
     #[n(0)]
     pub accounts: u64,
-    /// The level that is in force in it. The group itself may be ahead of this for a moment.
+    /// The level in force in the group, as the directory knows it. The group itself may briefly be at a higher level.
     #[cbor(n(1), skip_if = "Level::is_first")]
     pub level: Level,
 }
@@ -136,34 +136,36 @@ pub struct Group {
 /// One replica. Its row is deleted some time after it is retired, and its id is never reused.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Replica {
-    /// Its group.
+    /// The replica's group.
     #[n(0)]
     pub group: GroupId,
-    /// Its shelf.
+    /// The shelf that holds the replica.
     #[n(1)]
     pub shelf: ShelfId,
-    /// Whether it is retired, which excludes it from all communication permanently.
+    /// Whether the replica is retired, which excludes it from all communication permanently.
     #[n(2)]
     pub retired: bool,
-    /// Whether it is a non-voting learner. The system group has one on each node that has no voter.
+    /// Whether the replica is a non-voting learner. The system group has a learner on each node that has no voter.
     #[cbor(n(3), skip_if = "std::ops::Not::not")]
     pub learner: bool,
-    /// The replica that it replaces, unless it is the first on its seat.
+    /// The replica that this one replaces; `None` if it is the first on its seat.
     #[n(4)]
     pub succeeds: Option<ReplicaId>,
-    /// Its progress towards membership.
+    /// The replica's progress towards membership.
     #[cbor(n(5), skip_if = "is_member")]
     pub stage: Stage,
-    /// Log time at which it was declared lost, in milliseconds since 1970; `None` for one that others have replaced.
+    /// The log timestamp at which the replica was declared lost, in milliseconds since 1970; `None` for a replica that others
+    /// have replaced.
     #[n(6)]
     pub lost_ms: Option<u64>,
-    /// It is gaining or losing its vote.
+    /// Set while the replica is gaining or losing its vote.
     #[n(7)]
     pub vote_change: Option<VoteChange>,
 }
 
 impl Replica {
-    /// Whether its group may count it as a voter. A marked learner gets its vote before the directory records that.
+    /// Whether the group may count this replica as a voter. A learner that is marked for promotion gets its vote before the
+    /// directory records that.
     #[must_use]
     pub fn may_vote(&self) -> bool {
         !self.learner || self.vote_change.is_some()

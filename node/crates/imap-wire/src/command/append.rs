@@ -45,7 +45,7 @@ pub(crate) enum Announced {
     Message(GivenName, AppendMessage),
 }
 
-/// Parses the arguments of APPEND up to the literal of `marker`, which ends them.
+/// Parses the arguments of APPEND up to the literal of `marker`, which ends the arguments.
 pub(crate) fn read_announced(cursor: &mut Cursor<'_>, marker: LiteralMarker) -> Parse<Announced> {
     cursor.space()?;
     if cursor.position() == marker.start {
@@ -55,7 +55,7 @@ pub(crate) fn read_announced(cursor: &mut Cursor<'_>, marker: LiteralMarker) -> 
     read_message(cursor, marker).map(|message| Announced::Message(mailbox, message))
 }
 
-/// Parses `append-message` (RFC 3502 7) up to the literal of `marker`, which ends it.
+/// Parses `append-message` (RFC 3502 7) up to the literal of `marker`, which ends that production.
 pub(crate) fn read_message(cursor: &mut Cursor<'_>, marker: LiteralMarker) -> Parse<AppendMessage> {
     cursor.space()?;
     let flags = match cursor.peek() {

@@ -61,7 +61,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Authenticate> {
     })
 }
 
-/// Reads a line of the exchange; `None` when the client cancels it.
+/// Reads a line of the SASL exchange; `None` when the client cancels the exchange.
 pub(crate) fn read_auth_line(line: &[u8]) -> Parse<Option<AuthResponse>> {
     if line == b"*" {
         return Ok(None);

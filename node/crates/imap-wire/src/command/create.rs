@@ -8,7 +8,7 @@ use crate::refusal::{Parse, Refusal};
 use crate::response::Code;
 use crate::syntax::{Cursor, GivenName, Naming, read_given_name};
 
-/// The name of the new mailbox, and its special uses.
+/// Parses the name of the new mailbox, and its special uses.
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<(GivenName, BTreeSet<SpecialUse>)> {
     let name = read_given_name(cursor, Naming::New)?;
     let mut uses = BTreeSet::new();

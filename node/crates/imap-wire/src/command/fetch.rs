@@ -206,7 +206,7 @@ fn read_item(cursor: &mut Cursor<'_>) -> Parse<FetchItem> {
     Ok(item)
 }
 
-/// A list after PREVIEW may belong to the command's modifiers instead, so this looks ahead.
+/// A list after PREVIEW may be the command's modifier list instead, so this function looks ahead.
 fn read_preview(cursor: &mut Cursor<'_>) -> FetchItem {
     let mut ahead = cursor.clone();
     if ahead.has_more() && ahead.nonempty_list(|cursor| cursor.one_of(&[("LAZY", ())])).is_ok() {
@@ -215,7 +215,7 @@ fn read_preview(cursor: &mut Cursor<'_>) -> FetchItem {
     FetchItem::Preview
 }
 
-/// `section-binary` (RFC 3516 7).
+/// Parses `section-binary` (RFC 3516 7).
 fn read_part(cursor: &mut Cursor<'_>) -> Parse<Section> {
     let start = cursor.clone();
     let section = Some(read_section(cursor)?).filter(|section| section.text == SectionText::Whole);
@@ -235,7 +235,7 @@ fn read_body(cursor: &mut Cursor<'_>, form: SectionForm, peek: bool) -> Parse<Fe
     }))
 }
 
-/// The RFC822 items of RFC 3501 and the peeking ones of RFC 1730 (RFC 2062).
+/// Builds one of the RFC822 items of RFC 3501, or one of their PEEK variants from RFC 1730 (RFC 2062).
 fn older(form: SectionForm, peek: bool) -> FetchItem {
     let text = match form {
         SectionForm::Body | SectionForm::Binary | SectionForm::Rfc822 => SectionText::Whole,

@@ -137,7 +137,7 @@ fn read_pattern(cursor: &mut Cursor<'_>, reference: &str, patterns: &mut Vec<Lis
     Ok(())
 }
 
-/// A pattern never creates a mailbox, so an incorrectly encoded one, such as `R&D*`, is safely taken literally.
+/// A pattern never creates a mailbox, so an incorrectly encoded pattern, such as `R&D*`, can safely be taken literally.
 fn decode(wire: &[u8], encoding: Encoding) -> String {
     encoding
         .decode(wire)

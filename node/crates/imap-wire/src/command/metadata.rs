@@ -84,7 +84,7 @@ pub(super) fn read_set(cursor: &mut Cursor<'_>) -> Parse<SetMetadata> {
     Ok(SetMetadata { mailbox, entries })
 }
 
-/// `mailbox SP`, where the empty string is the server.
+/// Parses `mailbox SP`. The empty string denotes the server.
 fn read_owner(cursor: &mut Cursor<'_>) -> Parse<Option<MailboxName>> {
     let mut ahead = cursor.clone();
     let mailbox = if ahead.astring("a mailbox name")?.is_empty() {
@@ -115,7 +115,7 @@ fn read_options(cursor: &mut Cursor<'_>, request: &mut EntryRequest) -> Parse<()
     cursor.space()
 }
 
-/// Entries in parentheses.
+/// Parses a parenthesized list of entry names.
 pub(super) fn read_names(cursor: &mut Cursor<'_>) -> Parse<Vec<EntryName>> {
     let mut names = Vec::new();
     cursor.nonempty_list(|cursor| add_name(cursor, &mut names))?;

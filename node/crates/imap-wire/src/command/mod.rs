@@ -197,7 +197,7 @@ impl Command {
     }
 }
 
-/// Tag and verb of a command, and where its arguments begin.
+/// The tag and verb of a command, and a cursor at the start of its arguments.
 pub(crate) struct Head<'a> {
     pub(crate) tag: Tag,
     pub(crate) verb: String,

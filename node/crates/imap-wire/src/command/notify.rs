@@ -13,7 +13,7 @@ use crate::syntax::{Cursor, Naming, read_mailbox};
 pub struct Notify {
     /// True for NOTIFY SET, which implies a NOOP even if it names no event.
     pub is_set: bool,
-    /// The response must include a STATUS for each watched mailbox.
+    /// Whether the response must include a STATUS for each watched mailbox.
     pub status: bool,
     /// `None` if the client wants no notifications for the selected mailbox.
     pub selected: Option<SelectedEvents>,
@@ -21,7 +21,7 @@ pub struct Notify {
     pub others: Events,
     /// ServerMetadataChange
     pub server_metadata: bool,
-    /// The command names an unsupported event, so it must be rejected with BADEVENT.
+    /// Whether the command names an unsupported event, and so must be rejected with BADEVENT.
     pub has_unknown_event: bool,
     mailboxes: BTreeMap<MailboxName, Events>,
     subtrees: BTreeMap<MailboxName, Events>,
@@ -44,7 +44,7 @@ pub struct SelectedEvents {
 /// A set of mailbox events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Events {
-    /// MessageNew and MessageExpunge, which come together.
+    /// MessageNew and MessageExpunge, which are always requested together.
     pub messages: bool,
     /// FlagChange; only with `messages`.
     pub flags: bool,
@@ -54,7 +54,7 @@ pub struct Events {
     pub subscriptions: bool,
     /// MailboxMetadataChange
     pub metadata: bool,
-    /// A group specifies NONE instead of events.
+    /// Whether an event group specifies NONE instead of events.
     has_none: bool,
 }
 
@@ -70,7 +70,7 @@ impl Events {
 }
 
 impl Notify {
-    /// Returns the events of all groups that cover `name`. NONE in a group excludes the name from all wider groups.
+    /// Returns the events of all event groups that cover `name`. NONE in a group excludes the name from all broader groups.
     #[must_use]
     pub fn events_of(&self, name: &MailboxName, is_inbox: bool, is_subscribed: bool) -> Events {
         let upwards = std::iter::successors(Some(name.clone()), MailboxName::parent);
@@ -89,7 +89,7 @@ impl Notify {
         events
     }
 
-    /// Whether a group explicitly lists this name, or a subtree that contains it.
+    /// Whether an event group explicitly lists this name, or a subtree that contains it.
     #[must_use]
     pub fn names(&self, name: &MailboxName) -> bool {
         let mut upwards = std::iter::successors(Some(name.clone()), MailboxName::parent);
@@ -133,7 +133,7 @@ const FILTERS: [(&str, Filter); 7] = [
 /// The events of one group as parsed, before validation.
 #[derive(Default)]
 struct Written {
-    /// `messages` stands for MessageNew alone here.
+    /// Here `messages` means MessageNew only.
     events: Events,
     expunges: bool,
     items: Vec<FetchItem>,
@@ -227,7 +227,7 @@ fn add_group(notify: &mut Notify, filter: Filter, names: Vec<MailboxName>, writt
     Ok(())
 }
 
-/// Skips a string that is not a valid mailbox name, such as `*`.
+/// Parses a mailbox name and adds it to `names`. Skips a string that is not a valid mailbox name, such as `*`.
 fn add_name(cursor: &mut Cursor<'_>, names: &mut Vec<MailboxName>) -> Parse<()> {
     match read_mailbox(cursor, Naming::Existing) {
         Err(refusal) if refusal.kind == RefusalKind::No => {}

@@ -20,19 +20,19 @@ pub enum SearchKey {
     Or(Box<SearchKey>, Box<SearchKey>),
     /// The key does not match.
     Not(Box<SearchKey>),
-    /// It has this one system flag.
+    /// The message has this system flag (exactly one).
     Has(SystemFlags),
-    /// It lacks this one system flag.
+    /// The message lacks this system flag (exactly one).
     Lacks(SystemFlags),
-    /// It is `\Recent`.
+    /// The message is `\Recent`.
     Recent,
-    /// It is not `\Recent`.
+    /// The message is not `\Recent`.
     Old,
-    /// It is `\Recent` and lacks `\Seen`.
+    /// The message is `\Recent` and lacks `\Seen`.
     New,
-    /// It has this keyword.
+    /// The message has this keyword.
     HasKeyword(Keyword),
-    /// It lacks this keyword.
+    /// The message lacks this keyword.
     LacksKeyword(Keyword),
     /// Received before that day.
     Before(CalendarDate),
@@ -40,11 +40,11 @@ pub enum SearchKey {
     On(CalendarDate),
     /// Received on that day or later.
     Since(CalendarDate),
-    /// Its Date field is before that day.
+    /// The Date field is before that day.
     SentBefore(CalendarDate),
-    /// Its Date field is on that day.
+    /// The Date field is on that day.
     SentOn(CalendarDate),
-    /// Its Date field is on that day or later.
+    /// The Date field is on that day or later.
     SentSince(CalendarDate),
     /// RFC822.SIZE is over that many octets.
     Larger(u64),
@@ -52,25 +52,25 @@ pub enum SearchKey {
     Smaller(u64),
     /// The field exists and contains the text. An empty text only tests that the field exists.
     Header(FieldName, String),
-    /// In the BCC of its envelope.
+    /// The envelope's BCC contains the text.
     Bcc(String),
-    /// In the CC of its envelope.
+    /// The envelope's CC contains the text.
     Cc(String),
-    /// In the FROM of its envelope.
+    /// The envelope's FROM contains the text.
     From(String),
-    /// In the SUBJECT of its envelope.
+    /// The envelope's SUBJECT contains the text.
     Subject(String),
-    /// In the TO of its envelope.
+    /// The envelope's TO contains the text.
     To(String),
-    /// In its body.
+    /// The body contains the text.
     Body(String),
-    /// In its header or its body.
+    /// The header or the body contains the text.
     Text(String),
-    /// Its sequence number is in the set.
+    /// The sequence number is in the set.
     Sequence(SequenceSet),
-    /// Its UID is in the set.
+    /// The UID is in the set.
     Uid(SequenceSet),
-    /// Its MODSEQ is at least this (RFC 7162 3.1.5).
+    /// The MODSEQ is at least this value (RFC 7162 3.1.5).
     ModSeq(ModSeq),
     /// Received at least this many seconds ago (RFC 5032).
     Older(u32),
@@ -82,9 +82,9 @@ pub enum SearchKey {
     SavedOn(CalendarDate),
     /// Saved to this mailbox on that day or later.
     SavedSince(CalendarDate),
-    /// It has this EMAILID (RFC 8474 6).
+    /// The message has this EMAILID (RFC 8474 6).
     EmailId(String),
-    /// It has this THREADID.
+    /// The message has this THREADID.
     ThreadId(String),
 }
 
@@ -123,7 +123,7 @@ impl FieldName {
         is_legal.then(|| Self(name.into()))
     }
 
-    /// As the client wrote it.
+    /// The name as the client wrote it.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -151,7 +151,7 @@ pub(super) struct KeyReader {
 }
 
 impl KeyReader {
-    /// `search-key *(SP search-key)`, as one key.
+    /// Parses `search-key *(SP search-key)` into one key.
     pub(super) fn read_all(&mut self, cursor: &mut Cursor<'_>, depth: usize) -> Parse<SearchKey> {
         let first = self.read(cursor, depth)?;
         if !cursor.has_more() {
@@ -208,7 +208,7 @@ impl KeyReader {
     }
 }
 
-/// Keys without an argument.
+/// Returns the key for a name that takes no argument.
 fn plain_key(name: &str) -> Option<SearchKey> {
     Some(match name {
         "ALL" | "SAVEDATESUPPORTED" => SearchKey::All,

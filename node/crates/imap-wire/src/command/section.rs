@@ -19,7 +19,7 @@ pub struct Section {
 /// A portion of a part.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SectionText {
-    /// All of it: the whole message, or the content of the part.
+    /// The whole message, or the whole content of the part.
     Whole,
     /// HEADER
     Header,
@@ -50,7 +50,7 @@ pub struct Partial {
     pub len: NonZeroU64,
 }
 
-/// `section`, brackets included.
+/// Parses `section`, brackets included.
 pub(super) fn read_section(cursor: &mut Cursor<'_>) -> Parse<Section> {
     cursor.expect(b'[')?;
     let mut part = Vec::new();
@@ -95,7 +95,7 @@ fn read_section_text(cursor: &mut Cursor<'_>, is_part: bool) -> Parse<SectionTex
     Err(cursor.unexpected("a section"))
 }
 
-/// `SP header-list`
+/// Parses `SP header-list`.
 fn read_field_names(cursor: &mut Cursor<'_>) -> Parse<Vec<FieldName>> {
     cursor.space()?;
     cursor.open()?;

@@ -33,7 +33,7 @@ pub enum StatusItem {
     Size,
     /// DELETED (RFC 9208): messages with `\Deleted`.
     Deleted,
-    /// DELETED-STORAGE (RFC 9208): their octets.
+    /// DELETED-STORAGE (RFC 9208): the total octets of messages with `\Deleted`.
     DeletedStorage,
     /// MAILBOXID (RFC 8474)
     MailboxId,
@@ -83,7 +83,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<StatusCommand> {
     Ok(StatusCommand { mailbox, items })
 }
 
-/// The list of items.
+/// Parses the parenthesized list of items.
 pub(super) fn read_items(cursor: &mut Cursor<'_>) -> Parse<Vec<StatusItem>> {
     let known = StatusItem::ALL.map(|item| (item.name(), item));
     let mut items = Vec::new();

@@ -10,7 +10,7 @@ use crate::syntax::Cursor;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Window {
     ends: [NonZeroU32; 2],
-    /// Position 1 is the last result.
+    /// Whether positions count from the end, so that position 1 is the last result.
     from_end: bool,
 }
 
@@ -28,7 +28,7 @@ impl Window {
         }
     }
 
-    /// `SP partial-range`
+    /// Parses `SP partial-range`.
     pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Self> {
         cursor.space()?;
         let from_end = cursor.eat(b'-');

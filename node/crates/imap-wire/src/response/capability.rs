@@ -27,7 +27,8 @@ pub struct Capabilities {
     pub append_limit: AppendLimit,
 }
 
-/// Some clients read the capabilities once, before they log in, and look for IDLE and ENABLE there.
+/// The capabilities that are always advertised. Some clients read the capabilities only once, before they log in, and look for
+/// IDLE and ENABLE in that list.
 const ALWAYS: &str = " IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE";
 const NO_PASSWORDS: &str = " LOGINDISABLED";
 const AUTHENTICATED: &str = " NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE \

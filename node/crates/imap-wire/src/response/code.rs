@@ -83,7 +83,7 @@ pub enum Code<'a> {
     NonExistent,
     /// The previously selected mailbox is now closed (RFC 7162).
     Closed,
-    /// A mailbox with children cannot be deleted (RFC 5530 leaves that to CANNOT; RFC 9051 7.1 names it).
+    /// A mailbox with children cannot be deleted (RFC 5530 uses CANNOT for this case; RFC 9051 7.1 defines this code).
     HasChildren,
     /// The client has been sent every change up to this MODSEQ (RFC 7162).
     HighestModSeq(ModSeq),
@@ -211,7 +211,7 @@ impl Code<'_> {
 }
 
 /// Appends `uid-set` (RFC 4315) in the given order, writing consecutive ascending UIDs as ranges. The grammar has no empty set:
-/// nothing is written for one, so callers must omit the code.
+/// nothing is written for an empty slice, so callers must omit the code.
 pub fn write_uid_set(out: &mut BytesMut, uids: &[Uid]) {
     put_set(out, uids, Uid::get);
 }

@@ -64,19 +64,19 @@ impl FetchReply {
         put(out, format_args!("{octets}"));
     }
 
-    /// ENVELOPE; `envelope` is ready to send, parentheses included.
+    /// ENVELOPE. `envelope` is already serialized, parentheses included.
     pub fn envelope(&mut self, out: &mut BytesMut, envelope: &[u8]) {
         self.name(out, "ENVELOPE ");
         out.put_slice(envelope);
     }
 
-    /// BODY, the structure without extension data; ready to send.
+    /// BODY, the structure without extension data. `structure` is already serialized.
     pub fn body(&mut self, out: &mut BytesMut, structure: &[u8]) {
         self.name(out, "BODY ");
         out.put_slice(structure);
     }
 
-    /// BODYSTRUCTURE; ready to send.
+    /// BODYSTRUCTURE. `structure` is already serialized.
     pub fn body_structure(&mut self, out: &mut BytesMut, structure: &[u8]) {
         self.name(out, "BODYSTRUCTURE ");
         out.put_slice(structure);
@@ -131,7 +131,7 @@ impl FetchReply {
         put(out, format_args!(" {{{octets}}}\r\n"));
     }
 
-    /// A section that the message does not have.
+    /// Writes NIL for a section that the message does not have.
     pub fn section_nil(&mut self, out: &mut BytesMut, item: &SectionItem) {
         self.section_name(out, item);
         out.put_slice(b" NIL");

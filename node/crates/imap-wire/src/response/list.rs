@@ -12,19 +12,19 @@ use crate::syntax::Encoding;
 pub enum ListAttribute {
     /// The mailbox cannot have children.
     NoInferiors,
-    /// It is a level of the hierarchy, not a mailbox.
+    /// The name is only a level of the hierarchy, not a mailbox.
     NoSelect,
-    /// It may have new messages.
+    /// The mailbox may have new messages.
     Marked,
-    /// It has no new messages.
+    /// The mailbox has no new messages.
     Unmarked,
-    /// It has child mailboxes.
+    /// The name has child mailboxes.
     HasChildren,
-    /// It has no child mailboxes.
+    /// The name has no child mailboxes.
     HasNoChildren,
-    /// Its special use.
+    /// The mailbox's special use.
     SpecialUse(SpecialUse),
-    /// It is subscribed (RFC 5258).
+    /// The name is subscribed (RFC 5258).
     Subscribed,
     /// No mailbox has this name (RFC 5258).
     NonExistent,

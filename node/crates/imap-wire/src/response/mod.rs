@@ -79,7 +79,7 @@ fn put(out: &mut BytesMut, text: std::fmt::Arguments<'_>) {
     let _ = out.write_fmt(text);
 }
 
-/// Appends a flag list in parentheses; `more` holds what is not in a `FlagSet`: `\Recent`, `\*`.
+/// Appends a flag list in parentheses. `extra_flag` is a flag that a `FlagSet` cannot hold: `\Recent` or `\*`.
 fn put_flag_list(out: &mut BytesMut, flags: &mail_model::FlagSet, more: Option<&str>) {
     out.put_u8(b'(');
     let first = out.len();

@@ -78,7 +78,7 @@ pub fn write_continuation(out: &mut BytesMut, text: &str) {
     end_with_text(out, None, text);
 }
 
-/// Appends a challenge of AUTHENTICATE, in base64; an empty one is a plus and a space.
+/// Appends an AUTHENTICATE challenge, in base64. An empty challenge is written as a plus sign and a space.
 pub fn write_challenge(out: &mut BytesMut, challenge: &[u8]) {
     put(out, format_args!("+ {}\r\n", STANDARD.encode(challenge)));
 }

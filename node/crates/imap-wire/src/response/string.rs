@@ -57,7 +57,8 @@ pub(super) fn put_name(out: &mut BytesMut, name: &str, encoding: Encoding) {
     match encoding {
         Encoding::Ascii => write_astring(out, encode_mutf7(name).as_bytes()),
         Encoding::Utf8 if name.is_ascii() => write_astring(out, name.as_bytes()),
-        // Some clients read UTF-8 in quotes only, not in a literal. A name has no control characters.
+        // Some clients accept UTF-8 only in a quoted string, not in a literal. Quoting is safe, because a name has no control
+        // characters.
         Encoding::Utf8 => put_quoted(out, name.as_bytes()),
     }
 }

@@ -32,8 +32,8 @@ pub enum Event {
         /// The tag of the APPEND.
         tag: Tag,
     },
-    /// Send the refusal. If it has the tag of an APPEND or AUTHENTICATE in progress, that command has ended and its data must be
-    /// discarded.
+    /// Send the refusal. If the refusal has the tag of an APPEND or AUTHENTICATE in progress, that command has ended and its data
+    /// must be discarded.
     Rejected(Rejected),
     /// The client's answer to the last challenge.
     AuthLine(AuthResponse),

@@ -1,4 +1,4 @@
-//! Handles literals: buffered ones, APPEND messages, and those of rejected commands (RFC 3501 4.3, RFC 7888).
+//! Handles literals: buffered literals, APPEND messages, and the literals of rejected commands (RFC 3501 4.3, RFC 7888).
 //!
 //! Invariant: a literal's announced length is consumed before any input is parsed as something else. The client never sends a
 //! rejected synchronizing literal. A rejected non-synchronizing literal is discarded, or closes the connection if it is larger
@@ -79,7 +79,7 @@ impl ImapServer {
         self.begin_literal(marker, size)
     }
 
-    /// Handles a literal of SETMETADATA. An oversized one fails only its command (RFC 5464 4.3).
+    /// Handles a literal of SETMETADATA. An oversized literal fails only its command (RFC 5464 4.3).
     fn step_value(&mut self, marker: LiteralMarker, tag: Option<Tag>) -> Step {
         let size = usize::try_from(marker.size).unwrap_or(usize::MAX);
         let refusal = if size > ENTRY_VALUE_BYTES_MAX {

@@ -40,14 +40,14 @@ pub struct ImapServer {
     command: Vec<u8>,
     encoding: Encoding,
     mode: Mode,
-    /// Bad commands since the last good one.
+    /// The number of consecutive bad commands.
     errors: u32,
 }
 
 /// How the next input is interpreted.
 #[derive(Debug)]
 enum Mode {
-    /// A line of a command, its first or one after a literal.
+    /// A line of a command: its first line, or a line after a literal.
     Line,
     /// A literal that is being buffered.
     Literal { remaining: usize },
@@ -59,9 +59,9 @@ enum Mode {
     },
     /// The message is accepted, and the client is waiting for the continuation.
     AppendAccepted { command: AppendInProgress, size: u64 },
-    /// The message.
+    /// The octets of the accepted message.
     AppendOctets { command: AppendInProgress, remaining: u64 },
-    /// What follows the message: the end of the APPEND, or the next one.
+    /// What follows the message: the end of the APPEND, or the next message.
     AppendTail { command: AppendInProgress },
     /// A literal of a refused command.
     Skip { remaining: u64 },
@@ -83,7 +83,7 @@ struct AppendInProgress {
     messages: usize,
     /// The last message is wrapped in `UTF8 (`, so a closing parenthesis follows it.
     is_utf8: bool,
-    /// The last one is a `literal8`.
+    /// Whether the last message is a `literal8`.
     is_binary: bool,
 }
 

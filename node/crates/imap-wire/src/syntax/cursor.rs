@@ -18,7 +18,7 @@ use crate::refusal::{Parse, Refusal};
 /// The end of a line that announces a literal (RFC 3501 4.3, RFC 7888).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct LiteralMarker {
-    /// Offset of its `{`.
+    /// The offset of the marker's `{`.
     pub(crate) start: usize,
     /// The number of octets that follow. Saturates at `u64::MAX`.
     pub(crate) size: u64,
@@ -122,18 +122,18 @@ impl<'a> Cursor<'a> {
         is_separated && !matches!(self.peek(), None | Some(b')'))
     }
 
-    /// The start of a list.
+    /// Consumes the opening parenthesis of a list.
     pub(crate) fn open(&mut self) -> Parse<()> {
         self.expect(b'(').map(|()| self.skip_blanks())
     }
 
-    /// The end of a list.
+    /// Consumes the closing parenthesis of a list.
     pub(crate) fn close(&mut self) -> Parse<()> {
         self.skip_blanks();
         self.expect(b')')
     }
 
-    /// The end of the command.
+    /// Expects the end of the command.
     pub(crate) fn end(&mut self) -> Parse<()> {
         self.skip_blanks();
         match self.peek() {
@@ -142,7 +142,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// A BAD that says what was expected here.
+    /// Returns a BAD that says what was expected at this position.
     pub(crate) fn unexpected(&self, wanted: &str) -> Refusal {
         let found = match self.peek() {
             None => "the end".to_owned(),
@@ -152,7 +152,7 @@ impl<'a> Cursor<'a> {
         Refusal::bad(format!("expected {wanted} at octet {}, not {found}", self.at + 1))
     }
 
-    /// Consumes one or more bytes for which `belongs` is true.
+    /// Consumes one or more bytes for which `predicate` is true.
     pub(crate) fn take_while(&mut self, wanted: &str, belongs: impl Fn(u8) -> bool) -> Parse<&'a [u8]> {
         let rest = self.rest();
         let taken = rest.iter().take_while(|byte| belongs(**byte)).count();
@@ -204,7 +204,7 @@ impl<'a> Cursor<'a> {
         modseq.ok_or_else(|| start.unexpected("a mod-sequence that fits into 63 bits"))
     }
 
-    /// Parses one of the `known` words, ignoring case, and returns its value.
+    /// Parses one of the words in `choices`, ignoring case, and returns its value.
     pub(crate) fn one_of<T: Copy>(&mut self, known: &[(&str, T)]) -> Parse<T> {
         let start = self.clone();
         let word = self.atom("a word").unwrap_or_default();
@@ -218,7 +218,7 @@ impl<'a> Cursor<'a> {
         })
     }
 
-    /// A list in parentheses, which may be empty. `member` reads each member. Returns how many there are.
+    /// Parses a list in parentheses, which may be empty. `read_member` reads each member. Returns the number of members.
     pub(crate) fn list(&mut self, mut member: impl FnMut(&mut Self) -> Parse<()>) -> Parse<usize> {
         self.open()?;
         let mut count = 0;
@@ -231,7 +231,7 @@ impl<'a> Cursor<'a> {
         self.close().map(|()| count)
     }
 
-    /// A list in parentheses with at least one member.
+    /// Parses a list in parentheses with at least one member.
     pub(crate) fn nonempty_list(&mut self, member: impl FnMut(&mut Self) -> Parse<()>) -> Parse<()> {
         let start = self.clone();
         match self.list(member)? {
@@ -240,7 +240,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Exactly `count` digits as a number.
+    /// Parses exactly `count` digits as a number.
     pub(crate) fn digits(&mut self, count: usize) -> Parse<u32> {
         let start = self.clone();
         let taken = self
@@ -332,7 +332,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// A string, or an atom of the characters that `belongs` accepts: `astring`, `list-mailbox`.
+    /// Parses a string, or an atom of the characters that `predicate` accepts: `astring`, `list-mailbox`.
     pub(crate) fn string_or(&mut self, wanted: &str, belongs: impl Fn(u8) -> bool) -> Parse<Cow<'a, [u8]>> {
         match self.peek() {
             Some(b'"' | b'{') => self.string(wanted),

@@ -3,7 +3,7 @@
 //! The matcher tracks all reachable pattern positions in a bit set. Matching therefore takes (length of the name) times (length
 //! of the pattern / 64) steps, regardless of the wildcards.
 //!
-//! Invariant: adjacent wildcards are merged, so skipping one never reaches another.
+//! Invariant: adjacent wildcards are merged, so skipping a wildcard never reaches another wildcard.
 
 use mail_model::SEPARATOR;
 use unicode_normalization::UnicodeNormalization as _;
@@ -23,7 +23,7 @@ pub struct ListPattern {
     percents: Bits,
 }
 
-/// One bit for each position of a pattern and its end.
+/// A bit set with one bit for each position of a pattern, and one for the pattern's end.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Bits(Box<[u64]>);
 
@@ -138,7 +138,7 @@ impl ListPattern {
         next
     }
 
-    /// A wildcard may also match the empty string.
+    /// Advances active positions past wildcards, since a wildcard may also match the empty string.
     fn pass_wildcards(&self, active: &mut Bits) {
         let mut carry = 0;
         for (at, word) in active.0.iter_mut().enumerate() {

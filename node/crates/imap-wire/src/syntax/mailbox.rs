@@ -38,9 +38,10 @@ pub(crate) enum Naming {
 /// A mailbox name together with the client's spelling of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GivenName {
-    /// Its normal form.
+    /// The normalized name.
     pub name: MailboxName,
-    /// The client's text, if that is not the normal form: OLDNAME (RFC 9051 6.3.9.7). It has no control characters.
+    /// The client's text, if it differs from the normalized name; used for OLDNAME (RFC 9051 6.3.9.7). The text has no control
+    /// characters.
     pub spelling: Option<Box<str>>,
 }
 

@@ -18,7 +18,7 @@ type Bound = Option<NonZeroU32>;
 pub struct SequenceSet(Vec<(Bound, Bound)>);
 
 impl SequenceSet {
-    /// Whether the set is `$`, the saved search result (RFC 5182). The session resolves it. Here it has no members.
+    /// Whether the set is `$`, the saved search result (RFC 5182). The session resolves `$`; in this type it has no members.
     #[must_use]
     pub fn is_saved(&self) -> bool {
         self.0.is_empty()

@@ -1,4 +1,4 @@
-//! The server side of IMAP, octets in and octets out.
+//! Tests of the IMAP server protocol, from input octets to output octets.
 
 mod harness;
 mod properties;

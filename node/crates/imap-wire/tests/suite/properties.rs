@@ -92,7 +92,7 @@ fn state() -> impl Strategy<Value = SessionState> {
     ]
 }
 
-/// A few valid commands in a row, with some octets changed, dropped or put in.
+/// A few valid commands in a row, with some octets changed, removed or inserted.
 fn mutated() -> impl Strategy<Value = Vec<u8>> {
     let change = (
         any::<prop::sample::Index>(),

@@ -23,11 +23,11 @@ use crate::survival::{Survival, Voter};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum NodeState {
-    /// It answers.
+    /// The node answers.
     Up,
-    /// It answers, but most of the other answering nodes cannot reach it.
+    /// The node answers, but most of the other answering nodes cannot reach it.
     Isolated,
-    /// It does not answer.
+    /// The node does not answer.
     Down,
 }
 
@@ -35,13 +35,13 @@ pub enum NodeState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ReplicaState {
-    /// It leads its group.
+    /// The replica leads its group.
     Leader,
-    /// It follows, with a vote.
+    /// The replica is a voting follower.
     Follower,
-    /// It follows, without a vote.
+    /// The replica is a non-voting follower.
     Learner,
-    /// It is not running, or its state is unknown.
+    /// The replica is not running, or its state is unknown.
     Down,
 }
 
@@ -54,7 +54,7 @@ pub struct ClusterStatus {
     pub groups: Vec<GroupStatus>,
     /// The text after "survives now:": the failures that would not interrupt service.
     pub survives_now: String,
-    /// The same as structured data, and the failures that would not lose mail.
+    /// `survives_now` as structured data, plus the failures that would not lose mail.
     pub survival: Survival,
     /// Replica placements that make the cluster less fault-tolerant than its nodes allow. Empty if there are none.
     pub weakened: Vec<Weakness>,
@@ -80,9 +80,9 @@ pub struct ClusterStatus {
 /// A node with several voters of a group, while another node has none.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Weakness {
-    /// Its name.
+    /// The name of the node.
     pub node: String,
-    /// The groups.
+    /// The groups of which the node has several voters.
     pub groups: BTreeSet<u32>,
     /// A human-readable description.
     pub reason: String,
@@ -91,17 +91,17 @@ pub struct Weakness {
 /// One node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NodeStatus {
-    /// Its name.
+    /// The name of the node.
     pub name: String,
-    /// Whether it answers.
+    /// Whether the node answers.
     pub state: NodeState,
-    /// What is wrong with it.
+    /// What is wrong with the node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// Version of its program.
+    /// The release that the node runs.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
-    /// The highest level that its program supports; absent for a release that predates levels.
+    /// The highest level that the node's release supports; absent for a release that predates levels.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub knows: Option<u32>,
     /// Its process id.
@@ -112,9 +112,9 @@ pub struct NodeStatus {
     pub uptime_s: Option<u64>,
     /// The shelves that it reports.
     pub shelves: Vec<ShelfRow>,
-    /// Replicas that run on it.
+    /// The number of replicas that run on the node.
     pub replicas: usize,
-    /// Groups that it leads.
+    /// The number of groups that the node leads.
     pub leads: usize,
     /// Its background workers.
     pub workers: Vec<WorkerRow>,
@@ -140,7 +140,7 @@ pub struct ReplicaStatus {
     pub replica: u64,
     /// Name of its node.
     pub node: String,
-    /// Name of its shelf there.
+    /// The name of the replica's shelf on that node.
     pub shelf: String,
     /// Its state.
     pub state: ReplicaState,
@@ -193,7 +193,7 @@ impl ClusterStatus {
             .into_iter()
             .map(|(name, answer)| {
                 let unheard = isolated.get(&name).map(Vec::as_slice).unwrap_or_default();
-                // An older release can no longer start there, and reports that only on its own machine.
+                // An older release can no longer start on that node, and reports the failure only on the node's own machine.
                 let answer = answer.map_err(|reason| match &needed {
                     Some(program) => format!("{reason}; if its holdfast is older than {program}, it cannot start"),
                     None => reason,
@@ -328,14 +328,14 @@ impl NodeStatus {
 }
 
 impl GroupStatus {
-    /// Whether it runs on one or two replicas until others are complete, as after `group recover`. The system group is exempt: if
-    /// there are more nodes than voters, each extra node has a permanent learner.
+    /// Whether the group runs on one or two voters until its other replicas have caught up, as after `group recover`. The system
+    /// group is exempt: if there are more nodes than voters, each extra node has a permanent learner.
     fn is_under_replicated(&self) -> bool {
         let voters = self.replicas.iter().filter(|replica| replica.votes.any()).count();
         self.group != 0 && voters <= 2 && voters < self.replicas.len()
     }
 
-    /// How many old and new voters it has.
+    /// Returns the numbers of old and new voters.
     pub(crate) fn voter_counts(&self) -> [usize; 2] {
         self.voters().map(|(_, voters)| voters.len())
     }
@@ -371,7 +371,7 @@ fn weaknesses<'a>(
     }
     let weakness = |(node, groups): (String, BTreeSet<u32>)| Weakness {
         reason: format!(
-            "{node} has or gets several replicas of {}, and another node has none",
+            "{node} has, or is about to receive, several replicas of {}, and another node has none",
             group_list(groups.iter().copied())
         ),
         node,

@@ -303,7 +303,7 @@ fn node_can_stop_if_cluster_is_healthy_and_groups_keep_quorum() {
         ("n1".to_owned(), Ok(first)),
         ("n2".to_owned(), Ok(crowded("n2", 2, false))),
     ];
-    // A third node could hold one of them.
+    // A third node could hold one of those two replicas.
     let mut idle = report("n3", 3, false, 4, 9);
     idle.replicas.clear();
     let of_three = ClusterStatus::from_reports([answers.clone(), vec![("n3".to_owned(), Ok(idle))]].concat(), 0);

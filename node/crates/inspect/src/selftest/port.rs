@@ -148,7 +148,7 @@ impl Port {
         exchanger.into_iter().chain(policies).collect()
     }
 
-    /// `None` if the listener is off and something else may be using its port.
+    /// Returns `None` if the listener is disabled and another service may be using its port.
     fn for_listener(
         config: &ClusterConfig,
         node: &NodeConfig,
@@ -175,7 +175,8 @@ impl Port {
     }
 }
 
-/// A node that is only in the inventory has no known client listeners. Assume that it serves like the first node of the file.
+/// A node that is only in the inventory has no known client listeners. Assumes that it has the same listeners as the first node
+/// of the cluster file.
 fn with_assumed_listeners(config: &ClusterConfig, node: &NodeConfig) -> NodeConfig {
     let mut node = node.clone();
     if node.state_dir.as_os_str().is_empty() {

@@ -68,7 +68,7 @@ pub(super) async fn probe(port: Port, tls: &TlsConnector, service: &ServiceConfi
         (Err(_), false) => (State::Off, None),
         (Ok(_), false) => (
             State::Open,
-            Some("it is switched off, but something takes connections there"),
+            Some("the listener is disabled, but the port accepts connections"),
         ),
         (Err(reason), true) => (State::Closed, Some(reason)),
         (Ok(stream), true) => {
@@ -77,7 +77,7 @@ pub(super) async fn probe(port: Port, tls: &TlsConnector, service: &ServiceConfi
                 Box::pin(run_session(stream, &port, tls, service, &mut results)),
             )
             .await;
-            let session_result = session_result.unwrap_or(Err("the server takes the connection, and does not answer"));
+            let session_result = session_result.unwrap_or(Err("the server accepts the connection but does not answer"));
             (State::Failed, session_result.err())
         }
     };
@@ -284,7 +284,7 @@ mod tests {
 
     use super::*;
 
-    /// The result of a probe from an external network, for an IMAP port that sends `said` and then nothing more.
+    /// The result of a probe from an external network, for an IMAP port that sends `server_output` and then nothing more.
     async fn measured(said: String, is_on: bool) -> Vec<(State, Option<Reason>)> {
         let shape = demo::DemoShape {
             nodes: 1,

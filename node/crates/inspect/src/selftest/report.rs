@@ -12,21 +12,21 @@ use super::port::{Mode, Service};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum State {
-    /// It works.
+    /// The port works.
     Ok,
-    /// It redirects to HTTPS.
+    /// The port redirects to HTTPS.
     Redirects,
-    /// It answers, and accepts no password without encryption.
+    /// The port answers, and accepts no password without encryption.
     NoLogin,
-    /// It accepts plaintext passwords, because the probe came from `plaintext_passwords_from`.
+    /// The port accepts plaintext passwords, because the probe came from `plaintext_passwords_from`.
     LocalLogin,
-    /// It is switched off, and closed.
+    /// The listener is disabled, and the port is closed.
     Off,
-    /// It is switched off, but open.
+    /// The listener is disabled, but the port is open.
     Open,
-    /// It is open, but does not work.
+    /// The port is open, but does not work.
     Failed,
-    /// It should be open, and is not.
+    /// The port should be open, but is closed.
     Closed,
 }
 
@@ -64,7 +64,7 @@ pub struct Check {
     pub port: u16,
     /// The result.
     pub state: State,
-    /// Why that is a fault, if it is one.
+    /// The reason for the fault, if the result is a fault.
     pub reason: Option<&'static str>,
 }
 
@@ -131,7 +131,8 @@ impl Report {
             true => Vec::from_iter(&checks),
             false => present().collect(),
         };
-        // A fault of MTA-STS only impairs: an enforced policy with a wrong MX certificate stops the senders that follow it, and no others.
+        // An MTA-STS fault counts as impaired, not down: an enforced policy with a wrong MX certificate blocks only the senders
+        // that follow the policy.
         let is_outage = |service| service != Service::MtaSts && is_down(service, &checks);
         let verdict = match Service::ALL.into_iter().any(is_outage) {
             true => Verdict::Down,
@@ -222,7 +223,7 @@ mod tests {
 
     const WELL: [State; 3] = [NoLogin, State::Ok, State::Ok];
 
-    /// For nodes n1, n2 and so on with these states of IMAP.
+    /// Builds a report for nodes n1, n2 and so on, with the given IMAP states.
     fn report(nodes: &[[State; 3]]) -> Report {
         let checks = nodes.iter().zip(1..).flat_map(|(states, number)| {
             let modes = Mode::ALL.into_iter().zip([143, 143, 993]).zip(*states);

@@ -154,7 +154,7 @@ fn params(all: &[Param]) -> String {
     for name in encoded {
         let pieces = pieces(&param_value(all, &name).unwrap_or_default(), '%', "-._");
         for (number, piece) in pieces.iter().enumerate() {
-            // Each piece repeats the name. The caller discards a field that has grown so much.
+            // Each piece repeats the name. The caller discards a field that has grown beyond this limit.
             if out.len() > EDITS_BYTES_MAX {
                 return out;
             }
@@ -172,8 +172,8 @@ fn encoded_words(text: &str) -> String {
     format!("=?utf-8?q?{}?=", pieces(text, '=', "-").join("?=\r\n =?utf-8?q?"))
 }
 
-/// Splits `text` at character boundaries into pieces that each fit a line. Bytes other than letters, digits and `plain` are
-/// hex-escaped with `mark`.
+/// Splits `text` at character boundaries into pieces that each fit a line. Bytes other than letters, digits and `unescaped_chars`
+/// are hex-escaped with `escape_char`.
 fn pieces(text: &str, mark: char, plain: &str) -> Vec<String> {
     let mut pieces: Vec<String> = Vec::new();
     for letter in text.chars() {

@@ -23,7 +23,7 @@ pub enum Author {
     Address(Address),
     /// The text of a field that has no `@` even when it is decoded, such as `Mail Delivery System <>`.
     NameOnly(String),
-    /// The text of a field that has a malformed address, or too many.
+    /// The text of a field that has a malformed address, or too many addresses.
     Unreadable(String),
 }
 
@@ -51,7 +51,7 @@ pub fn authors(header: &[u8]) -> Vec<Author> {
     authors
 }
 
-/// The addresses of one field, each once. `None` if one is malformed, or there are too many.
+/// Returns the distinct addresses of one field. Returns `None` if an address is malformed, or if there are too many addresses.
 fn addresses(value: &[u8]) -> Option<Vec<Address>> {
     if value.len() > AUTHORS_MAX * WRITTEN_LINE_BYTES_MAX {
         return None;
@@ -83,7 +83,7 @@ fn addresses(value: &[u8]) -> Option<Vec<Address>> {
     Some(found)
 }
 
-/// The addresses with a dotted domain that an unquoted name consists of. `None` if one is malformed.
+/// Returns the addresses with a dotted domain in an unquoted display name. Returns `None` if such an address is malformed.
 fn addresses_in_name(name: &[u8]) -> Option<Vec<Address>> {
     let mut found = Vec::new();
     let mut text = decode_text(name);
@@ -92,7 +92,7 @@ fn addresses_in_name(name: &[u8]) -> Option<Vec<Address>> {
         text.retain(|letter| letter != '"');
     }
     let read = |word: &str| split(word.as_bytes()).and_then(|(local, host)| parse(&local, &host));
-    // The name of a group ends with a colon, and clients take either side for the address.
+    // The name of a group ends with a colon, and clients may treat the text on either side of the colon as the address.
     for word in text.split(unquoted(|letter| letter == ':')).map(str::trim) {
         if word.contains(unquoted(char::is_whitespace)) {
             continue;

@@ -6,9 +6,9 @@
 //! - A message that needs none of this is passed through byte for byte.
 //! - Nothing is encoded inside `multipart/signed` or `multipart/encrypted`, or under a DKIM signature. The exception is the
 //!   conversion to 7 bits, because the message could not be delivered otherwise.
-//! - One header and [`SUBMITTED_HELD_BYTES_MAX`] of its body are buffered. The header declares the encoding, so an unencoded part
-//!   stays unchanged if its first long line comes after that limit. The conversion to 7 bits encodes every part that exceeds the
-//!   limit.
+//! - One header and [`SUBMITTED_BUFFER_BYTES_MAX`] of its body are buffered. The header declares the encoding, so an unencoded
+//!   part stays unchanged if its first long line comes after that limit. The conversion to 7 bits encodes every part that exceeds
+//!   the limit.
 
 #[cfg(test)]
 mod tests;
@@ -43,7 +43,7 @@ pub struct DefaultFields {
     pub from: Option<String>,
 }
 
-/// A header has more than [`SUBMITTED_HEADER_BYTES_MAX`].
+/// A header is larger than [`SUBMITTED_HEADER_BYTES_MAX`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a header is too large")]
 pub struct HeaderTooLarge;
@@ -174,7 +174,7 @@ impl MessageRewriter {
         self.header.len() + self.buffered_body.len()
     }
 
-    /// Appends the rest to `out`, and returns the authors that the client has named.
+    /// Appends the remaining output to `out`, and returns the authors that the client has named.
     ///
     /// # Errors
     /// Fails only for a submitted message. The output is then incomplete, and the message must be rejected.
@@ -205,7 +205,7 @@ impl MessageRewriter {
                     self.multiparts.clear();
                     self.state = State::Failed;
                 }
-                // The message has been accepted, so this part passes as it is.
+                // The message has already been accepted, so this part is passed through unchanged.
                 Mode::ShortLines | Mode::SevenBit => {
                     out.extend(take(&mut self.header));
                     self.state = State::body(Recoding::Keep);
@@ -399,7 +399,7 @@ impl MessageRewriter {
         add_missing(&mut self.header, ENCODING, name);
     }
 
-    /// Switches the part to quoted-printable. `next` is the text that follows the buffered body.
+    /// Switches the part to quoted-printable. `next_text` is the text that follows the buffered body.
     fn switch_to_quoted_printable(&mut self, entity: Entity, next: &[u8], out: &mut Vec<u8>) {
         if entity == Entity::Message {
             add_missing(&mut self.header, "MIME-Version", "1.0");

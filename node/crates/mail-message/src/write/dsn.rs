@@ -80,7 +80,7 @@ pub struct Dsn<'a> {
 }
 
 impl Dsn<'_> {
-    /// How many bytes from the start of the original message [`Self::message`] needs.
+    /// Returns how many bytes from the start of the original message [`Self::message`] needs.
     #[must_use]
     pub fn original_bytes_needed(&self) -> usize {
         match self.may_return_all() {
@@ -90,13 +90,13 @@ impl Dsn<'_> {
         }
     }
 
-    /// Only a failure returns a message (RFC 3461 4.3).
+    /// Only a failure DSN may return the whole original message (RFC 3461 4.3).
     fn may_return_all(&self) -> bool {
         self.action == DsnAction::Failed && self.dsn.returned == Some(Returned::Full)
     }
 
-    /// Builds the complete DSN. `beginning` holds the first [`Self::original_bytes_needed`] bytes of the original message, or all
-    /// of it if it is shorter. It is empty if the message cannot be read.
+    /// Builds the complete DSN. `original_prefix` holds the first [`Self::original_bytes_needed`] bytes of the original message,
+    /// or the whole message if it is shorter. The prefix is empty if the message cannot be read.
     #[must_use]
     pub fn message(&self, beginning: &[u8]) -> Vec<u8> {
         let returns_all = self.may_return_all() && self.can_enclose(beginning);
@@ -209,7 +209,7 @@ fn field(name: &str, value: &str) -> String {
     text::wrapped(&format!("{name}: {value}")).join("\r\n ") + "\r\n"
 }
 
-/// A part with these lines, as quoted-printable unless they are short and plain.
+/// Builds a part from `lines`. The part is encoded as quoted-printable unless all lines are short, printable ASCII.
 fn text_part<'l>(kind: &str, lines: impl Iterator<Item = &'l [u8]> + Clone) -> Vec<u8> {
     let is_plain = |line: &[u8]| {
         line.len() <= WRITTEN_LINE_BYTES_MAX && line.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\t'))
@@ -234,7 +234,7 @@ fn text_part<'l>(kind: &str, lines: impl Iterator<Item = &'l [u8]> + Clone) -> V
     part
 }
 
-/// A part with the whole message. One with UTF-8 in its header has a type of its own (RFC 6532 3.7).
+/// Builds a part that encloses the whole message. A message with UTF-8 in its header gets the type message/global (RFC 6532 3.7).
 fn enclosed(message: &[u8]) -> Vec<u8> {
     let mut header = whole_lines(message).take_while(|line| !line.is_empty());
     let kind = if header.all(<[u8]>::is_ascii) {

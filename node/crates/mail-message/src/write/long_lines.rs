@@ -183,7 +183,7 @@ fn fold(line: &[u8], is_list: bool, out: &mut Vec<u8>) {
     });
     let mut column = 0;
     for word in words {
-        // A word that fits on no line stays where it is.
+        // A word that is too long for any line is not moved to a new line.
         if column > 0 && column + word.len() > WRITTEN_LINE_BYTES_MAX && word.len() < WRITTEN_LINE_BYTES_MAX {
             let blank: &[u8] = if is_blank(word[0]) { b"" } else { b" " };
             out.extend_from_slice(b"\r\n");

@@ -20,7 +20,7 @@ impl<'a> RawField<'a> {
             .is_some_and(|(name, _)| name.eq_ignore_ascii_case(wanted.as_bytes()))
     }
 
-    /// Its lines from the first one that is neither a fold nor part of an address list.
+    /// Returns the field's lines, starting from the first line that is neither a fold nor part of an address list.
     fn stray_text(self) -> &'a [u8] {
         let (mut len, mut last) = (0, 0);
         for line in lines(self.0) {
@@ -33,7 +33,7 @@ impl<'a> RawField<'a> {
         &self.0[len..]
     }
 
-    /// Unfolded and trimmed.
+    /// Returns the value, unfolded and trimmed.
     pub(super) fn value(self) -> Vec<u8> {
         let (_, value) = self.split().unwrap_or_default();
         let mut value = value.trim_ascii().to_vec();

@@ -90,7 +90,7 @@ fn every_message_has_a_structure() {
             "Content-Type: multipart/mixed; boundary=o\r\n\r\n--o\r\nContent-Type: multipart/mixed; boundary=i\r\n\r\n--i\r\n\r\nx\r\n--o\r\nContent-Type: a/b\r\n\r\ny\r\n--o--\r\n",
             "multipart/mixed(multipart/mixed(text/plain) a/b)",
         ),
-        // The same boundary inside: the innermost takes the delimiter.
+        // A nested multipart has the same boundary: the delimiter belongs to the innermost multipart.
         (
             "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\nx\r\n--b--\r\n--b--\r\n",
             "multipart/mixed(multipart/mixed(text/plain))",

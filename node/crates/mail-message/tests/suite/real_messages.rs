@@ -29,7 +29,7 @@ fn messages(dir: &Path, found: &mut Vec<PathBuf>) {
     }
 }
 
-/// Types of all parts in order, as mail-parser sees them. A part to which it gives no type is text.
+/// Collects the types of all parts in order, as mail-parser sees them. A part without a type counts as text.
 fn other_types(message: &Message<'_>, index: usize, out: &mut Vec<String>) {
     let Some(part) = message.parts.get(index) else { return };
     let name = part

@@ -23,7 +23,7 @@ pub struct AppendMessages {
     /// Seed for the ids of the new messages.
     #[n(2)]
     pub seed: IdSeed,
-    /// At least one. At most one of them is inline, since an entry has one blob.
+    /// At least one message. At most one message may be inline, since a log entry has only one blob.
     #[n(3)]
     pub messages: Vec<AppendItem>,
 }

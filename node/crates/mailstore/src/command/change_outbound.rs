@@ -75,7 +75,8 @@ impl GroupCommand for ChangeOutbound {
     }
 }
 
-/// Resets the originator's rate limit if it caused the hold: by releasing the row, the administrator vouches for the originator.
+/// Resets the originator's rate limit if that limit caused the hold: by releasing the row, the administrator vouches for the
+/// originator.
 fn reset_allowance_if_held(work: &mut WriteBuffer<'_, '_>, name: OutboundRowId) -> Result<(), Failure> {
     match outbound_row(work, name)?.and_then(|row| row.hold) {
         Some(Hold::HourlyAllowance | Hold::DailyAllowance) => {
@@ -87,8 +88,8 @@ fn reset_allowance_if_held(work: &mut WriteBuffer<'_, '_>, name: OutboundRowId) 
 }
 
 impl OutboundChange {
-    /// Whether the action ends delivery attempts for a recipient of the row. It targets only the row: if the row is a bounce, the
-    /// bounced message must be retained.
+    /// Whether the action ends delivery attempts for a recipient of the row. The action targets only the row: if the row is a
+    /// bounce, the bounced message must be retained.
     fn abandons_delivery(self, rows: &impl Rows, name: OutboundRowId) -> Result<bool, Failure> {
         Ok(match self {
             Self::Bounce => outbound_row(rows, name)?.is_some_and(|row| row.waiting().next().is_some()),

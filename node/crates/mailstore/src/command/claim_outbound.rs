@@ -24,7 +24,7 @@ pub struct ClaimOutbound {
     /// Failover: the sub-queue is assigned to another node, which is not serving it.
     #[n(2)]
     pub is_failover: bool,
-    /// The most recipients that the rows may have together; at most [`OUTBOUND_ROWS_PER_COMMAND`].
+    /// The maximum total number of recipients in the claimed rows; at most [`OUTBOUND_ROWS_PER_COMMAND`].
     #[n(3)]
     pub recipients_max: u32,
 }
@@ -35,7 +35,7 @@ pub struct ClaimedRows {
     /// The rows.
     #[n(0)]
     pub ids: Vec<OutboundRowId>,
-    /// The queue afterwards.
+    /// The summary of the queue after the claim.
     #[n(1)]
     pub summary: OutboundSummary,
 }
@@ -111,7 +111,7 @@ impl GroupCommand for RenewClaims {
     }
 }
 
-/// Releases the claims of a node that is shutting down or has just started, and so works on none of them.
+/// Releases the claims of a node that is shutting down or has just started, and is therefore not processing any claimed row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ReleaseClaims {
     /// The holder.

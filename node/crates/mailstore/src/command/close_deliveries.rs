@@ -87,7 +87,7 @@ impl GroupCommand for CloseDeliveries {
                 close_outbound(work, closed)?;
                 continue;
             }
-            // Only `Target` can create a row, so only it must check for an erased account.
+            // Only `Target` can create a row, so only that scope must check for an erased account.
             if closed.scope == CloseScope::Target && work.bytes(&key::erased(closed.account))?.is_some() {
                 continue;
             }

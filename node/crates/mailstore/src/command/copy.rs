@@ -29,13 +29,14 @@ pub struct CopyMessages {
     pub to: MailboxId,
 }
 
-/// A COPY, or a step of a large one, as front nodes send it from level 3 on.
+/// A COPY, or one step of a large COPY. From level 3 on, the node that serves the client's session sends this command.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CopyStep {
     /// What this entry copies.
     #[n(0)]
     pub copy: CopyMessages,
-    /// The amount that later steps will copy. The entry is rejected unless that fits too, but it reserves no quota.
+    /// The amount that later steps will copy. The entry is rejected unless that amount also fits the quota, but no quota is
+    /// reserved for it.
     #[n(1)]
     pub later_steps: Amount,
     /// Treats the account as over quota, so only Trash accepts the copies. Such an entry is accepted even when the shelves are

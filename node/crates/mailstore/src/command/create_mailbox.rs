@@ -40,7 +40,7 @@ pub(super) fn create_selectable(
     let special_use = account.use_of_name(parent, name.leaf())?;
     match child(account.work, account.account, parent, name.leaf())? {
         None => account.create(parent, name.leaf(), special_use),
-        // It was deleted while it had children, and got a new id and UIDVALIDITY then.
+        // The mailbox was deleted while it had children, and got a new id and UIDVALIDITY at that time.
         Some(id) if account.mailbox(id)?.no_select => {
             account.check_writable(id)?;
             let row = account.touch(id)?;
@@ -51,8 +51,8 @@ pub(super) fn create_selectable(
     }
 }
 
-/// Finds or creates the target mailbox of a restore or undelete. `subscribes` exists because many mail clients show only
-/// subscribed mailboxes.
+/// Finds or creates the target mailbox of a restore or undelete. If `subscribes` is set, new mailboxes are subscribed, because
+/// many mail clients show only subscribed mailboxes.
 pub(super) fn find_or_create(
     account: &mut AccountTxn<'_, '_, '_>,
     to: &MailboxName,
@@ -73,7 +73,7 @@ pub(super) fn find_or_create(
     create_selectable(account, to)
 }
 
-/// Validates a decoded name; decoding does not.
+/// Validates a name from a decoded command, because decoding does not validate it.
 pub(super) fn check_name(name: &MailboxName) -> Result<(), Rejection> {
     match MailboxName::new(name.as_str()) {
         Ok(checked) if checked == *name => Ok(()),

@@ -1,15 +1,16 @@
 //! Deliver: stores one message for one or more accounts of the group, in INBOX or Junk. The recipients share the body. Each has
 //! its own prefix and its own outcome.
 //!
-//! This one message may exceed a recipient's quota (DESIGN M13). The detail of `user+detail` is part of the envelope only: it
+//! A delivery may push a recipient over quota by this one message (DESIGN M13). The detail of `user+detail` is part of the
+//! envelope only: it
 //! does not select a mailbox, so without rules the mail goes to INBOX.
 //!
 //! A client that missed our reply may send the message again. The retry gets the result of the first delivery, and the message is
 //! stored once (DESIGN M14). A delivery stays open for this duplicate detection until its client is known to have received the
 //! reply.
 //!
-//! A delivery that spans several groups may arrive more than once: from its front node and from another group's queue (DESIGN
-//! D17). The same rows deduplicate it.
+//! A delivery that spans several groups may arrive more than once: from the node that received the message, and from another
+//! group's queue (DESIGN D17). The same duplicate detection rows cover both cases.
 
 use mail_model::{AccountId, EmailId, InternalDate, Level, LogIndex, MailboxId, SystemFlags, Uid, UidValidity};
 use minicbor::{Decode, Encode};
@@ -49,7 +50,7 @@ pub struct Deliver {
     /// The route of a delivery that may arrive again; `None` if it cannot.
     #[n(6)]
     pub cross_group: Option<CrossGroupDelivery>,
-    /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
+    /// When the transaction began, in milliseconds since 1970 by the clock of the receiving node.
     #[n(7)]
     pub received_ms: u64,
 }
@@ -57,13 +58,15 @@ pub struct Deliver {
 /// The route of a delivery whose transaction has recipients in several groups.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum CrossGroupDelivery {
-    /// From the front node. The upload is retained even if no recipient here needs it, because it may still be queued.
+    /// Directly from the receiving node. The upload is retained even if no recipient in this group needs it, because the message
+    /// may still be queued.
     #[n(0)]
     Direct,
     /// From a queue.
     #[n(1)]
     Queued {
-        /// Start of an attempt whose reply the client received. An identical message that it sent later is new.
+        /// The start of an attempt whose reply the client received. An identical message that the client sent later counts as
+        /// new.
         #[n(0)]
         acknowledged_ms: Option<u64>,
         /// The message was queued because the account was over quota. Otherwise the quota was checked before the message was
@@ -89,7 +92,7 @@ pub struct DeliverTo {
     /// From level 3: the POP3 size of the message's downgraded form in bytes, if it has one.
     #[n(3)]
     pub downgraded_size: Option<u32>,
-    /// From level 8: it goes to Junk, if the account has such a mailbox or can get one.
+    /// From level 8: the message goes to Junk, if the account has a Junk mailbox or one can be created.
     #[cbor(n(4), skip_if = "std::ops::Not::not")]
     pub is_junk: bool,
 }
@@ -97,7 +100,7 @@ pub struct DeliverTo {
 /// The outcome for each recipient, in order.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Delivered {
-    /// The stored body, if anybody got the message: further commands may refer to it.
+    /// The stored body, if any recipient got the message. Further commands may refer to this body.
     #[n(0)]
     pub body: Option<LogIndex>,
     /// One per recipient.
@@ -124,10 +127,10 @@ pub enum RecipientOutcome {
         #[n(3)]
         email: EmailId,
     },
-    /// This recipient did not get it.
+    /// The message was rejected for this recipient.
     #[n(1)]
     Rejected(#[n(0)] Rejection),
-    /// A duplicate: an earlier transaction stored it.
+    /// A duplicate: an earlier transaction stored the message.
     #[n(2)]
     Duplicate(#[n(0)] Placement),
 }

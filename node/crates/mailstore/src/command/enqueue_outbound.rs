@@ -38,7 +38,7 @@ pub struct EnqueueOutbound {
     /// When the message was received.
     #[n(2)]
     pub date: InternalDate,
-    /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
+    /// When the transaction began, in milliseconds since 1970 by the clock of the receiving node.
     #[n(3)]
     pub received_ms: u64,
     /// The Message-ID without brackets.
@@ -47,7 +47,7 @@ pub struct EnqueueOutbound {
     /// What all recipients have in common.
     #[n(5)]
     pub envelope: OutboundEnvelope,
-    /// Each with its key for duplicate detection.
+    /// The recipients, each with its key for duplicate detection.
     #[n(6)]
     pub recipients: Vec<(OutgoingTo, DeliveryKey)>,
     /// The charge against the originator's rate limit, if any.
@@ -56,7 +56,8 @@ pub struct EnqueueOutbound {
     /// From level 11 on: the sender behind the reverse path, if that is a short SRS address.
     #[n(8)]
     pub stored_sender: Option<StoredSender>,
-    /// From level 11 on: the message is the bounce for these recipients. Their message would be lost if the bounce fails too.
+    /// From level 11 on: the message is the bounce for these recipients. Their original message would be lost if the bounce fails
+    /// too.
     #[n(9)]
     pub bounces: Option<RecipientSelection>,
 }
@@ -70,10 +71,10 @@ pub struct OutgoingTo {
     /// The DSN parameters of RCPT.
     #[n(1)]
     pub dsn: RecipientDsn,
-    /// The node that sends to its host; `None` leaves that to any sender.
+    /// The node that sends to the recipient's host; `None` allows any sending node.
     #[n(2)]
     pub node: Option<NodeId>,
-    /// From level 11 on: an address here forwards to it.
+    /// From level 11 on: set if a local address forwards to this recipient.
     #[n(3)]
     pub forwarded: Option<Forwarded>,
 }
@@ -81,13 +82,13 @@ pub struct OutgoingTo {
 /// The result of queueing a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum Enqueued {
-    /// It will be sent as soon as possible.
+    /// The message will be sent as soon as possible.
     #[n(0)]
     Queued,
-    /// It waits for an administrator.
+    /// The message is held for an administrator.
     #[n(1)]
     Held(#[n(0)] Hold),
-    /// Earlier transactions queued it for all these recipients. Holds one of those transactions.
+    /// Earlier transactions queued the message for all these recipients. Contains the id of one of those transactions.
     #[n(2)]
     Duplicate(#[n(0)] DeliveryId),
 }
@@ -203,7 +204,7 @@ impl EnqueueOutbound {
     }
 }
 
-/// One row for each host, in the order in which they are named. A host with many recipients gets several.
+/// Builds one row for each host, in the order in which the hosts first appear. A host with many recipients gets several rows.
 fn rows_for(recipients: &[&OutgoingTo], hold: Option<Hold>, now_ms: u64) -> Vec<OutboundRow> {
     let mut rows: Vec<OutboundRow> = Vec::new();
     let mut open_rows = HashMap::new();

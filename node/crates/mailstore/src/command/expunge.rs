@@ -18,7 +18,8 @@ pub struct Expunge {
     /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
-    /// Which messages, at most [`MESSAGES_PER_COMMAND`]; of these only those that have `\Deleted` when it is applied.
+    /// The candidate messages, at most [`MESSAGES_PER_COMMAND`]. Only those that have `\Deleted` when the command is applied are
+    /// expunged.
     #[n(2)]
     pub uids: UidSet,
 }

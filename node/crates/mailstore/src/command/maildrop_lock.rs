@@ -1,5 +1,5 @@
-//! The maildrop lock (RFC 1939, section 8; DESIGN M9): a lease in log time that its session renews. It expires within 15 s after
-//! the session's node fails.
+//! The maildrop lock (RFC 1939, section 8; DESIGN M9): a lease that its session renews, measured in log time (the replicated
+//! clock of the group's log). The lease expires within 15 s after the session's node fails.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};

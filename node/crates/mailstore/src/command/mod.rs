@@ -190,7 +190,7 @@ impl AnyCommand {
             | Self::ExpungeRetaining(_)
             | Self::Pop3QuitRetaining(_)
             | Self::DeleteMailboxRetaining(_)
-            // It adds no body, and cannot wait: full shelves purge deleted mail.
+            // Undelete adds no body, and cannot be postponed, because full shelves purge deleted mail.
             | Self::Undelete(_)
             | Self::ForgetDeleted(_)
             | Self::PurgeDeleted(_)

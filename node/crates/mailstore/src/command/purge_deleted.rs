@@ -27,7 +27,7 @@ pub struct PurgeOutcome {
     /// The number of purged messages.
     #[n(0)]
     pub messages: u64,
-    /// Bytes of those whose bodies nothing else refers to.
+    /// The total size of the purged messages whose bodies nothing else refers to.
     #[n(1)]
     pub freed_bytes: u64,
     /// Another entry may find more to purge.

@@ -1,4 +1,4 @@
-//! The queue (DESIGN M13): deliveries that this group holds for recipients in other groups, until those can be reached.
+//! The queue (DESIGN M13): deliveries that this group holds for recipients in other groups, until those groups can be reached.
 //! `docs/developer/delivery.md` has the protocol.
 
 use mail_model::{AccountId, GroupId, InternalDate, Level, LogIndex};
@@ -37,7 +37,7 @@ pub struct Enqueue {
     /// The recipients.
     #[n(5)]
     pub recipients: Vec<EnqueueFor>,
-    /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
+    /// When the transaction began, in milliseconds since 1970 by the clock of the receiving node.
     #[n(6)]
     pub received_ms: u64,
 }
@@ -48,7 +48,7 @@ pub struct EnqueueFor {
     /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// The group that holds it.
+    /// The group that holds the account.
     #[n(1)]
     pub group: GroupId,
     /// Trace headers of this delivery.
@@ -67,7 +67,7 @@ pub struct EnqueueFor {
     /// The DSNs that the sender requested.
     #[n(6)]
     pub requested_dsn: Option<RequestedDsn>,
-    /// From level 8: it goes to Junk.
+    /// From level 8: the message goes to Junk.
     #[cbor(n(7), skip_if = "std::ops::Not::not")]
     pub is_junk: bool,
 }

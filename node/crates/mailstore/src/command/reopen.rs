@@ -91,7 +91,8 @@ impl GroupCommand for Reopen {
 
 fn hold(row: &mut OutboundRow) {
     (row.claim, row.node) = (None, None);
-    // Keep a rate limit hold, so that spam is not released with the rest. But only `Hold::Restored` stops a pending DSN.
+    // Keep a rate limit hold, so that spam is not released together with the other restored rows. However, only `Hold::Restored`
+    // stops a pending DSN.
     if row.hold.is_none() || row.has_pending_dsn() {
         row.hold = Some(Hold::Restored);
     }

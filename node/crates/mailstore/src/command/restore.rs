@@ -48,12 +48,12 @@ pub struct RestoredFolderOptions {
     /// Its lifetime in milliseconds of log time.
     #[n(1)]
     pub lifetime_ms: u64,
-    /// Whether wildcards match it. If so, it is also subscribed.
+    /// Whether LIST wildcards match the mailbox. If so, the mailbox is also subscribed.
     #[n(2)]
     pub is_visible: bool,
 }
 
-/// Adds messages with their original ids. Ignores the quota: the front node asks the administrator first.
+/// Adds messages with their original ids. Ignores the quota, because the proposing node asks the administrator first.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RestoreMessages {
     /// The account.
@@ -62,7 +62,7 @@ pub struct RestoreMessages {
     /// The target mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
-    /// The account's last restore step, as known to the front node.
+    /// The account's last restore step, as known to the proposing node.
     #[n(2)]
     pub after: Option<RestoreStep>,
     /// This step.

@@ -1,5 +1,5 @@
-//! Retaining: EXPUNGE, QUIT or DELETE that retains the deleted mail for undelete (DESIGN M15). The front node knows the policy, and
-//! chooses between this and the plain command.
+//! Retaining: EXPUNGE, QUIT or DELETE that retains the deleted mail for undelete (DESIGN M15). The node that serves the session
+//! knows the policy, and chooses between this wrapper and the plain command.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};

@@ -63,7 +63,7 @@ impl GroupCommand for SetMetadata {
 }
 
 impl SetMetadata {
-    /// Validates names and sizes; decoding does not.
+    /// Validates names and sizes, because decoding does not validate them.
     fn check(&self) -> Result<(), Rejection> {
         let is_legal = |(name, value): (&EntryName, &Option<EntryValue>)| {
             EntryName::new(name.as_str().as_bytes()).is_ok_and(|checked| checked == *name)

@@ -34,7 +34,7 @@ pub struct Settlement {
     /// The entry that granted the claim.
     #[n(1)]
     pub claim: LogIndex,
-    /// The node that sends the row from now on; `None` leaves it to any sender.
+    /// The node that sends the row from now on; `None` allows any sending node.
     #[n(2)]
     pub node: Option<NodeId>,
     /// The numbers of the DSNs that were queued or delivered.
@@ -68,7 +68,7 @@ pub enum Verdict {
     /// The remote server accepted the message.
     #[n(0)]
     Sent {
-        /// Whether it supports DSN, and so sends the success notification itself.
+        /// Whether the remote server supports DSN, and so sends the success notification itself.
         #[n(0)]
         remote_sends_dsn: bool,
     },
@@ -132,7 +132,7 @@ impl Settlement {
     }
 }
 
-/// Updates the recipients' progress. One new DSN covers all recipients for whom the sender requested one.
+/// Updates the recipients' progress. One new DSN covers all recipients for whom the sender requested a notification.
 fn record_results<'r>(
     row: &mut OutboundRow,
     results: impl Iterator<Item = &'r RecipientResult>,

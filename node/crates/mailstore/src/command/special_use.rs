@@ -81,7 +81,7 @@ pub(super) enum OtherUses {
     Clear,
 }
 
-/// Takes `uses` from all other mailboxes, and gives them to `chosen`.
+/// Removes `uses` from all other mailboxes, and assigns them to `chosen`.
 pub(super) fn assign_uses(
     account: &mut AccountTxn<'_, '_, '_>,
     uses: &BTreeSet<SpecialUse>,

@@ -30,7 +30,7 @@ pub struct Swept {
     /// The number of items handled.
     #[n(0)]
     pub done: u32,
-    /// More may be due by now.
+    /// Whether more items may be due by now.
     #[n(1)]
     pub more: bool,
 }
@@ -91,7 +91,7 @@ impl GroupCommand for Sweep {
     }
 }
 
-/// Removes up to two old tombstones for each one that lost its body, so that an account also converges to a lowered limit.
+/// Removes up to two old tombstones for each tombstone that lost its body, so that an account also converges to a lowered limit.
 fn trim_tombstones(work: &mut WriteBuffer<'_, '_>, bodies_released: BTreeMap<AccountId, usize>) -> Result<(), Failure> {
     for (account, count) in bodies_released {
         // An account that is being erased has no row.

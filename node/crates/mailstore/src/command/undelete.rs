@@ -1,4 +1,4 @@
-//! Undelete and ForgetDeleted: an administrator recovers or purges mail that is retained for undelete (DESIGN M15).
+//! Undelete and PurgeMessages: an administrator recovers or purges mail that is retained for undelete (DESIGN M15).
 //!
 //! Invariant: the entry that recovers a message also removes it from the retained mail. Both commands skip messages that are no
 //! longer retained, so they are idempotent.
@@ -16,7 +16,8 @@ use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, WriteBuffer};
 use crate::state::{AccountTxn, Deletion, account_row, check_counts, release};
 
-/// Recovers deleted messages and replies with their amount. Ignores the quota: the front node asks the administrator first.
+/// Recovers deleted messages and replies with their count and size. Ignores the quota, because the proposing node asks the
+/// administrator first.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Undelete {
     /// The account.
@@ -30,7 +31,7 @@ pub struct Undelete {
     pub to: MailboxName,
 }
 
-/// Purges deleted messages and replies with their amount.
+/// Purges deleted messages and replies with their count and size.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ForgetDeleted {
     /// The account.

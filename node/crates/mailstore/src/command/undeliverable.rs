@@ -31,7 +31,7 @@ impl RecipientSelection {
     }
 }
 
-/// Retains the message for those of these recipients who would otherwise lose it. For a bounce, retains the bounced message.
+/// Retains the message for the selected recipients who would otherwise lose it. For a bounce, retains the bounced message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RetainUndeliverable(#[n(0)] pub RecipientSelection);
 

@@ -99,7 +99,7 @@ impl Account {
     /// Returns its usage and quota.
     ///
     /// # Errors
-    /// See [`StoreError`]; `NoSuchAccount` when its group does not know it.
+    /// See [`StoreError`]; `NoSuchAccount` if the account's group does not have the account.
     pub async fn quota(&self, freshness: Freshness) -> Result<Quota, StoreError> {
         let account = self.id();
         self.query(freshness, GetAccount { account }).await
@@ -153,7 +153,7 @@ impl Account {
         self.run(CreateMailbox { account, name }, None).await
     }
 
-    /// CREATE with special uses, which other mailboxes lose. Needs [`Account::has_account_rules`].
+    /// CREATE with special uses, which other mailboxes lose. Needs [`Account::supports_account_rules`].
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -167,7 +167,7 @@ impl Account {
         self.run(CreateWithUses { create, uses }, None).await
     }
 
-    /// Assigns a special use to a mailbox; `None` reverts to detection by name. Needs [`Account::has_account_rules`].
+    /// Assigns a special use to a mailbox; `None` reverts to detection by name. Needs [`Account::supports_account_rules`].
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -248,7 +248,7 @@ impl Account {
     /// MOVE, in chunks as in [`Account::store_flags`]. After an error the earlier chunks remain moved.
     ///
     /// # Errors
-    /// See [`StoreError`], with what was moved before.
+    /// See [`StoreError`]. The error comes with the chunks that were moved before it.
     pub async fn move_messages(
         &self,
         from: MailboxId,
@@ -278,8 +278,8 @@ impl Account {
     }
 
     /// Returns the details of messages, in the order of `uids`. Permanently removed messages are omitted; expunged ones that are
-    /// still retained are included (DESIGN M11). Queries at most [`DETAILS_PER_QUERY`] and may return fewer. `true` means that
-    /// the caller must ask again for the rest.
+    /// still retained are included (DESIGN M11). Queries at most [`DETAILS_PER_QUERY`] and may return fewer. The returned flag is
+    /// `true` if the caller must ask again for the remaining UIDs.
     ///
     /// # Errors
     /// See [`StoreError`].

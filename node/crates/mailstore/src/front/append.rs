@@ -78,8 +78,8 @@ impl Account {
 }
 
 impl PendingAppend {
-    /// Checks that `more` fits, before the client sends it. `quota` and `in_mailbox` are the values from before the first
-    /// message.
+    /// Checks that the additional amount `more` fits, before the client sends it. `quota` and `in_mailbox` are the values from
+    /// before the first message.
     ///
     /// # Errors
     /// The limit that would be exceeded; otherwise see [`StoreError`].
@@ -105,7 +105,7 @@ impl PendingAppend {
     /// [`PendingAppend::abort`].
     ///
     /// # Errors
-    /// `Limit(Messages)` when one command cannot carry so much; else why an upload failed.
+    /// `Limit(Messages)` if the messages do not fit into one command; otherwise the error of a failed upload.
     pub async fn push(&mut self, mut message: NewMessage) -> Result<(), StoreError> {
         let upload = message.body.make_upload(self.account.group());
         self.add_message(message)?;
@@ -233,7 +233,8 @@ impl PendingAppend {
         Ok((command, blob))
     }
 
-    /// Discards the messages and frees the uploads while the group is reachable. A sweep frees the rest after an hour.
+    /// Discards the messages and frees the uploads while the group is reachable. A sweep frees any remaining uploads after an
+    /// hour.
     pub async fn abort(mut self) {
         self.uploads.shutdown().await;
         for message in self.messages {

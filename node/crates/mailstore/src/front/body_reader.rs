@@ -2,8 +2,8 @@
 //!
 //! Invariants
 //! - Every piece is verified against its checksum in the group's metadata before any of its bytes is returned (P3).
-//! - At most [`PIECES_READ_AHEAD`] pieces and the one being sent are in memory. [`Account::read_checked`] holds as many again
-//!   until it returns.
+//! - At most [`PIECES_READ_AHEAD`] pieces and the piece being sent are in memory. [`Account::read_checked`] holds twice that
+//!   number until it returns.
 
 use std::borrow::Cow;
 use std::ops::Range;

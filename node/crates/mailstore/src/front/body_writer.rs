@@ -214,7 +214,7 @@ impl BodyWriter {
         self.wait_for_uploads((PIECES_IN_FLIGHT - 1) * self.targets.len()).await
     }
 
-    /// Waits until at most `left` proposals are in flight.
+    /// Waits until at most `max_in_flight` proposals are in flight.
     async fn wait_for_uploads(&mut self, left: usize) -> Result<(), StoreError> {
         while self.in_flight.len() > left {
             let Some(joined) = self.in_flight.join_next().await else {

@@ -68,7 +68,7 @@ impl PendingClosesState {
         }
     }
 
-    /// Whether `group` has a pending close that matches one of `to`.
+    /// Whether `group` has a pending close that matches one of `recipients`.
     fn has_pending(&self, group: GroupId, to: &[RecipientKey]) -> bool {
         let is_of = |closed: &ClosedDelivery| to.contains(&recipient_key(closed));
         to.iter().any(|name| self.key_counts.contains_key(name))
@@ -92,7 +92,7 @@ impl PendingCloses {
         self.lock().add(group, closed);
     }
 
-    /// Whether `group` has a pending close that matches one of `to`.
+    /// Whether `group` has a pending close that matches one of `recipients`.
     fn has_pending(&self, group: GroupId, to: &[RecipientKey]) -> bool {
         self.lock().has_pending(group, to)
     }
@@ -110,7 +110,7 @@ impl PendingCloses {
         (some.into_iter().copied().collect(), behind)
     }
 
-    /// Removes the deliveries before sequence number `behind`, which are now closed.
+    /// Removes the deliveries before sequence number `end_sequence`, which are now closed.
     fn remove_closed(&self, group: GroupId, behind: u64) {
         let mut all = self.lock();
         while all
@@ -202,7 +202,7 @@ impl DeliveryCloser {
         Self { store }
     }
 
-    /// Runs for ever. Cancel safe: what is not closed stays open.
+    /// Runs forever. Cancel safe: deliveries that are not closed yet stay open.
     pub async fn run(&self) {
         let mut ticker = tokio::time::interval(CLOSE_EVERY);
         ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);

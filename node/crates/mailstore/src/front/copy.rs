@@ -89,7 +89,7 @@ impl Account {
         for range in done.iter().filter_map(|copied| copied.target) {
             let uids: Vec<_> = (range.first.get()..=range.last.get()).filter_map(Uid::new).collect();
             self.store_flags(to, &uids, StoreMode::Add, &deleted).await?;
-            // One step copied them, so they fit into one entry.
+            // One step copied these messages, so they fit into one entry.
             let (account, mailbox, uids) = (self.id(), to, uids.into_iter().collect());
             self.run(Expunge { account, mailbox, uids }, None).await?;
         }

@@ -27,12 +27,12 @@ pub struct DeliverRecipient {
     pub prefix: Vec<u8>,
     /// The forward path without brackets, as the client gave it.
     pub path: String,
-    /// Whether the account has free quota, as far as is known. If not, the message is queued for it, provided that another
-    /// recipient gets it.
+    /// Whether the account has free quota, as far as is known. If not, the message is queued for this account, provided that
+    /// another recipient receives the message.
     pub has_free_quota: bool,
     /// The DSNs that the sender requested. They are stored with a queued delivery.
     pub requested_dsn: Option<RequestedDsn>,
-    /// It goes to Junk, and to INBOX only if that fails. Needs [`mail_model::Level::SCREENING`].
+    /// The message goes to Junk, and to INBOX only if that fails. Needs [`mail_model::Level::SCREENING`].
     pub is_junk: bool,
 }
 
@@ -100,7 +100,7 @@ pub struct Delivery {
 }
 
 /// Hashes what identifies a retried message for all its recipients (DESIGN M14): its bytes and its sender. The client's network
-/// and the other recipients may change between attempts.
+/// and the other recipients are not hashed, because they may change between attempts.
 pub(super) fn message_hasher(body: &Body, sender: &str) -> blake3::Hasher {
     let mut hasher = blake3::Hasher::new();
     // Length-prefixed, so that the boundary to the next field is unambiguous.
@@ -147,9 +147,10 @@ pub(super) struct GroupAttempt<'r> {
     pub(super) recipients: Vec<KeyedRecipient<'r>>,
     /// One per recipient.
     pub(super) results: Vec<Result<Accepted, StoreError>>,
-    /// The stored body, if anybody got the message.
+    /// The stored body, if any recipient got the message.
     pub(super) stored: Option<LogIndex>,
-    /// The upload still exists in the group, unless it was stored. A group that got no command sweeps it after an hour.
+    /// Whether the upload still exists in the group, unless it was stored as a body. A group that got no command sweeps the
+    /// upload after an hour.
     pub(super) keeps_upload: bool,
     /// The group has answered.
     pub(super) has_answered: bool,

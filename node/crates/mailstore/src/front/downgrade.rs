@@ -7,7 +7,8 @@
 //! | any other | has no mark | the stored bytes |
 //!
 //! Invariants
-//! - The entry that makes a message sets its mark. Nothing changes the mark later, and COPY and MOVE keep it.
+//! - The entry that creates a message sets its downgrade flag (the "mark" in the table). Nothing changes the flag later, and COPY
+//!   and MOVE keep it.
 //! - The message is stored as received, and the quota counts those bytes.
 
 use std::sync::Arc;
@@ -47,7 +48,7 @@ impl DowngradeBuilder {
         let (edits, structure) = self.downgrader.finish(&mut |bytes| self.pop3.push(bytes));
         let has_edits = !edits.is_empty();
         if has_edits {
-            // A row that was too large by itself is empty.
+            // The row is empty if the structure was too large even without the downgraded form.
             let both = StructureRow::decode(row).ok()?.encode_with_downgrade(&edits, structure);
             *row = (both.len() <= STRUCTURE_BYTES_MAX).then_some(both)?;
         }
@@ -65,7 +66,8 @@ impl Body {
 }
 
 impl Account {
-    /// The downgraded form of a message whose hot row has the mark: sizes, structure, and what [`Account::read`] needs.
+    /// Returns the downgraded form of a message whose hot row has the downgrade flag: sizes, structure, and what
+    /// [`Account::read`] needs.
     ///
     /// # Errors
     /// See [`StoreError`].

@@ -1,7 +1,8 @@
 //! An in-memory cache of header fields that clients have fetched. Webmail requests the same fields of a whole mailbox for every
 //! view. Reading them from the bodies would decompress and hash each body every time.
 //!
-//! A *list* holds one set of fields for the messages of one mailbox. The keys of a SORT or a THREAD are such a set, too.
+//! A *list* holds one set of fields for the messages of one mailbox. The sort keys of a SORT or THREAD command are cached as such
+//! a set too.
 //!
 //! Invariants
 //! - Fields come from verified pieces and get their own checksum, which also covers the identity of their message. A reader needs
@@ -49,14 +50,14 @@ fn checksum(Summary { uid, hot, .. }: &Summary, bytes: &[u8]) -> u32 {
     crc32c::crc32c_append(crc32c::crc32c(identity.as_flattened()), bytes)
 }
 
-/// The set of fields is hashed, because a client can make it long.
+/// The key of a list. The set of field names is hashed, because a client can make that set arbitrarily long.
 type Key = (AccountId, MailboxId, [u8; 32]);
 
 struct List {
     messages: BTreeMap<Uid, Fields>,
     memory_bytes: usize,
     created: Instant,
-    /// [`Lists::uses`] at its last use.
+    /// The value of [`Lists::use_counter`] when this list was last used.
     last_used: u64,
 }
 
@@ -98,7 +99,7 @@ impl Lists {
     }
 }
 
-/// All lists of a node. Freeing a long one takes milliseconds, so that happens outside the lock.
+/// All cached lists of a node. Freeing a long list takes milliseconds, so lists are dropped outside the lock.
 #[derive(Clone, Default)]
 pub(super) struct FieldCache(Arc<Mutex<Lists>>);
 
@@ -124,7 +125,7 @@ pub struct FieldList {
 }
 
 impl Account {
-    /// Returns the cached header fields of a mailbox. `choice` must encode everything that determines a message's cached bytes.
+    /// Returns the cached header fields of a mailbox. `selector` must encode everything that determines a message's cached bytes.
     #[must_use]
     pub fn field_list(&self, mailbox: MailboxId, choice: &[u8]) -> FieldList {
         FieldList {

@@ -2,9 +2,9 @@
 //! view reads only the changes since.
 //!
 //! Invariants
-//! - A cached list reflects the group's state up to `known`, and is never assumed to be current: its user queries the changes
-//!   since. No invalidation is needed, because mailbox ids are never reused and an account's modseqs never change their meaning
-//!   (DESIGN P2, M4).
+//! - A cached list reflects the group's state up to the modseq that it has recorded, and is never assumed to be current: its user
+//!   queries the later changes. No invalidation is needed, because mailbox ids are never reused and an account's modseqs never
+//!   change their meaning (DESIGN P2, M4).
 //! - A mailbox has at most one list, whatever its size.
 //! - At most [`KEPT_VIEWS_MESSAGES_MAX`] messages are cached. The least recently used list is evicted first.
 //!
@@ -29,7 +29,7 @@ struct CachedList {
 struct ListCacheState {
     all: HashMap<(AccountId, MailboxId), Weak<SharedList>>,
     views: HashMap<(AccountId, MailboxId), CachedList>,
-    /// Messages of all `views`.
+    /// The total number of messages in `cached_lists`.
     messages: usize,
     /// A use counter that gives the eviction order.
     clock: u64,
@@ -47,7 +47,7 @@ impl ListCache {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The list of a mailbox. A new one is not loaded yet.
+    /// Returns the list of a mailbox. A newly created list is not loaded yet.
     pub(super) fn get(&self, account: AccountId, mailbox: MailboxId) -> Arc<SharedList> {
         let all = &mut self.lock().all;
         all.get(&(account, mailbox)).and_then(Weak::upgrade).unwrap_or_else(|| {

@@ -1,4 +1,4 @@
-//! A maildrop as one POP3 session has it: the lock, the list, and the update at QUIT (RFC 1939; DESIGN M9).
+//! A maildrop as one POP3 session sees it: the lock, the message list, and the update at QUIT (RFC 1939; DESIGN M9).
 
 use mail_model::{MailboxId, Uid, UidValidity};
 

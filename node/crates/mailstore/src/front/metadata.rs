@@ -52,7 +52,7 @@ impl Account {
         Ok(found.into_iter().map(|(_, name, _)| name).collect())
     }
 
-    /// Returns the values for a prefix of `names`, at least one. The caller must ask again for the rest.
+    /// Returns the values for the first one or more of `names`. The caller must ask again for the remaining names.
     ///
     /// # Errors
     /// See [`StoreError`].

@@ -2,7 +2,8 @@
 //! call either takes effect, or its error says whether it still may.
 //!
 //! Invariants
-//! - One function reports each acknowledged change, and only after the group committed and applied it (P1).
+//! - Each acknowledged change is reported by a single function, and only after the group has committed and applied the change
+//!   (P1).
 //! - No message is buffered whole: at most a few of its pieces are in memory.
 //!
 //! Must not know: protocol grammars and reply formats.
@@ -87,7 +88,7 @@ use crate::command::{Answer, AnyCommand, EraseAccount, GroupCommand};
 use crate::limits::{CHECK_WITHIN, COMMAND_WITHIN, ERASED_ROWS, READ_WITHIN, SAVED_VIEW_MESSAGES_MIN};
 use crate::query::{AnyQuery, BodiesReport, CheckBodies, GroupQuery, MailboxInfo};
 
-/// The mail store as one front node sees it. Cheap to clone.
+/// The mail store as seen by a node that serves client sessions. Cheap to clone.
 #[derive(Clone)]
 pub struct Mailstore {
     inner: Arc<Inner>,
@@ -124,7 +125,8 @@ impl AccountState {
     }
 }
 
-/// This node's clock in milliseconds since 1970. It is used to find due work; log time decides whether that work is done.
+/// This node's clock in milliseconds since 1970. It is only used to find due work; the group's log time decides whether that work
+/// is carried out.
 fn now_ms() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
@@ -146,8 +148,8 @@ impl Mailstore {
         Self::with(client, None)
     }
 
-    /// Like [`Mailstore::new`], with a cache directory that speeds up opening large mailboxes after a restart. Losing it loses no
-    /// data.
+    /// Like [`Mailstore::new`], with a cache directory that speeds up opening large mailboxes after a restart. No data is lost if
+    /// that directory is lost.
     #[must_use]
     pub fn with_views_in(dir: PathBuf, client: Arc<dyn GroupClient>) -> Self {
         Self::with(client, Some(Arc::new(saved_views::SavedViews::new(dir))))
@@ -270,7 +272,7 @@ impl Mailstore {
         Ok(report)
     }
 
-    /// Queries a replica that has applied `at_least`.
+    /// Queries a replica that has applied the log up to `min_token`.
     async fn query<Q: GroupQuery>(
         &self,
         group: GroupId,

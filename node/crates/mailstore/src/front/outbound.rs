@@ -53,7 +53,7 @@ impl Mailstore {
         }
     }
 
-    /// The groups that are known here to have an outbound queue, ascending.
+    /// Returns the groups that this node knows to have an outbound queue, in ascending order.
     #[must_use]
     pub fn outbound_groups(&self) -> Vec<GroupId> {
         let mut groups = self.client().mail_groups();
@@ -64,7 +64,7 @@ impl Mailstore {
     /// Looks up the sender behind a short SRS address. Any group may have queued its mail, so all are queried.
     ///
     /// # Errors
-    /// If no group has it, and one of them did not answer.
+    /// Fails if no group has the sender and at least one group did not answer.
     pub async fn stored_sender(&self, token: SenderToken) -> Result<Option<Mailbox>, StoreError> {
         let ask = |queue: OutboundQueue| async move {
             queue.catch_up().await?;
@@ -97,7 +97,7 @@ impl OutboundQueue {
         self.store.client().leads(self.group)
     }
 
-    /// Whether that group is known here to be at [`Level::FORWARDING`].
+    /// Whether this node knows that the group is at [`Level::FORWARDING`].
     #[must_use]
     pub fn supports_forwarding(&self) -> bool {
         self.store.client().level(self.group) >= Level::FORWARDING
@@ -199,7 +199,7 @@ impl OutboundQueue {
         self.run(SettleOutbound { settlements }).await.map(drop)
     }
 
-    /// Ends all claims of a node, which must not work on any of them.
+    /// Releases all claims of a node. That node must not be processing any of the claimed rows.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -262,7 +262,7 @@ impl OutboundFeed {
 }
 
 impl OutboundEntry {
-    /// The delivery key of a DSN about its message. `mark` distinguishes several DSNs about one message.
+    /// Returns the delivery key of a DSN about this row's message. `discriminator` distinguishes several DSNs about one message.
     #[must_use]
     pub fn dsn_key(&self, mark: &str) -> DeliveryKey {
         let queued = self.name.queued_ms.to_be_bytes();

@@ -19,12 +19,12 @@ const NO_ACCOUNT: AccountId = AccountId(0);
 /// The part of a transaction that is for other sites.
 #[derive(Clone, Debug)]
 pub struct Outgoing {
-    /// The group that queues it and counts its rate limit: always the same for one originator. The body is written for this
-    /// group.
+    /// The group that queues the message and counts it against the rate limit. It is always the same group for one originator.
+    /// The body is written for this group.
     pub group: GroupId,
     /// What all recipients have in common.
     pub envelope: OutboundEnvelope,
-    /// At least one, at most [`crate::limits::OUTBOUND_RECIPIENTS_MAX`]. One that is named twice gets the message once.
+    /// At least one, at most [`crate::limits::OUTBOUND_RECIPIENTS_MAX`]. A recipient that is listed twice gets the message once.
     pub recipients: Vec<OutgoingTo>,
     /// The charge against the originator's rate limit, if any.
     pub allowance: Option<Allowance>,
@@ -42,7 +42,7 @@ pub struct GeneratedOutgoing {
     pub envelope: OutboundEnvelope,
     /// At least one.
     pub recipients: Vec<OutgoingTo>,
-    /// See [`EnqueueOutbound::bounces`].
+    /// See [`EnqueueOutbound::bounce_for`].
     pub bounces: Option<RecipientSelection>,
 }
 

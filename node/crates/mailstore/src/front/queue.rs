@@ -32,7 +32,7 @@ impl Mailstore {
         if !can_queue_all(attempts, delivery.may_queue, has_remote_alias_members) {
             return;
         }
-        // A group whose recipients are all full was not asked.
+        // No command was sent to a group whose recipients are all over quota.
         let is_unasked = |attempt: &GroupAttempt<'_>| attempt.recipients.iter().all(|keyed| !keyed.to.has_free_quota);
         let may_hold = |attempt: &GroupAttempt<'_>| has_remote_alias_members && is_unasked(attempt);
         let mut sources: Vec<_> = attempts
@@ -62,7 +62,7 @@ impl Mailstore {
         }
     }
 
-    /// Returns the stored body.
+    /// Queues the failed recipients in the group of `source`. Returns the stored body.
     async fn enqueue(
         &self,
         body: &Body,
@@ -108,8 +108,8 @@ fn is_full(error: &StoreError) -> bool {
     error.rejection() == Some(Rejection::OverQuota)
 }
 
-/// Whether some recipients failed and all of those can be queued. Unreachable ones can if `may_queue` is set. Those over quota,
-/// or whose group's disks are full, can if another recipient has the message.
+/// Whether some recipients failed and all of them can be queued. Unreachable recipients can be queued if `may_queue` is set.
+/// Recipients that are over quota, or whose group's disks are full, can be queued if another recipient has the message.
 fn can_queue_all(attempts: &[GroupAttempt<'_>], may_queue: bool, has_remote_alias_members: bool) -> bool {
     let answers = || attempts.iter().flat_map(|attempt| &attempt.results);
     let any_accepted = answers().any(Result::is_ok);

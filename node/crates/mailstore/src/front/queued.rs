@@ -27,13 +27,13 @@ pub struct QueuedDelivery {
 }
 
 impl QueuedDelivery {
-    /// The id of the transaction that it came with, as traces and replies have it: 32 hexadecimal digits.
+    /// The id of the delivery's transaction, as shown in trace headers and replies: 32 hexadecimal digits.
     #[must_use]
     pub fn id_text(&self) -> String {
         self.name.delivery.to_string()
     }
 
-    /// Envelope, attempts, times.
+    /// The stored row, with the envelope, the number of attempts and the timestamps.
     #[must_use]
     pub fn row(&self) -> &QueuedRow {
         &self.row
@@ -68,7 +68,7 @@ pub(super) fn key_of(parts: &[&[u8]]) -> DeliveryKey {
     DeliveryKey(key)
 }
 
-/// Deliveries of one message that one command can make.
+/// Deliveries of one message that a single command can carry out.
 pub struct QueueBatch<'q> {
     key: BatchKey,
     /// All for accounts of [`Self::target`].
@@ -146,7 +146,7 @@ impl GroupQueue {
         self.group
     }
 
-    /// Returns the first page of deliveries that are due by `by_ms`, in milliseconds since 1970.
+    /// Returns the first page of deliveries that are due by `due_by_ms`, in milliseconds since 1970.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -262,7 +262,7 @@ impl GroupQueue {
 
 /// A message that the cluster generates.
 pub struct GeneratedMessage<'m> {
-    /// All of it but the trace headers.
+    /// The whole message except its trace headers.
     pub bytes: &'m [u8],
     /// When it was written.
     pub date: InternalDate,
@@ -318,7 +318,7 @@ impl Mailstore {
             .await
     }
 
-    /// A page that shows everything up to `at_least`.
+    /// Returns a page that reflects the log at least up to `min_token`.
     async fn queue_page(
         &self,
         group: GroupId,

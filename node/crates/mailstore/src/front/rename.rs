@@ -11,7 +11,7 @@ impl Account {
     /// RENAME.
     ///
     /// # Errors
-    /// See [`StoreError`]. `Uncertain` when a large INBOX is moved in part: each message is in one of the two mailboxes.
+    /// See [`StoreError`]. `Uncertain` if a large INBOX was only partly moved; each message is then in one of the two mailboxes.
     pub async fn rename(&self, from: MailboxName, to: MailboxName) -> Result<(), StoreError> {
         let (account, name) = (self.id(), to.clone());
         match self.run(RenameMailbox { account, from, to }, None).await {

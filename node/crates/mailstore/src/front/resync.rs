@@ -9,8 +9,9 @@
 //! | below the floor | every message: a recovered group has lost flags, too | every UID that was assigned and no longer exists |
 //!
 //! Invariants
-//! - No modseq above [`MailboxView::synced_modseq`] is shown. So a modseq is never newer than the flags beside it.
-//! - The group's log assigns modseqs, and a new view reflects all that any node acknowledged. So modseqs are valid on every node.
+//! - No modseq above [`MailboxView::synced_modseq`] is shown. So a modseq is never newer than the flags that are shown with it.
+//! - The group's log assigns modseqs, and a new view reflects every change that any node has acknowledged. So modseqs are valid
+//!   on every node.
 
 use std::ops::RangeInclusive;
 
@@ -59,7 +60,7 @@ impl Account {
         self.store().client().level(self.group()) >= Level::SCREENING
     }
 
-    /// [`Account::store_flags`] for those of `uids` whose modseq is at most `since`. Returns the others.
+    /// [`Account::store_flags`] for those of `uids` whose modseq is at most `since`. Returns the UIDs that have a higher modseq.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -86,7 +87,7 @@ impl Account {
         Ok(UidSet::of_ranges(modified))
     }
 
-    /// Reads pages of changes until `enough` returns `true` or none are left.
+    /// Reads pages of changes until `should_stop` returns `true` or no pages are left.
     pub(super) async fn history(
         &self,
         mailbox: MailboxId,
@@ -125,7 +126,7 @@ impl Account {
 }
 
 impl MailboxView {
-    /// The MODSEQ to show of a message whose row has `stored`.
+    /// Returns the MODSEQ to report for a message whose row has the modseq `stored`.
     #[must_use]
     pub fn modseq(&self, stored: ModSeq) -> ModSeq {
         stored.min(self.synced_modseq())
@@ -148,7 +149,7 @@ impl MailboxView {
                 vanished: UidSet::of_ranges(self.gaps().filter_map(ends)),
             });
         }
-        // The others are reported when they leave the view.
+        // UIDs that are still in the view are reported later, when they leave the view.
         let vanished = history.vanished.into_iter().filter(|uid| self.seq_of(*uid).is_none());
         Ok(Resync {
             changed: history.changed.into_iter().map(|(uid, _)| uid).collect(),

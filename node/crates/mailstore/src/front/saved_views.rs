@@ -7,8 +7,8 @@
 //!
 //! Invariants
 //! - As in [`list_cache`](super::list_cache), the data is derived and never assumed to be current.
-//! - A corrupt file is treated as missing, so nothing is synced.
-//! - One view is written at a time. Views that arrive meanwhile are skipped.
+//! - A corrupt file is treated as missing, so files are never fsynced.
+//! - Only one view is written at a time. Views that arrive during a write are not saved.
 
 use std::collections::HashMap;
 use std::fs;
@@ -256,7 +256,7 @@ mod tests {
     fn a_message_in_a_run_takes_one_byte() {
         let chunk = crate::limits::LIST_CHUNK_MESSAGES;
         for len in [2, chunk - 1, chunk, chunk + 1, 3 * chunk + 7] {
-            // Runs end at other keywords, at a gap, and at the highest UID.
+            // A run ends where the keywords change, at a gap in the UIDs, and at the highest UID.
             let gap = u32::MAX - 5 * len as u32 + 1;
             let mut messages = Vec::new();
             for (above, flags, keywords) in [(1, 0, &[][..]), (1, 1, &[]), (1, 1, &[5]), (1, 1, &[]), (gap, 1, &[])] {

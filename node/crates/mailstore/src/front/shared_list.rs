@@ -6,8 +6,9 @@
 //! | is not loaded, further behind, or older than the tombstones | acquires the load permit, then reads what is still missing |
 //!
 //! Invariants
-//! - A published version never changes, and only one with a higher `known` replaces it.
-//! - A version is published only after the last page of changes. Before that it may lack a message below its highest UID.
+//! - A published version never changes, and is replaced only by a version with a higher `position`.
+//! - A version is published only after the last page of changes has been applied. Before that, it may lack a message below its
+//!   highest UID.
 //! - A session that fails or is cancelled publishes nothing. It never waits for its client while it holds the permit.
 //!
 //! Must not know: what a session has reported to its client.
@@ -24,7 +25,7 @@ use super::{Account, Freshness, MessageList, StoreError, ViewEntry};
 use crate::limits::{CATCH_UP_PAGES, CATCH_UP_PART, LOADS_AT_ONCE, PAGE_ROWS};
 use crate::query::{Changes, GetChanges, Position, Selected};
 
-/// The messages of a mailbox with every change up to `known`, and no later one.
+/// The messages of a mailbox with every change up to `position`, and no later change.
 #[derive(Clone, Default)]
 pub(super) struct Version {
     pub(super) entries: MessageList,
@@ -32,7 +33,7 @@ pub(super) struct Version {
 }
 
 impl Version {
-    /// This version after a page of changes that begins at `known` or earlier.
+    /// Returns this version with a page of changes applied. The page must begin at `position` or earlier.
     fn after(&self, changes: &Changes) -> Result<Self, StoreError> {
         let changed = changes.changed()?;
         let put = changed.iter().map(|(uid, hot)| Edit::Put(ViewEntry::new(*uid, hot)));
@@ -47,7 +48,7 @@ impl Version {
 /// The result of refreshing the list.
 pub(super) struct RefreshedList {
     pub(super) version: Version,
-    /// How many keywords the mailbox has at that version. `None` if the session has to ask.
+    /// How many keywords the mailbox has at that version. `None` if the session has to query the group for that number.
     pub(super) keywords: Option<usize>,
     /// See [`crate::query::MailboxInfo::first_recent`].
     pub(super) first_recent: u64,
@@ -186,7 +187,8 @@ impl SharedList {
         Ok(Version { entries, known })
     }
 
-    /// `None` if there are more than `pages` pages of changes, or if the group has forgotten expunges among them.
+    /// Applies the changes since `version`. Returns `None` if there are more than `pages` pages of changes, or if the group no
+    /// longer has the tombstones of some expunges among them.
     async fn catch_up(
         &self,
         account: &Account,
@@ -213,15 +215,15 @@ impl SharedList {
             let (entries, newest) = self.load_parts(account, info.uid_next).await?;
             let known = Position::after(info.highest_modseq);
             let version = Version { entries, known };
-            // A newer row may have a keyword that the mailbox did not have at `known`. And a message that was expunged during the
-            // load is already missing, so no later sync would report it to a QRESYNC client.
+            // A newer row may have a keyword that the mailbox did not have at `position`. And a message that was expunged during
+            // the load is already missing, so no later sync would report it to a QRESYNC client.
             if newest <= known.modseq && version.entries.len() == info.messages as usize && self.latest().is_none() {
                 return Ok(version);
             }
             if let Some(version) = self.catch_up(account, version, usize::MAX).await? {
                 return Ok(version);
             }
-            // The group has forgotten expunges since the load began, as it does when it is recovered.
+            // The group has dropped tombstones since the load began, as it does when it is recovered.
             info = Cow::Owned(account.mailbox(self.mailbox, Freshness::Seen).await?.info);
         }
     }
@@ -238,7 +240,7 @@ impl SharedList {
         Ok((all.finish(), newest))
     }
 
-    /// Also returns the highest modseq among the messages.
+    /// Loads one UID range. Also returns the highest modseq among its messages.
     async fn load_part(&self, account: &Account, from: u32, to: u32) -> Result<(ListBuilder, ModSeq), StoreError> {
         let (mut part, mut newest) = (ListBuilder::default(), ModSeq::default());
         let mut from = Some(from);

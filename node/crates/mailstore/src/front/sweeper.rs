@@ -21,7 +21,7 @@ impl Sweeper {
         Self { store }
     }
 
-    /// Runs for ever. Cancel safe: a sweep that was proposed takes effect or not.
+    /// Runs forever. Cancel safe: a sweep that was already proposed may or may not take effect.
     pub async fn run(&self) {
         let mut ticker = tokio::time::interval(SWEEP_EVERY);
         ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);

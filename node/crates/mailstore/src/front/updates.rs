@@ -9,7 +9,7 @@ use super::resync::modseq_in;
 /// One update for a client. Updates are reported in the order of the variants.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Update {
-    /// `EXPUNGE`: this number is gone, higher ones are one less from here on.
+    /// `EXPUNGE`: the message with this sequence number is gone, and all higher numbers decrease by one.
     Expunged(SeqNum),
     /// `FLAGS`: the mailbox has new keywords.
     Keywords,

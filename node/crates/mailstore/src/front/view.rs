@@ -4,10 +4,10 @@
 //! Invariants
 //! - Sequence numbers change only in [`MailboxView::sync`]. Removals change them only when the sync may report expunges.
 //! - `entries` ascend by UID. An expunge that may not be reported yet is held back; its message stays in the view (M11).
-//! - `synced.known` only grows: every change up to it is in the view or held back.
+//! - `synced.position` only grows: every change up to that position is in the view or held back.
 //! - A message is recent in at most one view of the cluster that was opened with [`SelectMode::ReadWrite`] (M8).
-//! - `entries` is a version of the node's [shared list](super::shared_list). A view has chunks of its own only while it holds
-//!   expunges back, or hides a message that came back below its highest UID when the group was recovered.
+//! - `entries` is a version of the node's [shared list](super::shared_list). A view has unshared chunks only while it holds back
+//!   expunges, or while it hides a message that reappeared below its highest UID when the group was recovered.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -50,11 +50,11 @@ pub struct MailboxView {
     list: Arc<SharedList>,
     /// The version of the last sync.
     synced: Version,
-    /// What the client knows.
+    /// The messages as they have been reported to the client.
     entries: MessageList,
-    /// Whether the client supports `\Recent`. If not, the view leaves it to other sessions.
+    /// Whether the client supports `\Recent`. If not, the view leaves that flag for other sessions to claim.
     supports_recent: bool,
-    /// UIDs that are recent here, ascending; some may not be shown yet.
+    /// UIDs that are recent in this session, ascending; some may not be reported to the client yet.
     recent: Vec<Range<u64>>,
     /// Every change up to here is in `entries`.
     shown_modseq: ModSeq,
@@ -169,7 +169,7 @@ fn uid_end(entries: &MessageList) -> u64 {
 }
 
 impl MailboxView {
-    /// What SELECT shows beside the messages. Counts are those of the time of opening.
+    /// What SELECT reports in addition to the messages. The counts are from the time at which the view was opened.
     #[must_use]
     pub fn selected(&self) -> &Selected {
         &self.selected
@@ -269,7 +269,7 @@ impl MailboxView {
         self.uid_next
     }
 
-    /// From now on the view is like one of [`Account::select_without_recent`].
+    /// Stops showing and claiming `\Recent`, as if the view had been opened with [`Account::select_without_recent`].
     pub fn forget_recent(&mut self) {
         (self.supports_recent, self.recent) = (false, Vec::new());
     }

@@ -48,7 +48,7 @@ impl Quota {
         self.is_at_message_limit != Some(true) && self.fits_bytes(bytes)
     }
 
-    /// Returns the bytes that the quota would charge for `more`, if they exceed the free quota.
+    /// Returns the bytes that the quota would charge for `additional`, if they exceed the free quota.
     #[must_use]
     pub fn bytes_over_quota(&self, more: Amount) -> Option<u64> {
         let least = (self.messages + more.messages) * CHARGED_BYTES_MIN;
@@ -57,7 +57,7 @@ impl Quota {
         (needed > self.quota_bytes?.saturating_sub(self.used_bytes)).then_some(needed)
     }
 
-    /// Checks that `more` may be appended to a mailbox that has `in_mailbox` messages.
+    /// Checks that `additional` may be appended to a mailbox that has `in_mailbox` messages.
     ///
     /// # Errors
     /// The limit that would be exceeded.
@@ -85,7 +85,8 @@ impl GroupQuery for GetAccount {
     fn run(&self, rows: &impl Rows, level: Level) -> Result<Quota, Failure> {
         let row = account_row(rows, self.account)?;
         let is_full = |in_inbox: u64| check_counts(level, row.messages + 1, in_inbox + 1).is_err();
-        // Every RCPT asks this, and few accounts have enough messages to fill their INBOX.
+        // Every RCPT runs this query, so the INBOX row is read only if the account has enough messages to fill its INBOX. Few
+        // accounts do.
         let has_most = is_full(row.messages) && is_full(mailbox_row(rows, self.account, INBOX)?.messages.into());
         Ok(Quota {
             quota_bytes: row.quota_bytes,

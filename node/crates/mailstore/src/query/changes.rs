@@ -55,13 +55,13 @@ pub struct Changes {
     /// The position after this page.
     #[n(2)]
     pub through: Position,
-    /// There may be more.
+    /// Whether there may be more changes.
     #[n(3)]
     pub more: bool,
     /// The number of keywords in the mailbox.
     #[n(4)]
     pub keywords: u32,
-    /// Expunges up to here may be forgotten. A caller at an earlier position must reload the whole mailbox.
+    /// The tombstones of expunges up to this modseq may be gone. A caller at an earlier position must reload the whole mailbox.
     #[n(5)]
     pub tombstone_floor: ModSeq,
     /// See [`crate::query::MailboxInfo::first_recent`].
@@ -78,7 +78,8 @@ struct PackedChange {
 }
 
 impl Changes {
-    /// Whether the group may have forgotten expunges after `known`. A page may end among the expunges of one modseq.
+    /// Whether the group may have dropped the tombstones of expunges after `position`. A page may end among the expunges of one
+    /// modseq.
     #[must_use]
     pub fn has_gap_after(&self, known: Position) -> bool {
         known < Position::after(self.tombstone_floor)

@@ -402,7 +402,7 @@ impl<R: Rows> Check<'_, R> {
         for (body, count) in &self.references {
             let row: Option<BodyRow> = self.rows.row("body row", &key::body(*body))?;
             let structure = self.rows.bytes(&key::structure(*body))?;
-            // Other accounts of the group may share it.
+            // Other accounts of the group may share the body.
             let enough = row.is_some_and(|row| row.references >= *count);
             self.report
                 .expect(enough, || format!("body {body} has fewer references than messages"));

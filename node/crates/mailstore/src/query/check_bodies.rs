@@ -108,7 +108,8 @@ fn add_tombstones(rows: &impl Rows, held: &mut BodyReferences) -> Result<(), Fai
     })
 }
 
-/// An expunged message that is retained for undelete holds its body. It must belong to a deletion, and so must each age row.
+/// An expunged message that is retained for undelete holds its body. The message must belong to a deletion, and so must each row
+/// of the age index.
 fn add_deleted(rows: &impl Rows, held: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let mut seen = None;
     for_each_row(rows, key::all_deleted_messages(), |row_key, row| {

@@ -26,7 +26,7 @@ pub struct GetDeleted {
 /// At most [`PAGE_ROWS`] messages of at most [`DELETIONS_PER_PAGE`] deletions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct DeletedPage {
-    /// The last one may continue on the next page.
+    /// The deletions of this page. The last deletion may continue on the next page.
     #[n(0)]
     pub parts: Vec<DeletedPart>,
     /// Where the next page begins, if there may be more.

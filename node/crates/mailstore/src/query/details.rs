@@ -33,7 +33,7 @@ pub struct GetDetails {
     /// Whether the structure is wanted.
     #[n(3)]
     pub structure: bool,
-    /// Whether a [`Summary`] is enough. A node that does not know this field answers with everything.
+    /// Whether a [`Summary`] is enough. A node whose release does not know this field returns all rows.
     #[n(4)]
     #[cbor(default)]
     pub brief: bool,
@@ -137,8 +137,8 @@ mod octets {
 }
 
 impl GroupQuery for GetDetails {
-    /// In the requested order, without messages that are gone. A final `None` means that the page ended early and the rest did
-    /// not fit.
+    /// In the requested order, without messages that are gone. A final `None` means that the page ended early because the
+    /// remaining messages did not fit.
     type Reply = Vec<Option<DetailRows>>;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {
@@ -163,7 +163,7 @@ impl GroupQuery for GetDetails {
 }
 
 impl GetDetails {
-    /// A few messages, with one read for all rows of a kind; those that are gone are left out.
+    /// Reads a batch of messages, with one read for all rows of each kind. Messages that are gone are left out.
     fn read_batch(&self, rows: &impl Rows, uids: &[Uid]) -> Result<Vec<DetailRows>, Failure> {
         let of_messages = |key: fn(AccountId, MailboxId, Uid) -> Vec<u8>| {
             uids.iter().map(move |uid| key(self.account, self.mailbox, *uid))
@@ -205,7 +205,7 @@ impl GetDetails {
     }
 }
 
-/// Reads rows that are mostly adjacent. Returns empty values if they are not `wanted`.
+/// Reads rows that are mostly adjacent. Returns empty values unless `is_needed` is set.
 fn read(
     rows: &impl Rows,
     wanted: bool,
@@ -222,7 +222,7 @@ fn read(
 mod tests {
     use super::*;
 
-    /// The query of a node that knows no summaries.
+    /// The query as sent by a release that predates summaries.
     #[derive(Encode)]
     struct Before {
         #[n(0)]

@@ -10,7 +10,7 @@ use crate::rows::{Failure, Rows};
 /// Whether something is due by a time.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetDue {
-    /// Milliseconds since 1970: the clock of the node that asks, which also stamps log time.
+    /// The cutoff in milliseconds since 1970, by the clock of the querying node, which also stamps log time.
     #[n(0)]
     pub by_ms: u64,
 }

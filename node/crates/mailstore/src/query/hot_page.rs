@@ -85,7 +85,7 @@ impl GroupQuery for GetHotPage {
         let mut page = HotPage {
             next: None,
             len: 0,
-            // Growing bit by bit would copy a large page several times.
+            // Growing the buffer incrementally would copy a large page several times.
             packed: Vec::with_capacity(expected * PACKED_ROW_BYTES),
         };
         let (mut last, mut is_malformed) = (None, false);

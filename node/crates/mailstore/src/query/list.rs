@@ -32,7 +32,7 @@ pub struct MailboxList {
     /// Mailboxes with children: `\HasChildren`. SELECT does not query this, because it would take a scan.
     #[n(2)]
     pub parents: BTreeSet<MailboxId>,
-    /// The mailbox of each special use, from level 3 on. [`MailboxList::uses_of`] answers at every level.
+    /// The mailbox of each special use, from level 3 on. [`MailboxList::uses_of`] works at every level.
     #[n(3)]
     pub holders: Option<BTreeMap<SpecialUse, MailboxId>>,
 }
@@ -47,7 +47,7 @@ impl MailboxList {
         self.mailboxes.get(at.ok()?)
     }
 
-    /// The restored top mailbox that has this name or lies above it.
+    /// Returns the restored top-level mailbox that has this name or is an ancestor of it.
     #[must_use]
     pub fn restored_top(&self, name: &str) -> Option<&MailboxInfo> {
         let top = self.named(name.split(SEPARATOR).next()?)?;
@@ -96,7 +96,8 @@ impl MailboxList {
         })
     }
 
-    /// Whether users regard a mailbox as having this use: it or an ancestor has the use or a well-known name for it.
+    /// Whether users regard a mailbox as having this special use: the mailbox or an ancestor either has the use, or has a
+    /// well-known name for it.
     #[must_use]
     pub fn is_regarded_as(&self, mailbox: &MailboxInfo, special: SpecialUse) -> bool {
         let is_at_or_above = |other: &&MailboxInfo| {
@@ -127,10 +128,10 @@ pub struct MailboxInfo {
     /// Its whole name.
     #[n(1)]
     pub name: String,
-    /// Its use below level 3.
+    /// The mailbox's special use. Only used below level 3.
     #[n(2)]
     special_use: Option<SpecialUse>,
-    /// It only holds other mailboxes: `\Noselect`.
+    /// The mailbox only holds other mailboxes: `\Noselect`.
     #[n(3)]
     pub no_select: bool,
     /// UIDVALIDITY.
@@ -142,7 +143,7 @@ pub struct MailboxInfo {
     /// MESSAGES.
     #[n(7)]
     pub messages: u32,
-    /// UNSEEN of STATUS: how many.
+    /// The number of unseen messages: UNSEEN of STATUS.
     #[n(8)]
     pub unseen: u32,
     /// Messages with `\Deleted`.

@@ -18,7 +18,7 @@ pub struct OutboundEntry {
     /// Its id in its group.
     #[n(0)]
     pub name: OutboundRowId,
-    /// What it shares with the rows for other hosts.
+    /// The message, which this row shares with the rows for other hosts.
     #[n(1)]
     pub message: OutboundMessage,
     /// Recipients, attempts, claim and hold.
@@ -78,7 +78,7 @@ pub struct GetOutbound {
 }
 
 impl GroupQuery for GetOutbound {
-    /// One item for each of a prefix of the ids, at least one; `None` for a row that is gone.
+    /// One item for each of the first one or more ids; `None` for a row that is gone.
     type Reply = Vec<Option<OutboundEntry>>;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {
@@ -100,7 +100,7 @@ impl GroupQuery for GetOutbound {
 /// The sender behind a short SRS address. From level 11 on.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetStoredSender {
-    /// What the address contains.
+    /// The token in the SRS address.
     #[n(0)]
     pub token: SenderToken,
 }
@@ -113,7 +113,7 @@ impl GroupQuery for GetStoredSender {
     }
 }
 
-/// Adds the size of the entry to `bytes`.
+/// Decodes a row together with its message, and adds their size to `bytes`.
 fn entry(rows: &impl Rows, name: OutboundRowId, row: &[u8], bytes: &mut usize) -> Result<OutboundEntry, Failure> {
     let message = rows.bytes(&key::outbound_message(name))?;
     let message = message.ok_or_else(|| missing("outbound message"))?;

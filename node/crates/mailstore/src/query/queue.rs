@@ -17,7 +17,7 @@ pub struct GetQueue {
     /// Milliseconds since 1970, by the clock of the node that asks; `u64::MAX` for all.
     #[n(0)]
     pub by_ms: u64,
-    /// Start after the delivery with this due time and name.
+    /// Start after the delivery with this due time and id.
     #[n(1)]
     pub after: Option<(u64, QueueEntryId)>,
 }

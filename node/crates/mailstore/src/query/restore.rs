@@ -27,7 +27,7 @@ impl GroupQuery for GetRestores {
     }
 }
 
-/// Whether the group has each of these bodies under this number.
+/// Checks for each body whether the group has it under the given log index.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct HasBodies {
     /// At most [`DETAILS_PER_QUERY`].

@@ -50,7 +50,7 @@ pub struct Selected {
     /// Keywords in the order of their numbers.
     #[n(1)]
     pub keywords: Vec<Keyword>,
-    /// Expunges up to here may be forgotten.
+    /// The tombstones of expunges up to this modseq may be gone.
     #[n(2)]
     pub tombstone_floor: ModSeq,
 }

@@ -1,4 +1,4 @@
-//! FitsSentAllowance: whether a mailbox accepts an APPEND that exceeds the quota. Front nodes ask it from level 4 on.
+//! FitsSentAllowance: whether a mailbox accepts an APPEND that exceeds the quota. Nodes send this query from level 4 on.
 
 use mail_model::{AccountId, Level, MailboxId};
 use minicbor::{Decode, Encode};
@@ -17,7 +17,7 @@ pub struct FitsSentAllowance {
     /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
-    /// What the client has announced.
+    /// The amount that the client has announced.
     #[n(2)]
     pub more: Amount,
 }

@@ -23,7 +23,7 @@ pub struct UndeliverableEntry {
 }
 
 impl UndeliverableEntry {
-    /// Names those of its recipients for which `is_selected` holds.
+    /// Selects the message's recipients for which `is_selected` holds.
     #[must_use]
     pub fn select(&self, is_selected: impl Fn(&UndeliverableTo) -> bool) -> RecipientSelection {
         let selected = self.message.recipients.iter().filter(|to| is_selected(to));

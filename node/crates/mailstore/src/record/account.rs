@@ -55,7 +55,7 @@ pub struct AccountRow {
     /// Mail appended to Sent and Drafts over quota, minus what was deleted since. From level 4 on.
     #[n(12)]
     pub sent_over_quota: Option<Amount>,
-    /// Set from the first restore from a backup. From level 10 on.
+    /// The restore state, set by the first restore from a backup. From level 10 on.
     #[n(13)]
     pub restores: Option<Restores>,
 }
@@ -68,7 +68,7 @@ impl AccountRow {
         }
     }
 
-    /// What its quota counts: all but its restored mailboxes.
+    /// The usage that counts against the quota: everything except restored mailboxes.
     pub(crate) fn charged(&self) -> Amount {
         self.usage().minus(self.restores.unwrap_or_default().total)
     }
@@ -91,7 +91,7 @@ impl AccountRow {
         }
     }
 
-    /// Whether the quota admits one more message after `more`. That message may exceed the quota (DESIGN M13).
+    /// Whether the quota admits one more message after `additional`. That message may exceed the quota (DESIGN M13).
     pub(crate) fn has_free_quota_after(&self, level: Level, more: Amount) -> bool {
         self.quota_bytes
             .is_none_or(|quota| self.charged().plus(more).charged_bytes(level) < quota)

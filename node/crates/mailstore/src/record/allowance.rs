@@ -1,6 +1,6 @@
 //! The rate limit counters of an originator of outbound mail. Times are log time, in milliseconds since 1970.
 //!
-//! Invariant: exactly one due row refers to it, at the end of its day. Both are removed together.
+//! Invariant: exactly one due row refers to each [`AllowanceRow`], and is due at the end of its day. Both are removed together.
 
 use minicbor::{Decode, Encode};
 
@@ -18,7 +18,7 @@ pub struct AllowanceRow {
     pub held: u32,
 }
 
-/// An hour or a day. It begins with the first message after the end of the one before.
+/// An hour or a day. A period begins with the first message after the previous period has ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Period {
     /// When it ends.

@@ -22,16 +22,16 @@ pub struct Piece {
     pub value: [u8; 32],
 }
 
-/// Properties of a body that the front node computed on arrival. `apply` trusts them (DESIGN M2).
+/// Properties of a body that the receiving node computed on arrival. `apply` trusts them (DESIGN M2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct BodyFacts {
-    /// Bytes.
+    /// The size in bytes.
     #[n(0)]
     pub size: u64,
     /// Bytes as POP3 sends them (DESIGN M10): bare CR and LF as CRLF, CRLF at the end.
     #[n(1)]
     pub pop3_size: u64,
-    /// BLAKE3 of the whole.
+    /// The BLAKE3 hash of the whole body.
     #[cbor(n(2), with = "minicbor::bytes")]
     pub root: [u8; 32],
 }

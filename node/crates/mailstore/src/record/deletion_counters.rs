@@ -31,7 +31,7 @@ pub struct BareTombstoneRow {
 /// A deleted mailbox that still has rows: the value of its due row.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct UnsweptRow {
-    /// Its charge against the retention allowance until its last row is gone.
+    /// The mailbox's charge against the retention allowance until its last row is gone.
     #[n(0)]
     pub bytes: u64,
     /// The key of the last removed row. A scan from the start would have to skip all removed rows.

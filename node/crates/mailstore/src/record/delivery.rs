@@ -3,7 +3,7 @@
 //!
 //! Invariants
 //! - Exactly one due row refers to the row. Both are removed together.
-//! - If `is_open` is true, `placed` is set.
+//! - If `is_open` is true, `placement` is set.
 
 use mail_model::{EmailId, MailboxId, Uid, UidValidity};
 use minicbor::{Decode, Encode};
@@ -19,16 +19,16 @@ pub struct Placement {
     /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
-    /// UIDVALIDITY there.
+    /// The UIDVALIDITY of that mailbox.
     #[n(2)]
     pub uid_validity: UidValidity,
-    /// Its UID there.
+    /// The message's UID in that mailbox.
     #[n(3)]
     pub uid: Uid,
     /// Its EMAILID.
     #[n(4)]
     pub email: EmailId,
-    /// When the transaction began, by the clock of its front node.
+    /// When the transaction began, by the clock of the receiving node.
     #[n(5)]
     pub received_ms: u64,
 }
@@ -39,7 +39,7 @@ pub struct DeliveryRow {
     /// The last stored delivery.
     #[n(0)]
     pub placed: Option<Placement>,
-    /// Its client may have missed the reply. A retry gets the result of this delivery.
+    /// Whether the client of the last delivery may have missed the reply. A retry gets the result of that delivery.
     #[n(1)]
     pub is_open: bool,
     /// Stored messages whose reply the client received, as the start times of the first and the last attempt. Newest last.

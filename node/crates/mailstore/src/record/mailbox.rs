@@ -49,7 +49,8 @@ pub struct MailboxRow {
     /// Bytes of its messages, prefixes included.
     #[n(10)]
     pub bytes: u64,
-    /// The special use that it was created with. From level 3 on, user choices and names take precedence, and a RENAME clears it.
+    /// The special use that the mailbox was created with. From level 3 on, user choices and names take precedence, and a RENAME
+    /// clears this field.
     #[n(11)]
     pub special_use: Option<SpecialUse>,
     /// The change that made it.
@@ -67,7 +68,7 @@ pub struct MailboxRow {
     /// The special uses that the user has assigned to it. From level 3 on.
     #[n(16)]
     pub chosen_uses: Option<BTreeSet<SpecialUse>>,
-    /// Set if a restore created it. Only a top mailbox has this, until it is renamed. From level 10 on.
+    /// Set if a restore created the mailbox. Only a top-level mailbox has this, until it is renamed. From level 10 on.
     #[n(17)]
     pub restored: Option<Restored>,
     /// The UID that the next message gets in place of `uid_next`, after the cluster was restored. From level 10 on.
@@ -82,7 +83,7 @@ impl MailboxRow {
     }
 }
 
-/// The keywords of a mailbox in the order of their numbers, as spelled first.
+/// The keywords of a mailbox in the order of their numbers, each in the spelling in which it was first used.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct KeywordsRow {
     /// The keywords, indexed by number.

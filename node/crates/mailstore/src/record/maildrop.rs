@@ -1,6 +1,6 @@
 //! The lock of a maildrop: at most one POP3 session per account (RFC 1939, section 8; DESIGN M9).
 //!
-//! Safety does not depend on it: QUIT names UIDVALIDITY and UIDs.
+//! Safety does not depend on the lock, because QUIT names the UIDVALIDITY and the UIDs.
 
 use minicbor::{Decode, Encode};
 

@@ -26,7 +26,8 @@ use crate::codec::CodecError;
 use crate::limits::KEYWORDS_PER_MAILBOX;
 
 const VERSION: u8 = 1;
-/// The same layout. A version marks this because no bit of the flags byte is free: level 0 stores any bit that a command sets.
+/// The same layout, for a message with a downgraded form. A version number marks this because no bit of the flags byte is free:
+/// level 0 stores any bit that a command sets.
 const VERSION_WITH_DOWNGRADE: u8 = 2;
 const HAS_POP3: u8 = 1 << 7;
 
@@ -53,7 +54,7 @@ impl KeywordBits {
         self.0[number / 8] |= 1 << (number % 8);
     }
 
-    /// Takes a number out, if it is there.
+    /// Removes a keyword number, if present.
     pub fn remove(&mut self, number: usize) {
         if let Some(byte) = self.0.get_mut(number / 8) {
             *byte &= !(1 << (number % 8));
@@ -63,7 +64,7 @@ impl KeywordBits {
         }
     }
 
-    /// Whether the number is there.
+    /// Whether the keyword number is in the set.
     #[must_use]
     pub fn contains(&self, number: usize) -> bool {
         self.0
@@ -213,7 +214,7 @@ pub struct ColdRow {
     /// Log time at which it came into this mailbox, in milliseconds since 1970.
     #[n(3)]
     pub saved_ms: u64,
-    /// Set by import alone.
+    /// Set only by an import.
     #[n(4)]
     pub pop3: Option<Pop3Identity>,
 }

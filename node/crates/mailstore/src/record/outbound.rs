@@ -25,7 +25,7 @@ pub struct OutboundRowId {
     /// Its mail transaction.
     #[n(1)]
     pub delivery: DeliveryId,
-    /// Counts the rows of the message, from 0.
+    /// The index of the row among the rows of its message, from 0.
     #[n(2)]
     pub number: u16,
 }
@@ -56,7 +56,7 @@ pub enum DsnTarget {
     /// A trusted sender, local or remote.
     #[n(1)]
     Trusted(#[cbor(n(0), with = "mailbox")] Mailbox),
-    /// A sender who may be forged. No DSN for it leaves the cluster.
+    /// A sender who may be forged. No DSN for this sender leaves the cluster.
     #[n(2)]
     Unverified(#[cbor(n(0), with = "mailbox")] Mailbox),
 }
@@ -64,7 +64,7 @@ pub enum DsnTarget {
 /// What all recipients of a message have in common.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct OutboundEnvelope {
-    /// The reverse path with which it leaves.
+    /// The reverse path with which the message is sent.
     #[cbor(n(0), with = "reverse_path")]
     pub sender: ReversePath,
     /// The DSN parameters of MAIL.
@@ -87,7 +87,7 @@ pub struct OutboundEnvelope {
 /// What the rows of a message share.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct OutboundMessage {
-    /// Sender, prefix and the like.
+    /// The envelope: sender, prefix and the other data common to all recipients.
     #[n(0)]
     pub envelope: OutboundEnvelope,
     /// The message without its prefix.
@@ -105,8 +105,8 @@ pub struct OutboundMessage {
     /// How many rows it still has.
     #[n(5)]
     pub rows: u16,
-    /// From level 11 on: this is the bounce of that forwarded message, which is retained if the bounce fails too. That message
-    /// holds a reference to its own body.
+    /// From level 11 on: set if this message is the bounce of a forwarded message. The forwarded message is retained if the
+    /// bounce fails too, and holds a reference to its own body.
     #[n(6)]
     pub bounced: Option<Box<Undeliverable>>,
 }
@@ -117,7 +117,7 @@ pub struct OutboundRow {
     /// At least one. All have the same host after the `@`.
     #[n(0)]
     pub recipients: Vec<OutboundRecipient>,
-    /// The node that sends it, so that retries come from one address; `None` while it waits for any sender.
+    /// The node that sends this row, so that retries come from one address; `None` while any sending node may take it.
     #[n(1)]
     pub node: Option<NodeId>,
     /// The current claim, if any.
@@ -211,7 +211,7 @@ pub struct OutboundRecipient {
     /// The number of the DSN that must report its progress to the sender.
     #[n(4)]
     pub pending_dsn: Option<u32>,
-    /// From level 11 on: an address here forwards to it.
+    /// From level 11 on: set if a local address forwards to this recipient.
     #[n(5)]
     pub forwarded: Option<Forwarded>,
 }
@@ -219,10 +219,10 @@ pub struct OutboundRecipient {
 /// Where a forwarded recipient comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Forwarded {
-    /// What else the cluster has of the message.
+    /// Whether the cluster has another copy of the message.
     #[n(0)]
     pub copy: LocalCopy,
-    /// The account that forwards it, if one does.
+    /// The account that forwards the message, if any.
     #[n(1)]
     pub account: Option<AccountId>,
 }
@@ -231,10 +231,10 @@ pub struct Forwarded {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum LocalCopy {
-    /// Nothing.
+    /// The cluster has no other copy.
     #[n(0)]
     Missing,
-    /// A mailbox of the address that forwards has it.
+    /// A mailbox of the forwarding address has a copy.
     #[n(1)]
     InMailbox,
     /// It was retained as [`Undeliverable`].
@@ -286,7 +286,7 @@ pub struct RemoteOutcome {
     /// The enhanced status code.
     #[n(0)]
     pub status: StatusCode,
-    /// One line.
+    /// A one-line description of the outcome.
     #[n(1)]
     pub text: String,
     /// Whether `text` is the remote server's reply. Otherwise it was generated locally.

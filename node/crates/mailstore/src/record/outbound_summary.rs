@@ -16,7 +16,7 @@ pub enum SubQueue {
     /// For this node.
     #[n(1)]
     For(#[n(0)] NodeId),
-    /// Claimed by this node. Their time is the end of the claim.
+    /// Claimed by this node. The due time of these rows is the expiry of the claim.
     #[n(2)]
     ClaimedBy(#[n(0)] NodeId),
 }
@@ -69,7 +69,7 @@ impl OutboundSummary {
         self.sub_queues.iter_mut().find(|known| known.sub_queue == lane)
     }
 
-    /// Whether this summary is consistent with `found`, which was computed from the rows.
+    /// Whether this summary is consistent with `recomputed`, which was computed from the rows.
     pub(crate) fn describes(&self, found: &Self) -> bool {
         let counts = |of: &Self| (of.rows, of.held, of.oldest_ms, of.sub_queues.len());
         let fits = |(own, found): (&SubQueueSummary, &SubQueueSummary)| {

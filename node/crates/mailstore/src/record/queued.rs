@@ -47,7 +47,7 @@ pub struct QueuedRow {
     /// Start of the attempt whose reply the client received (DESIGN M14), in milliseconds since 1970.
     #[n(11)]
     pub acknowledged_ms: Option<u64>,
-    /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
+    /// When the transaction began, in milliseconds since 1970 by the clock of the receiving node.
     #[n(12)]
     pub received_ms: u64,
     /// The account was over quota. It gets the message once it has free quota.
@@ -57,7 +57,7 @@ pub struct QueuedRow {
     /// The DSNs that its sender requested.
     #[n(14)]
     pub requested_dsn: Option<RequestedDsn>,
-    /// From level 8: it goes to Junk.
+    /// From level 8: the message goes to Junk.
     #[cbor(n(15), skip_if = "std::ops::Not::not")]
     pub is_junk: bool,
     /// From level 10: it came from a backup, so the former cluster may have sent its DSN.
@@ -68,10 +68,10 @@ pub struct QueuedRow {
 /// The DSN parameters of one delivery, from a client that has logged in or may relay. From [`mail_model::Level::MAIL_OUT`] on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct RequestedDsn {
-    /// Those of MAIL.
+    /// The DSN parameters of MAIL.
     #[n(0)]
     pub message: MessageDsn,
-    /// Those of RCPT.
+    /// The DSN parameters of RCPT.
     #[n(1)]
     pub recipient: RecipientDsn,
 }

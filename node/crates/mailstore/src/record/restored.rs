@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::id::{RestoreStep, Snapshot};
 use crate::record::Amount;
 
-/// Marks a top mailbox that a restore has made. It and all below it are *restored mailboxes*.
+/// Marks a top-level mailbox that a restore has created. That mailbox and all its descendants are *restored mailboxes*.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Restored {
     /// The past state that they show.
@@ -14,7 +14,7 @@ pub struct Restored {
     /// Log time from which sweeps delete them, in milliseconds since 1970.
     #[n(1)]
     pub expires_ms: u64,
-    /// Whether wildcards match them.
+    /// Whether LIST wildcards match the restored mailboxes.
     #[n(2)]
     pub is_visible: bool,
 }

@@ -36,7 +36,7 @@ pub struct RetainedTotal {
     /// Their charge against the retention allowance.
     #[n(0)]
     pub bytes: u64,
-    /// None is older than this change. A scan from the start would have to skip all deleted rows.
+    /// No retained message is older than this change. A scan from the start would have to skip all deleted rows.
     #[n(1)]
     pub since: ModSeq,
 }

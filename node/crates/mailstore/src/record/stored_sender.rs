@@ -11,7 +11,7 @@ use crate::id::SenderToken;
 /// A sender and its token in the address.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct StoredSender {
-    /// What the address contains.
+    /// The token in the SRS address.
     #[n(0)]
     pub token: SenderToken,
     /// Where bounces to the address go.

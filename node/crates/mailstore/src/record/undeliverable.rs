@@ -3,7 +3,7 @@
 //!
 //! Invariants
 //! - It holds one reference to its body, and has at least one recipient.
-//! - The time in its key is when retention began. The rest is the id of its outbound row.
+//! - The time in its key is when retention began. The remainder of the key is the id of its outbound row.
 
 use mail_model::{AccountId, InternalDate, LogIndex, Mailbox};
 use minicbor::{Decode, Encode};
@@ -17,7 +17,7 @@ pub struct Undeliverable {
     /// The outbound row that it had.
     #[n(0)]
     pub queued_as: OutboundRowId,
-    /// Sender, prefix and the like.
+    /// The envelope: sender, prefix and the other data common to all recipients.
     #[n(1)]
     pub envelope: OutboundEnvelope,
     /// The message without its prefix.

@@ -1,7 +1,7 @@
 //! A body that is being uploaded to the group (DESIGN D3). Its pieces are durable, but nothing refers to them yet.
 //!
 //! Invariants
-//! - `pieces` and `bytes` are the sums over its piece rows.
+//! - `pieces` and `bytes` are the sums over the upload's piece rows.
 //! - Exactly one due row names the upload.
 
 use minicbor::{Decode, Encode};
@@ -11,13 +11,13 @@ use crate::record::Piece;
 /// The progress of an upload.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct UploadRow {
-    /// Log time of the last piece, in milliseconds since 1970.
+    /// Timestamp of the log entry that carried the last piece, in milliseconds since 1970.
     #[n(0)]
     pub active_ms: u64,
-    /// Pieces received.
+    /// The number of pieces received.
     #[n(1)]
     pub pieces: u32,
-    /// Their uncompressed bytes.
+    /// The uncompressed size of the received pieces.
     #[n(2)]
     pub bytes: u64,
     /// The time of this upload's due row.

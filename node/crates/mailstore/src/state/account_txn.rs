@@ -1,8 +1,8 @@
-//! One command's work on one account: its row and the mailboxes it touches are read once and written once.
+//! One command's changes to one account. The account row and the affected mailbox rows are read once and written once.
 //!
 //! Invariants
 //! - A command advances the account's modseq once, however much it changes (DESIGN M3).
-//! - Counts in the account and mailbox rows move together with the messages.
+//! - The counts in the account and mailbox rows change in the same command as the messages.
 
 use std::collections::BTreeMap;
 
@@ -44,7 +44,7 @@ pub(crate) struct AccountTxn<'w, 't, 'v> {
 }
 
 impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
-    /// Begins with an account that exists.
+    /// Begins a transaction on an existing account.
     pub(crate) fn begin(work: &'w mut WriteBuffer<'t, 'v>, account: AccountId) -> Result<Self, Failure> {
         let row = account_row(work, account)?;
         Ok(Self::with_row(work, account, row))
@@ -64,7 +64,7 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
         }
     }
 
-    /// A mailbox, to be read or changed.
+    /// Returns a mailbox row for reading or changing.
     pub(crate) fn mailbox(&mut self, id: MailboxId) -> Result<&mut MailboxRow, Failure> {
         if !self.mailboxes.contains_key(&id) {
             let row = mailbox_row(self.work, self.account, id)?;
@@ -73,7 +73,7 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
         self.mailboxes.get_mut(&id).ok_or_else(|| missing("mailbox row"))
     }
 
-    /// A mailbox that can hold messages.
+    /// Returns the row of a mailbox that can hold messages.
     pub(crate) fn selectable(&mut self, id: MailboxId) -> Result<&mut MailboxRow, Failure> {
         let row = self.mailbox(id)?;
         if row.no_select {
@@ -83,7 +83,7 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
         }
     }
 
-    /// A mailbox whose messages or name this command changes.
+    /// Returns a mailbox row, and records that this command changes the mailbox's messages or name.
     pub(crate) fn touch(&mut self, id: MailboxId) -> Result<&mut MailboxRow, Failure> {
         if !self.touched.contains(&id) {
             self.touched.push(id);
@@ -91,7 +91,7 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
         self.mailbox(id)
     }
 
-    /// A mailbox whose messages this command changes.
+    /// Returns a mailbox row, and records that this command changes the mailbox's messages.
     pub(crate) fn touch_messages(&mut self, id: MailboxId) -> Result<&mut MailboxRow, Failure> {
         let modseq = self.modseq;
         let row = self.touch(id)?;
@@ -140,7 +140,7 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
         Ok(id)
     }
 
-    /// A UIDVALIDITY above every one before it (DESIGN M5).
+    /// Allocates a UIDVALIDITY that is higher than all earlier ones (DESIGN M5).
     pub(crate) fn next_uid_validity(&mut self) -> Result<UidValidity, Failure> {
         let next = self.row.uid_validity.checked_add(1).and_then(UidValidity::new);
         let next = next.ok_or(Rejection::Limit(LimitKind::Mailboxes))?;
@@ -155,7 +155,7 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
         self.work.put(key::subscription(self.account, name), &modseq);
     }
 
-    /// Subscribes a name, unless it is subscribed or the account has too many.
+    /// Subscribes a name, unless it is already subscribed or the account is at its subscription limit.
     pub(crate) fn try_subscribe(&mut self, name: &str) -> Result<(), Failure> {
         if !self.is_subscribed(name)? && (self.row.subscriptions as usize) < SUBSCRIPTIONS_MAX {
             self.subscribe(name);

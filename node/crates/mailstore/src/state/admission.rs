@@ -4,8 +4,8 @@
 //! message pays some of it back.
 //!
 //! Invariants
-//! - The overdraft grows only up to [`OVERDRAFT_TIMES`] what the account holds without it. So every message can be copied,
-//!   however far the account is above its limits, and no sequence of commands makes a full account grow further.
+//! - The overdraft is limited to [`OVERDRAFT_TIMES`] times the account's usage without the overdraft. So every message can be
+//!   copied, however far the account is above its limits, and no sequence of commands makes a full account grow further.
 //! - No limit refuses a MOVE to Trash.
 
 use mail_model::{Level, MailboxId};
@@ -30,7 +30,8 @@ pub(crate) fn check_counts(level: Level, in_account: u64, in_mailbox: u64) -> Re
 }
 
 impl AccountTxn<'_, '_, '_> {
-    /// Returns why `to` cannot accept `before` plus one more message, if so. That last message may exceed the quota (DESIGN M13).
+    /// Returns why `to` cannot accept the amount `preceding` plus one more message, if so. That last message may exceed the quota
+    /// (DESIGN M13).
     pub(crate) fn rejection_reason(&mut self, to: MailboxId, before: Amount) -> Result<Option<Rejection>, Failure> {
         let level = self.work.level();
         if !self.row.has_free_quota_after(level, before) {
@@ -44,7 +45,7 @@ impl AccountTxn<'_, '_, '_> {
         Ok(check_counts(level, after(self.row.messages), after(in_mailbox)).err())
     }
 
-    /// Checks that `to` takes messages that are moved there from another mailbox.
+    /// Checks that `to` can accept messages that are moved from another mailbox.
     pub(crate) fn check_move(&mut self, to: MailboxId, messages: u64) -> Result<(), Failure> {
         let in_mailbox = u64::from(self.mailbox(to)?.messages) + messages;
         // The account gains no message.
@@ -54,7 +55,8 @@ impl AccountTxn<'_, '_, '_> {
         }
     }
 
-    /// Takes `now` as an overdraft if `to` is for deleted mail and `later` would fit too. Returns whether it did.
+    /// Adds `amount` to the overdraft if `to` is a Trash mailbox and `upcoming_amount` would fit too. Returns whether it was
+    /// added.
     pub(crate) fn overdraw(&mut self, to: MailboxId, now: Amount, later: Amount) -> Result<bool, Failure> {
         let owed = self.row.overdraft.unwrap_or_default();
         let bound = self.row.usage().minus(owed).times(OVERDRAFT_TIMES);
@@ -78,7 +80,7 @@ impl AccountTxn<'_, '_, '_> {
         self.row.sent_over_quota = less(self.row.sent_over_quota, left);
     }
 
-    /// Reads all mailboxes, so callers ask only after a limit has refused.
+    /// Whether `to` is Trash or below it. Reads all mailboxes, so callers use it only after a limit check has failed.
     fn is_trash_target(&self, to: MailboxId) -> Result<bool, Failure> {
         Ok(self.work.level() >= Level::ACCOUNT_RULES && is_in_trash(&all_mailboxes(self.work, self.account)?, to))
     }

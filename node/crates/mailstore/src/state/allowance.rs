@@ -36,7 +36,8 @@ impl Period {
     }
 }
 
-/// Charges a message, and returns the reason to hold it, if any. Rejects it with `OverQuota` if too much is held already.
+/// Charges a message against the rate limits, and returns the reason to hold it, if any. Rejects it with `OverQuota` if too much
+/// of the originator's mail is on hold already.
 pub(crate) fn charge_allowance(
     work: &mut WriteBuffer<'_, '_>,
     originator: &Originator,

@@ -22,7 +22,7 @@ use crate::state::due_row;
 /// Where the bytes of a new message are.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum BodySource {
-    /// The blob of this very entry is the whole body.
+    /// The blob of the current log entry is the whole body.
     #[n(0)]
     Inline {
         /// Sizes and checksum.
@@ -35,10 +35,10 @@ pub enum BodySource {
     /// Pieces that were uploaded earlier.
     #[n(1)]
     Upload {
-        /// Which upload.
+        /// The id of the upload.
         #[n(0)]
         upload: UploadId,
-        /// How many pieces it has.
+        /// The number of pieces in the upload.
         #[n(1)]
         pieces: u32,
         /// Sizes and checksum.
@@ -51,7 +51,7 @@ pub enum BodySource {
     /// A body that the group holds already.
     #[n(2)]
     Stored {
-        /// Which body.
+        /// The id of the body.
         #[n(0)]
         body: LogIndex,
     },
@@ -129,7 +129,7 @@ fn summary(piece: &Piece, number: u32, count: usize) -> PieceSummary {
 }
 
 fn store(work: &mut WriteBuffer<'_, '_>, facts: BodyFacts, structure: &StructureRow, pieces: Vec<Piece>) -> StoredBody {
-    // Callers give one piece at least.
+    // Callers pass at least one piece.
     let id = pieces.first().map_or(work.index(), |piece| piece.blob);
     work.put(key::structure(id), structure);
     work.put(
@@ -164,7 +164,7 @@ fn take_upload(work: &mut WriteBuffer<'_, '_>, upload: UploadId, pieces: u32) ->
     Ok(taken)
 }
 
-/// Ends an upload and frees its pieces. Nothing happens when it is gone already.
+/// Ends an upload and frees its pieces. Does nothing if the upload no longer exists.
 pub(crate) fn discard_upload(work: &mut WriteBuffer<'_, '_>, upload: UploadId) -> Result<(), Failure> {
     let Some(row) = work.row::<UploadRow>("upload row", &key::upload(upload))? else {
         return Ok(());

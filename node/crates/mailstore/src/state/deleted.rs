@@ -3,7 +3,7 @@
 //! Invariants
 //! - A retained message holds one reference to its body. The caller that removes the message takes over that reference.
 //! - An account over its limit has a due row, and each sweep purges more of its oldest mail.
-//! - Nothing here makes a row for an account that is being erased.
+//! - This module creates no row for an account that is being erased.
 
 use mail_model::{AccountId, DEPTH_MAX, Keyword, MailboxId, ModSeq, Uid};
 
@@ -33,23 +33,23 @@ pub(crate) fn deleted_total(rows: &impl Rows, account: AccountId) -> Result<Dele
     Ok(row.unwrap_or_default())
 }
 
-/// One deletion, while a command or a query works with it.
+/// The working copy of one deletion during a command or query.
 pub(crate) struct Deletion {
     account: AccountId,
     pub(crate) modseq: ModSeq,
     pub(crate) row: DeletionRow,
-    /// The amount of its messages that the account's total currently includes.
+    /// The amount of this deletion's messages that the account's total currently includes.
     counted: Amount,
 }
 
 impl Deletion {
-    /// Opens the deletion made by a change, if it is still retained.
+    /// Opens the deletion made at `modseq`, if it is still retained.
     pub(crate) fn open(rows: &impl Rows, account: AccountId, modseq: ModSeq) -> Result<Option<Self>, Failure> {
         let row = rows.row("deletion row", &key::deletion(account, modseq))?;
         Ok(row.map(|row| Self::new(account, modseq, row)))
     }
 
-    /// At most `limit` deletions from the change `since` on, the oldest first.
+    /// Returns at most `limit` deletions from the modseq `since` on, oldest first.
     pub(crate) fn since(
         rows: &impl Rows,
         account: AccountId,
@@ -73,7 +73,7 @@ impl Deletion {
         }
     }
 
-    /// At most `limit` of its messages from the UID `from` on, ascending.
+    /// Returns at most `limit` of the deletion's messages from the UID `from` on, ascending.
     pub(crate) fn messages(&self, rows: &impl Rows, from: u32, limit: usize) -> Result<Vec<(Uid, HotRow)>, Failure> {
         let range = match self.row.is_mailbox_deletion {
             true => key::hots(self.account, self.row.place.mailbox, from),
@@ -91,7 +91,7 @@ impl Deletion {
         Ok(found)
     }
 
-    /// The rows of one of its messages.
+    /// The hot and cold rows of one message of the deletion.
     pub(crate) fn message(&self, rows: &impl Rows, uid: Uid) -> Result<Option<(HotRow, ColdRow)>, Failure> {
         let (account, mailbox) = (self.account, self.row.place.mailbox);
         if self.row.is_mailbox_deletion {
@@ -106,13 +106,13 @@ impl Deletion {
             .transpose()
     }
 
-    /// The keywords of one of its messages.
+    /// The keywords of one message of the deletion.
     pub(crate) fn keywords(&self, hot: &HotRow) -> Vec<Keyword> {
         let known = |number| self.row.keywords.get(&u32::try_from(number).ok()?).cloned();
         hot.keywords.iter().filter_map(known).collect()
     }
 
-    /// Removes the rows of one of its messages. The caller has to release the body.
+    /// Removes the rows of one message of the deletion. The caller has to release the body.
     pub(crate) fn remove(&mut self, work: &mut WriteBuffer<'_, '_>, uid: Uid, hot: &HotRow) {
         let (account, mailbox) = (self.account, self.row.place.mailbox);
         if self.row.is_mailbox_deletion {
@@ -149,7 +149,7 @@ pub(crate) fn deleted_hot_row(bytes: &[u8]) -> Result<HotRow, Failure> {
     Ok(HotRow::from_bytes(&kept.hot)?)
 }
 
-/// Purges retained mail within one entry, until it reaches a goal or uses up the entry's row budget.
+/// Purges retained mail within one log entry, until it reaches a goal or uses up the entry's row budget.
 #[derive(Default)]
 pub(crate) struct DeletedMailPurger {
     /// Rows and pieces that the entry may still remove.
@@ -158,14 +158,14 @@ pub(crate) struct DeletedMailPurger {
     surplus: Amount,
     /// The body bytes to free.
     wanted_bytes: u64,
-    /// Messages that were dropped.
+    /// The number of messages purged.
     pub(crate) messages: u64,
-    /// Bytes of those whose bodies nothing else refers to.
+    /// The size of the purged messages whose bodies had no other reference.
     pub(crate) freed_bytes: u64,
 }
 
 impl DeletedMailPurger {
-    /// Stops once `wanted_bytes` of bodies are freed.
+    /// Creates a purger that stops once `wanted_bytes` of bodies are freed.
     pub(crate) fn freeing(wanted_bytes: u64) -> Self {
         Self {
             rows: SWEEP_ROWS,
@@ -182,14 +182,14 @@ impl DeletedMailPurger {
         self.rows > 0 && !self.has_reached_goal()
     }
 
-    /// Drops messages of one deletion, the lowest UIDs first.
+    /// Purges messages of one deletion, lowest UIDs first.
     pub(crate) fn purge_from(&mut self, work: &mut WriteBuffer<'_, '_>, mut deletion: Deletion) -> Result<(), Failure> {
-        // An account at its bound drops about one message for each new one, so the first reads are short.
+        // An account at its limit purges about one message per newly deleted message, so the first pages are small.
         let mut page = 1;
         while deletion.row.remaining.messages > 0 && self.should_continue() {
             let messages = deletion.messages(work, deletion.row.from_uid, page)?;
             if messages.is_empty() {
-                // The erasure of the account has removed them.
+                // The erasure of the account has already removed the messages.
                 deletion.row.remaining = Amount::default();
             }
             for (uid, hot) in messages {
@@ -217,7 +217,7 @@ impl DeletedMailPurger {
     }
 }
 
-/// Purges an account's oldest deleted mail beyond its limit, in at most `rows` rows. Leaves the rest to a sweep.
+/// Purges an account's oldest deleted mail beyond its limit, removing at most `rows` rows. A sweep purges any remaining surplus.
 pub(crate) fn trim_deleted(
     work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
@@ -246,8 +246,8 @@ pub(crate) fn trim_deleted(
 }
 
 impl AccountTxn<'_, '_, '_> {
-    /// Expunges messages and retains them for undelete. Their tombstones are bare at once: sessions read the retained rows
-    /// (DESIGN M11).
+    /// Expunges messages and retains them for undelete. Their tombstones are bare (hold no copy of the rows) from the start,
+    /// because sessions read the retained rows (DESIGN M11).
     pub(crate) fn expunge_and_retain(&mut self, mailbox: MailboxId, found: &[(Uid, HotRow)]) -> Result<(), Failure> {
         if found.is_empty() {
             return Ok(());
@@ -289,7 +289,7 @@ impl AccountTxn<'_, '_, '_> {
         self.record_deletion(&deletion, SWEEP_ROWS)
     }
 
-    /// A deletion without messages, with all keywords of the mailbox.
+    /// Builds a deletion row that has no messages yet and all keywords of the mailbox.
     fn deletion_in(&self, mailbox: MailboxId) -> Result<DeletionRow, Failure> {
         let mut above = Vec::new();
         let mut at = mailbox_row(self.work, self.account, mailbox)?.parent;

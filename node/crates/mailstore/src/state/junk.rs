@@ -11,7 +11,7 @@ use super::{AccountTxn, TOP, all_mailboxes, check_counts, child};
 use crate::rows::Failure;
 
 impl AccountTxn<'_, '_, '_> {
-    /// The account's Junk, if it can take one more message.
+    /// Returns the account's Junk mailbox, if it can accept one more message.
     pub(crate) fn junk(&mut self) -> Result<Option<MailboxId>, Failure> {
         let all = all_mailboxes(self.work, self.account)?;
         let Some(junk) = holders(&all).get(&SpecialUse::Junk).and_then(|id| all.get(id)) else {
@@ -28,13 +28,13 @@ impl AccountTxn<'_, '_, '_> {
                 Err(Failure::Rejected(_)) => return Ok(None),
                 created => created?,
             },
-            // It was deleted while it had children.
+            // The mailbox was deleted while it had children.
             Some(id) if self.mailbox(id)?.no_select && !self.is_restored(id)? => {
                 let row = self.touch(id)?;
                 (row.no_select, row.special_use) = (false, special);
                 id
             }
-            // Its owner has made it Trash.
+            // The user has given the mailbox of this name the Trash use.
             Some(_) => return Ok(None),
         };
         // Some mail clients show only subscribed mailboxes.

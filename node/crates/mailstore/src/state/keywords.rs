@@ -9,13 +9,13 @@ use crate::record::{KeywordBits, KeywordsRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, WriteBuffer};
 
-/// The registry of a mailbox.
+/// Reads the keyword registry of a mailbox.
 pub(crate) fn keywords_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId) -> Result<KeywordsRow, Failure> {
     let row = rows.row("keywords row", &key::keywords(account, mailbox))?;
     Ok(row.unwrap_or_default())
 }
 
-/// The numbers of `wanted`, registering those that are new.
+/// Returns the numbers of the `wanted` keywords, and registers those that are new.
 pub(crate) fn keyword_bits(
     work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
@@ -50,7 +50,7 @@ pub(crate) fn keyword_bits(
     Ok(bits)
 }
 
-/// The numbers of those of `wanted` that the mailbox knows.
+/// Returns the numbers of the `wanted` keywords that are already registered in the mailbox.
 pub(crate) fn registered_bits(
     rows: &impl Rows,
     account: AccountId,

@@ -2,8 +2,9 @@
 //!
 //! Invariants
 //! - Every live message has a hot row, a cold row and one change row at its modseq, and holds one reference to its body.
-//! - An expunged one has a tombstone and a change row at the tombstone's modseq. It holds its reference until the tombstone
-//!   releases the body (DESIGN M3, M11). If [undelete retains](super::deleted) the message, the reference moves there.
+//! - An expunged message has a tombstone and a change row at the tombstone's modseq. It holds its reference until the tombstone
+//!   releases the body (DESIGN M3, M11). If [undelete retains](super::deleted) the message, the retained row takes over the
+//!   reference.
 //! - UIDs are assigned in ascending order and never reused.
 
 use mail_model::{AccountId, EmailId, InternalDate, Keyword, MailboxId, SystemFlags, ThreadId, Uid};
@@ -80,7 +81,7 @@ impl AccountTxn<'_, '_, '_> {
         copied.has_pop3_identity = false;
         let mut cold: ColdRow = cold_row(self.work, self.account, from, uid)?;
         cold.saved_ms = self.work.now_ms();
-        // A UIDL is unique in its maildrop and names the message there.
+        // A UIDL is unique in its maildrop and identifies the original message, so the copy does not inherit it.
         cold.pop3 = None;
         copied.keywords = self.translate(from, to, &hot.keywords)?;
         self.insert(to, &copied, &cold)
@@ -117,7 +118,8 @@ impl AccountTxn<'_, '_, '_> {
         self.bits_in(to, &keywords)
     }
 
-    /// Returns the numbers of keywords in a mailbox. If new ones would exceed its limit, returns only the existing ones.
+    /// Returns the numbers of keywords in a mailbox. If new keywords would exceed its limit, returns only those already
+    /// registered.
     pub(crate) fn bits_in(&mut self, to: MailboxId, keywords: &[Keyword]) -> Result<KeywordBits, Failure> {
         match keyword_bits(self.work, self.account, to, keywords) {
             Err(Failure::Rejected(Rejection::Limit(LimitKind::KeywordsOfMailbox))) => {
@@ -278,7 +280,7 @@ pub(crate) fn hot_row(
     Ok(bytes.map(|bytes| HotRow::from_bytes(&bytes)).transpose()?)
 }
 
-/// The live messages of a set, ascending; rejected when there are more than `most`.
+/// Returns the live messages of a UID set, ascending. Rejects the request if there are more than `messages_max`.
 pub(crate) fn hot_rows(
     rows: &impl Rows,
     account: AccountId,

@@ -1,4 +1,4 @@
-//! Metadata entries and their sums. Entries are keyed by mailbox id, so a RENAME moves none.
+//! Metadata entries and their totals. Entries are keyed by mailbox id, so a RENAME does not have to move them.
 
 use mail_model::{AccountId, EntryName, Level, MailboxId};
 
@@ -14,7 +14,7 @@ pub(crate) fn metadata_row(rows: &impl Rows, account: AccountId) -> Result<Metad
     Ok(rows.row("metadata row", &key::metadata(account))?.unwrap_or_default())
 }
 
-/// The entries of one mailbox or of all, by mailbox and name.
+/// The entries of one mailbox or of all mailboxes, ordered by mailbox and name.
 pub(crate) fn entries(
     rows: &impl Rows,
     account: AccountId,
@@ -38,7 +38,7 @@ pub(crate) fn entry_value(
 }
 
 impl MetadataRow {
-    /// Checks the bounds of an account.
+    /// Checks the account's metadata limits.
     pub(crate) fn check(self) -> Result<(), Rejection> {
         if self.entries > ENTRIES_PER_ACCOUNT as u64 {
             return Err(Rejection::TooManyEntries);
@@ -65,7 +65,7 @@ impl MetadataRow {
 }
 
 impl AccountTxn<'_, '_, '_> {
-    /// Sets an entry, or removes it. The caller checks the bounds.
+    /// Sets or removes an entry. The caller checks the limits.
     pub(crate) fn set_entry(
         &mut self,
         mailbox: MailboxId,

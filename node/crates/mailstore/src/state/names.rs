@@ -1,4 +1,4 @@
-//! From names to mailboxes and back (DESIGN M6): a mailbox is (parent, leaf), so a tree is renamed by one row.
+//! Maps names to mailboxes and back (DESIGN M6). A mailbox is stored as (parent, leaf), so renaming a subtree changes one row.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ pub(crate) fn child(
     rows.row("name row", &key::name(account, parent, leaf))
 }
 
-/// The mailbox of a name.
+/// Looks up a mailbox by its full name.
 pub(crate) fn find(rows: &impl Rows, account: AccountId, name: &MailboxName) -> Result<MailboxId, Failure> {
     let mut at = TOP;
     for leaf in name.leaves() {
@@ -31,7 +31,7 @@ pub(crate) fn find(rows: &impl Rows, account: AccountId, name: &MailboxName) -> 
     Ok(at)
 }
 
-/// The name of a mailbox, from its row upwards.
+/// Builds the full name of a mailbox by walking up its parents.
 pub(crate) fn name_of(rows: &impl Rows, account: AccountId, mailbox: MailboxId) -> Result<String, Failure> {
     let mut leaves = Vec::new();
     let mut at = mailbox;
@@ -54,7 +54,7 @@ pub(crate) fn all_mailboxes(rows: &impl Rows, account: AccountId) -> Result<BTre
     Ok(all)
 }
 
-/// The names of all mailboxes; one whose chain of parents is broken has none.
+/// The full names of all mailboxes. A mailbox whose chain of parents is broken is omitted.
 pub(crate) fn full_names(all: &BTreeMap<MailboxId, MailboxRow>) -> BTreeMap<MailboxId, String> {
     let mut names = BTreeMap::new();
     for (id, row) in all {

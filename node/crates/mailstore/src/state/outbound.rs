@@ -3,7 +3,7 @@
 //!
 //! Invariants
 //! - A row is in the sub-queue that [`OutboundRow::queue_position`] returns, and in no other.
-//! - The summary counts all rows. No row is earlier than the time that it gives for the sub-queue.
+//! - The summary counts all rows. No row is due earlier than the time that the summary records for its sub-queue.
 //! - A command that changes the summary publishes it as an event.
 
 use crate::codec;
@@ -66,7 +66,7 @@ impl<'w, 't, 'v> OutboundTxn<'w, 't, 'v> {
         Ok(())
     }
 
-    /// Changes a row, and removes it if nothing is left to do. `None` if it is gone already.
+    /// Changes a row, and removes it if it is finished. Returns `None` if the row no longer exists.
     pub(crate) fn change<T>(
         &mut self,
         name: OutboundRowId,
@@ -109,7 +109,7 @@ impl<'w, 't, 'v> OutboundTxn<'w, 't, 'v> {
         }
         let mut accepted = Vec::new();
         for (entry, _) in entries {
-            let (due_ms, name) = key::sub_queue_entry_of(&entry).ok_or_else(|| missing("name in a lane"))?;
+            let (due_ms, name) = key::sub_queue_entry_of(&entry).ok_or_else(|| missing("row id in a sub-queue"))?;
             let may_take = due_ms <= by_ms && accepted.len() < rows_max;
             if !(may_take && self.change(name, &mut step)?.ok_or_else(|| missing("outbound row"))?) {
                 first_ms = due_ms;
@@ -123,7 +123,7 @@ impl<'w, 't, 'v> OutboundTxn<'w, 't, 'v> {
         Ok(accepted)
     }
 
-    /// Records that a node that the sub-queue is assigned to is serving it.
+    /// Records that one of the sub-queue's assigned nodes is serving the sub-queue.
     pub(crate) fn mark_served(&mut self, lane: SubQueue) {
         let now_ms = self.work.now_ms();
         if let Some(known) = self.summary.sub_queue_mut(lane) {

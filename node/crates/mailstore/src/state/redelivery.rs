@@ -12,10 +12,10 @@ use crate::record::{DeliveryRow, Due, Placement};
 use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::due_row;
 
-/// One attempt at a delivery. Times are milliseconds since 1970, by the clocks of front nodes.
+/// One delivery attempt. Times are milliseconds since 1970, by the clock of the node that serves the client.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Attempt {
-    /// When it began.
+    /// When the attempt began.
     pub(crate) received_ms: u64,
     /// Start of the attempt whose reply the client is reported to have received; `None` if there is no such report.
     pub(crate) acknowledged_ms: Option<u64>,
@@ -36,7 +36,8 @@ impl DeliveryDedup {
         Ok(Self { name, stored, row })
     }
 
-    /// Start of the earliest acknowledged attempt that covers this one, taken from the attempt or from the closes recorded here.
+    /// Start of the earliest acknowledged attempt that covers `attempt`, taken from `attempt` itself or from the acknowledgements
+    /// in the row.
     fn acknowledged_ms(&self, attempt: Attempt) -> Option<u64> {
         let closed = self
             .row
@@ -106,7 +107,7 @@ impl DeliveryDedup {
         }
     }
 
-    /// Closes all attempts that began up to `acknowledged_ms`. A queue may still hold more of them.
+    /// Closes all attempts that began up to `acknowledged_ms`. A queue may still hold more such attempts.
     pub(crate) fn close(&mut self, now_ms: u64, acknowledged_ms: u64) {
         if let Some(placed) = self.row.placed
             && self.is_open_up_to(acknowledged_ms)
@@ -180,7 +181,7 @@ mod tests {
     }
 
     impl DeliveryDedup {
-        /// Whether the attempt places the message now.
+        /// Returns whether this attempt stores the message.
         fn attempt(&mut self, attempt: Attempt) -> bool {
             if self.duplicate_of(attempt).is_some() {
                 self.record_duplicate(0, attempt);

@@ -13,8 +13,8 @@ pub(crate) fn due_row(due_ms: u64, due: &Due) -> Vec<u8> {
     key::due(due_ms, &codec::encode(due))
 }
 
-/// Removes up to `most` rows of an erased account, starting after the key `reached`. Freed body pieces count as rows. Returns the
-/// last key removed, or `None` when no more are left.
+/// Removes up to `rows_max` rows of an erased account, starting after the key `cursor`. Freed body pieces count as rows. Returns
+/// the last key removed, or `None` when no rows are left.
 pub(crate) fn erase_batch(
     work: &mut WriteBuffer<'_, '_>,
     account: AccountId,

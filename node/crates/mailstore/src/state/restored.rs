@@ -1,9 +1,10 @@
-//! Restored mailboxes: copies from a backup under one marked top mailbox, which expire automatically. From level 10 on.
+//! Restored mailboxes: copies from a backup, placed under one marked top-level mailbox. They expire automatically. From level 10
+//! on.
 //!
 //! Invariants
-//! - Only a restore puts messages or mailboxes there, so their expiry loses nothing that is not in the backup.
-//! - Mail deleted from them is not retained for undelete.
-//! - The account row has their sum, and the quota does not count it.
+//! - Only a restore adds messages or mailboxes to this tree, so its expiry loses nothing that is not in the backup.
+//! - Mail deleted from restored mailboxes is not retained for undelete.
+//! - The account row stores the total size of the restored mailboxes, which does not count against the quota.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +17,7 @@ use crate::rows::{Failure, WriteBuffer};
 use crate::state::{AccountTxn, TOP, account_row, all_mailboxes};
 
 impl AccountTxn<'_, '_, '_> {
-    /// Whether a mailbox is a restored one. It reads no row for an account that never had a restore.
+    /// Whether a mailbox is a restored mailbox. Reads no row if the account never had a restore.
     pub(crate) fn is_restored(&mut self, mut id: MailboxId) -> Result<bool, Failure> {
         if self.row.restores.is_none() {
             return Ok(false);
@@ -31,7 +32,7 @@ impl AccountTxn<'_, '_, '_> {
         Ok(false)
     }
 
-    /// Checks that this command may put something into a mailbox.
+    /// Checks that this command may add to a mailbox.
     pub(crate) fn check_writable(&mut self, id: MailboxId) -> Result<(), Failure> {
         match !self.is_restoring && self.is_restored(id)? {
             true => Err(Rejection::RestoredMailbox.into()),
@@ -39,7 +40,7 @@ impl AccountTxn<'_, '_, '_> {
         }
     }
 
-    /// Changes the sum of the restored mailboxes, if `id` is one of them.
+    /// Applies `change` to the total of the restored mailboxes, if `id` is a restored mailbox.
     pub(crate) fn count_restored(
         &mut self,
         id: MailboxId,
@@ -68,7 +69,7 @@ pub(crate) fn restored_sum(all: &BTreeMap<MailboxId, MailboxRow>) -> Amount {
     })
 }
 
-/// Recomputes the sum after mailboxes have left the restored tree.
+/// Recomputes the restored total after mailboxes have left the restored tree.
 pub(crate) fn recount_restored(work: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<(), Failure> {
     let mut row = account_row(work, account)?;
     if let Some(restores) = &mut row.restores {

@@ -1,7 +1,8 @@
-//! The retention allowance for the bodies of expunged messages (DESIGN M11). No quota counts them, so they need their own limit.
+//! The retention allowance for the bodies of expunged messages (DESIGN M11). These bodies count against no quota, so they need a
+//! separate limit.
 //!
 //! Invariants
-//! - No command takes an account above its allowance, or further above it. No expunge is refused for that.
+//! - No command takes an account above its allowance, or further above it. The allowance never causes an expunge to be refused.
 //! - A moved message counts too: its tombstone holds the body after the message itself is deleted.
 
 use mail_model::{AccountId, Level, MailboxId, ModSeq, Uid};
@@ -13,7 +14,7 @@ use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::{AccountTxn, release_retained_body};
 
 impl AccountTxn<'_, '_, '_> {
-    /// Counts the messages that this command has expunged, and releases the oldest bodies beyond the allowance.
+    /// Charges the messages that this command has expunged, and releases the oldest bodies that exceed the allowance.
     pub(super) fn retain_bodies(
         &mut self,
         mailbox: MailboxId,
@@ -35,7 +36,8 @@ impl AccountTxn<'_, '_, '_> {
         }
         let untrimmed = total.bytes;
         total.since = self.trim(&mut total.bytes, total.since, gone.len() + SWEEP_ROWS)?;
-        // One large message can outweigh more small ones than an entry may release. Then its own body is released.
+        // One large message can exceed the size of all the small bodies that one log entry may release. In that case the large
+        // message's body is released.
         self.trim(&mut total.bytes, now, gone.len())?;
         self.row.retained = (total.bytes > 0).then_some(total);
         if total.bytes < untrimmed {
@@ -44,7 +46,8 @@ impl AccountTxn<'_, '_, '_> {
         Ok(())
     }
 
-    /// Releases at most `limit` bodies from the change `since` on, until `bytes` fit. Returns the modseq reached.
+    /// Releases at most `limit` bodies from the modseq `since` on, until `bytes` is within the allowance. Returns the last modseq
+    /// reached.
     fn trim(&mut self, bytes: &mut u64, mut since: ModSeq, limit: usize) -> Result<ModSeq, Failure> {
         let allowance = self.row.retention_allowance();
         let enough = bytes.saturating_sub(allowance).div_ceil(CHARGED_BYTES_MIN);
@@ -53,7 +56,7 @@ impl AccountTxn<'_, '_, '_> {
             if *bytes <= allowance {
                 break;
             }
-            let (modseq, mailbox, uid) = key::retained_of(&key).ok_or_else(|| missing("name of a kept message"))?;
+            let (modseq, mailbox, uid) = key::retained_of(&key).ok_or_else(|| missing("id of a retained message"))?;
             *bytes = bytes.saturating_sub(release_retained_body(self.work, self.account, mailbox, uid)?);
             since = modseq;
         }
@@ -63,7 +66,7 @@ impl AccountTxn<'_, '_, '_> {
 
 /// Removes the row of a retained message, if there is one. Returns its charge against the allowance.
 pub(super) fn remove_retained_row(work: &mut WriteBuffer<'_, '_>, key: Vec<u8>) -> Result<u64, Failure> {
-    let Some(row) = work.row::<RetainedRow>("kept row", &key)? else {
+    let Some(row) = work.row::<RetainedRow>("retained row", &key)? else {
         return Ok(0);
     };
     work.delete(key);

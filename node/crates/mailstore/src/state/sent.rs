@@ -1,14 +1,14 @@
 //! The over-quota allowance for mail that the owner of a full account writes, from level 4 on. A mail client sends a message
 //! first and saves it afterwards.
 //!
-//! | event | what the account owes |
+//! | event | the account's over-quota amount |
 //! |---|---|
 //! | APPEND to Sent over quota | grows, up to the allowance |
-//! | APPEND to Drafts over quota | grows, up to half of it: drafts leave room for sent mail |
-//! | a message is deleted | shrinks by what the [overdraft](super::admission) does not take of it |
-//! | APPEND within the quota | is forgotten |
+//! | APPEND to Drafts over quota | grows, up to half the allowance, to leave space for sent mail |
+//! | a message is deleted | shrinks by the part that does not repay the [overdraft](super::admission) |
+//! | APPEND within the quota | is reset |
 //!
-//! Invariant: what a full account holds, less what it owes here and as overdraft, never grows by these commands.
+//! Invariant: these commands never increase a full account's usage minus its over-quota amount and its overdraft.
 
 use mail_model::{AccountId, Level, MailboxId, SpecialUse};
 
@@ -19,7 +19,8 @@ use crate::rows::{Failure, Rows};
 use crate::state::special::is_used_for;
 use crate::state::{AccountTxn, all_mailboxes, check_counts};
 
-/// The bytes that an account may owe after an APPEND to `to`. Reads all mailboxes, so callers ask only after the quota has refused.
+/// The over-quota bytes that an account may have after an APPEND to `to`. Reads all mailboxes, so callers use it only after the
+/// quota check has failed.
 pub(crate) fn sent_allowance(
     rows: &impl Rows,
     account: AccountId,
@@ -38,7 +39,7 @@ pub(crate) fn sent_allowance(
 }
 
 impl AccountTxn<'_, '_, '_> {
-    /// Checks that `to` takes one appended message, or charges it to what the account owes.
+    /// Checks that `to` can accept one appended message, or else adds the message to the account's over-quota amount.
     pub(crate) fn charge_append(&mut self, to: MailboxId, bytes: u64) -> Result<(), Failure> {
         self.row.sent_over_quota = match self.rejection_reason(to, Amount::default())? {
             None => None,
@@ -57,7 +58,7 @@ impl AccountTxn<'_, '_, '_> {
         Ok(())
     }
 
-    /// Checks after the last message of an APPEND that the account may owe so much.
+    /// Checks, after the last message of an APPEND, that the over-quota amount is within the allowance.
     pub(crate) fn check_sent_allowance(&self, to: MailboxId) -> Result<(), Failure> {
         if let Some(owed) = self.row.sent_over_quota
             && owed.charged_bytes(self.work.level()) > sent_allowance(self.work, self.account, &self.row, to)?

@@ -1,5 +1,5 @@
-//! Assigns special uses to mailboxes (RFC 6154), from level 3 on. Only the user's choices are stored. The rest is derived from
-//! the names on each read, so no command has to maintain it, and older accounts need no migration.
+//! Assigns special uses to mailboxes (RFC 6154), from level 3 on. Only the user's choices are stored. All other uses are derived
+//! from the mailbox names on each read, so no command has to maintain them, and older accounts need no migration.
 //!
 //! Invariants
 //! - A use has at most one mailbox. A mailbox may have several uses.
@@ -16,23 +16,23 @@ use crate::state::{INBOX, TOP, all_mailboxes};
 
 type Mailboxes = BTreeMap<MailboxId, MailboxRow>;
 
-/// Why a mailbox may have a use, the best reason first. Among equals the oldest mailbox has it.
+/// Why a mailbox may have a use, strongest reason first. If claims are equal, the oldest mailbox gets the use.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Claim {
     Chosen,
     /// The default name in a new account.
     DefaultName,
     WellKnownName,
-    /// Some servers keep all mailboxes there, and an import brings them along.
+    /// Some servers keep all mailboxes below INBOX, and an import preserves that layout.
     WellKnownNameInInbox,
-    /// It was renamed below level 3 and kept its use. Raising the level must not take that use from its owner.
+    /// The mailbox was renamed below level 3 and kept its use. Raising the level must not remove that use.
     Inherited,
 }
 
-/// The mailbox of each use that has one.
+/// Maps each assigned special use to its mailbox.
 pub(crate) fn holders(all: &Mailboxes) -> BTreeMap<SpecialUse, MailboxId> {
     let mut claims: Vec<_> = all.values().filter(|row| !row.no_select).flat_map(claims).collect();
-    // Trash is settled first, since the others depend on it.
+    // Trash is assigned first, since the other uses depend on it.
     claims.sort_unstable_by_key(|&(special, claim, id)| (special != SpecialUse::Trash, claim, id));
     let mut holders = BTreeMap::new();
     for (special, claim, id) in claims {
@@ -45,7 +45,7 @@ pub(crate) fn holders(all: &Mailboxes) -> BTreeMap<SpecialUse, MailboxId> {
     holders
 }
 
-/// The uses of one mailbox, ascending. Most mailboxes claim none, and then no other row is read.
+/// The uses of one mailbox, ascending. Most mailboxes claim no use, and then no other row is read.
 pub(crate) fn uses_of(rows: &impl Rows, account: AccountId, row: &MailboxRow) -> Result<Vec<SpecialUse>, Failure> {
     if claims(row).next().is_none() {
         return Ok(Vec::new());
@@ -61,13 +61,14 @@ pub(crate) fn is_in_trash(all: &Mailboxes, id: MailboxId) -> bool {
     self_and_ancestors(all, id).any(|row| is_trash(row, trash))
 }
 
-/// Whether a mailbox has a use, or a well-known name for it. A client that ignores `\Sent` saves into one such as `Sent Items`.
+/// Whether a mailbox has a use, or a well-known name for that use. A client that ignores `\Sent` saves into a mailbox such as
+/// `Sent Items`.
 pub(super) fn is_used_for(all: &Mailboxes, id: MailboxId, special: SpecialUse) -> bool {
     let named = all.get(&id).and_then(by_name);
     named.is_some_and(|(named, _)| named == special) || holders(all).get(&special) == Some(&id)
 }
 
-/// A client that ignores `\Trash` deletes into a mailbox of its own, such as `Deleted Items`.
+/// Also matches by name, because a client that ignores `\Trash` moves deleted mail to a mailbox such as `Deleted Items`.
 fn is_trash(row: &MailboxRow, holder: Option<MailboxId>) -> bool {
     Some(row.id) == holder || matches!(by_name(row), Some((SpecialUse::Trash, _)))
 }
@@ -101,7 +102,7 @@ fn by_name(row: &MailboxRow) -> Option<(SpecialUse, Claim)> {
     }
 }
 
-/// A mailbox and those above it.
+/// Iterates over a mailbox and its ancestors.
 fn self_and_ancestors(all: &Mailboxes, id: MailboxId) -> impl Iterator<Item = &MailboxRow> {
     std::iter::successors(all.get(&id), |row| all.get(&row.parent)).take(DEPTH_MAX)
 }

@@ -2,12 +2,12 @@
 //!
 //! | from level 4 on, a message that | gets the thread | writes |
 //! |---|---|---|
-//! | refers to no other | that follows from its Message-ID | no row |
+//! | refers to no other message | derived from its Message-ID | no row |
 //! | refers to a reply that still has its slot | of the nearest such reply | its own slot |
-//! | refers to other messages | of the oldest one: as stored below level 4, or as follows from its Message-ID | its own slot |
+//! | refers to other messages | of the oldest of them: as stored below level 4, or derived from its Message-ID | its own slot |
 //!
-//! Invariant: an account has at most [`REPLY_SLOTS`] such rows. A reply evicts the earlier one in its slot. That splits a thread
-//! only if a later message names neither the first message nor any other reply that has a slot.
+//! Invariant: an account has at most [`REPLY_SLOTS`] reply rows. A reply evicts the earlier reply in its slot. Eviction splits a
+//! thread only if a later message refers to neither the first message nor any other reply that has a slot.
 
 use mail_model::{AccountId, Level, ThreadId};
 
@@ -18,7 +18,8 @@ use crate::record::ReplyRow;
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, WriteBuffer};
 
-/// The thread of a message. `keys` are its own and then those that it refers to, the nearest first. `new` makes a random thread.
+/// Returns the thread of a message. `keys` holds the message's key, then the keys that it refers to, nearest first. `new_thread`
+/// generates a random thread id.
 pub(crate) fn thread_of(
     work: &mut WriteBuffer<'_, '_>,
     account: AccountId,

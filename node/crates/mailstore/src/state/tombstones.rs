@@ -3,14 +3,14 @@
 //! | state | other rows | ends |
 //! |---|---|---|
 //! | retained: it holds the body | change, due, retained | after [`KEPT_BODY_MS`], or beyond the [allowance](super::retention) |
-//! | bare | change, due; from level 4 on a numbered bare row | after [`TOMBSTONE_MS`], or when too many newer ones came |
+//! | bare | change, due; from level 4 on a numbered bare row | after [`TOMBSTONE_MS`], or when there are too many newer tombstones |
 //! | gone | none; `tombstone_floor` of the mailbox is at least its modseq | |
 //!
-//! The tombstone of a message that [undelete retains](super::deleted) begins bare.
+//! A bare tombstone holds no body. The tombstone of a message that [undelete retains](super::deleted) is bare from the start.
 //!
 //! Invariants from level 4 on
-//! - An account has one bare tombstone for each [`ALLOWANCE_PER_TOMBSTONE_BYTES`] of its allowance. No command takes it above that
-//!   number, or further above it. Tombstones that became bare below level 4 do not count.
+//! - An account may have one bare tombstone for each [`ALLOWANCE_PER_TOMBSTONE_BYTES`] of its allowance. No command takes the
+//!   account above that number, or further above it. Tombstones that became bare below level 4 do not count.
 //! - When a state ends early, its due row is removed too.
 
 use mail_model::{AccountId, Level, MailboxId, ModSeq, Uid};
@@ -27,7 +27,7 @@ use crate::state::{AccountTxn, due_row, release};
 /// Reads an account's counters for tombstones and deleted mailboxes.
 pub(crate) fn deletion_counters_row(rows: &impl Rows, account: AccountId) -> Result<DeletionCountersRow, Failure> {
     Ok(rows
-        .row("remains row", &key::deletion_counters(account))?
+        .row("deletion counters row", &key::deletion_counters(account))?
         .unwrap_or_default())
 }
 
@@ -56,8 +56,8 @@ pub(super) fn remove_index_rows(
     }
 }
 
-/// Makes a tombstone bare. Returns the bytes that the caller has to give back to the allowance of the account. The caller also has
-/// to call [`AccountTxn::trim_tombstones`].
+/// Releases a tombstone's body, which makes the tombstone bare. Returns the bytes that the caller has to credit to the account's
+/// allowance. The caller also has to call [`AccountTxn::trim_tombstones`].
 pub(crate) fn release_retained_body(
     work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
@@ -118,7 +118,7 @@ pub(crate) fn drop_tombstone(
     Ok(())
 }
 
-/// Returns the modseq to which the caller has to raise the floor of the mailbox.
+/// Removes a tombstone. Returns the modseq to which the caller has to raise the mailbox's `tombstone_floor`.
 fn remove(
     work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
@@ -136,7 +136,7 @@ fn remove(
 }
 
 impl AccountTxn<'_, '_, '_> {
-    /// Removes the oldest bare tombstones beyond the bound, at most `most` of them.
+    /// Removes the oldest bare tombstones beyond the limit, at most `batch_max` of them.
     pub(crate) fn trim_tombstones(&mut self, most: usize) -> Result<(), Failure> {
         let mut remains = deletion_counters_row(self.work, self.account)?;
         let bound = self.row.retention_allowance() / ALLOWANCE_PER_TOMBSTONE_BYTES;
@@ -155,7 +155,7 @@ impl AccountTxn<'_, '_, '_> {
         for (_, bytes) in rows.iter().take(most) {
             let BareTombstoneRow { mailbox, uid } = codec::decode("bare row", bytes)?;
             let modseq = remove(self.work, self.account, mailbox, uid)?.ok_or_else(|| missing("tombstone"))?;
-            // This command may hold the row of the mailbox, and would write over a floor that was stored directly.
+            // This command may hold a working copy of the mailbox row, which would overwrite a floor that was stored directly.
             match self.mailbox(mailbox) {
                 Ok(row) => row.tombstone_floor = row.tombstone_floor.max(modseq),
                 Err(Failure::Rejected(Rejection::NoSuchMailbox)) => {}

@@ -1,5 +1,5 @@
-//! UIDLs (DESIGN M9). The default is built from UIDVALIDITY and UID, which never change and which no other account of the same
-//! name has had. An import may set other UIDLs.
+//! UIDLs (DESIGN M9). The default UIDL is built from UIDVALIDITY and UID, which never change and which no other account of the
+//! same name has had. An import may set other UIDLs.
 
 use mail_model::{AccountId, MailboxId, Uid, UidValidity};
 
@@ -8,7 +8,7 @@ use crate::limits::UIDL_BYTES_MAX;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 
-/// The UIDL of a message that has none of its own.
+/// The UIDL of a message that has no imported UIDL.
 pub(crate) fn default_uidl(of: UidValidity, uid: Uid) -> String {
     format!("{:x}.{:08x}", of.get(), uid.get())
 }
@@ -21,7 +21,7 @@ pub(crate) fn check_imported_uidl(
     uidl: &str,
 ) -> Result<(), Failure> {
     let legal = (1..=UIDL_BYTES_MAX).contains(&uidl.len()) && uidl.bytes().all(|byte| byte.is_ascii_graphic());
-    // Those could be the default of another message, now or later.
+    // A UIDL of this form could be the default UIDL of another message, now or later.
     let like_default = uidl.starts_with(&format!("{:x}.", uid_validity.get()));
     if !legal || like_default || rows.bytes(&key::uidl(account, mailbox, uidl))?.is_some() {
         return Err(Rejection::BadUidl.into());

@@ -1,6 +1,6 @@
 //! Adds and removes undeliverable mail, and keeps the total and the body references consistent.
 //!
-//! Invariant: the total counts all rows, and exists only while there are any.
+//! Invariant: the total counts all undeliverable rows, and is stored only while at least one exists.
 
 use crate::command::RecipientSelection;
 use crate::key;
@@ -68,7 +68,7 @@ pub(crate) fn retain_undeliverable(work: &mut WriteBuffer<'_, '_>, mut message: 
     Ok(())
 }
 
-/// Removes recipients, and the message with the last one. Returns whether it had any of them.
+/// Removes the selected recipients, and the message when no recipient is left. Returns whether any recipient was removed.
 pub(crate) fn remove_undeliverable(
     work: &mut WriteBuffer<'_, '_>,
     selected: &RecipientSelection,

@@ -4,8 +4,8 @@
 //! | from level 4 on, a DELETE that | is |
 //! |---|---|
 //! | leaves no row | done |
-//! | leaves rows, while the unswept mailboxes of the account are within its allowance | done, and charged until the last row is gone |
-//! | leaves rows, beyond the allowance | refused; the front node sweeps and tries again |
+//! | leaves rows, while the unswept mailboxes of the account are within its allowance | done, and charged until the last row is removed |
+//! | leaves rows, beyond the allowance | refused; the node that serves the client sweeps and retries |
 //!
 //! Invariant: the unswept mailboxes of an account exceed its retention allowance by at most one mailbox.
 
@@ -21,7 +21,7 @@ use crate::state::retention::remove_retained_row;
 use crate::state::tombstones::remove_index_rows;
 use crate::state::{DeletedMailFate, account_row, credit_retention, deletion_counters_row, due_row, release};
 
-/// Removes the first rows of a mailbox that this command has deleted, and leaves the others to sweeps.
+/// Removes the first batch of rows of a mailbox that this command has deleted, and leaves the remaining rows to sweeps.
 pub(crate) fn begin_mailbox_cleanup(
     work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
@@ -42,7 +42,7 @@ pub(crate) fn begin_mailbox_cleanup(
         return Err(Rejection::Limit(LimitKind::Unswept).into());
     }
     let mut remains = deletion_counters_row(work, account)?;
-    // A mailbox without messages leaves the change rows of its tombstones.
+    // Even a mailbox without messages leaves the change rows of its tombstones, so there is a minimum charge.
     let bytes = held
         .charged_bytes(work.level())
         .max(SWEEP_ROWS as u64 * CHARGED_BYTES_MIN);
@@ -64,7 +64,8 @@ pub(crate) fn is_within_unswept_limit(rows: &impl Rows, account: AccountId) -> R
     Ok(deletion_counters_row(rows, account)?.unswept_bytes <= account_row(rows, account)?.retention_allowance())
 }
 
-/// Removes more rows of the mailbox that the due row `due` with its `value` names. Returns whether none is left.
+/// Removes the next batch of rows of a deleted mailbox. `due` and `value` are the key and value of its due row. Returns whether
+/// all rows are now removed.
 pub(crate) fn sweep_mailbox(
     work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
@@ -94,15 +95,15 @@ pub(crate) fn sweep_mailbox(
         return Ok(false);
     }
     work.delete(due);
-    // An erased account must not get the row again.
-    if let Some(mut remains) = work.row::<DeletionCountersRow>("remains row", &key::deletion_counters(account))? {
+    // Do not recreate the counters row for an erased account.
+    if let Some(mut remains) = work.row::<DeletionCountersRow>("deletion counters row", &key::deletion_counters(account))? {
         remains.unswept_bytes = remains.unswept_bytes.saturating_sub(bytes);
         work.put(key::deletion_counters(account), &remains);
     }
     Ok(true)
 }
 
-/// Removes rows after the key `reached`. Returns the last key removed, or `None` when no more are left.
+/// Removes rows after the key `cursor`. Returns the last key removed, or `None` when no rows are left.
 fn delete_batch(
     work: &mut WriteBuffer<'_, '_>,
     account: AccountId,
@@ -111,7 +112,7 @@ fn delete_batch(
     is_retained: bool,
 ) -> Result<Option<Vec<u8>>, Failure> {
     work.delete(key::keywords(account, mailbox));
-    // The rows that hold bodies go first.
+    // The rows that refer to bodies are removed first.
     let (hots, colds) = (key::hots(account, mailbox, 0), key::colds(account, mailbox));
     let mut tables = vec![
         hots.clone(),

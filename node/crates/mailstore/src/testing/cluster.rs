@@ -44,7 +44,7 @@ impl Cluster {
     pub(crate) async fn with_account(id: AccountId) -> (Self, Account) {
         let cluster = Self::new(&[super::ONE]);
         let account = cluster.store.account(id, super::ONE);
-        assert!(account.ensure(None).await.expect("made"));
+        assert!(account.ensure(None).await.expect("account is created"));
         (cluster, account)
     }
 
@@ -55,13 +55,13 @@ impl Cluster {
         (cluster, account)
     }
 
-    /// The mail store as one front node sees it.
+    /// The mail store as one client-facing node sees it.
     #[must_use]
     pub fn mailstore(&self) -> &Mailstore {
         &self.store
     }
 
-    /// Another front node: it shares no tokens with this one.
+    /// Returns the mail store of a second client-facing node, which shares no tokens with the first.
     #[must_use]
     pub fn other_node(&self) -> Mailstore {
         Mailstore::new(self.groups.clone())
@@ -78,16 +78,16 @@ impl Cluster {
         fork
     }
 
-    /// Advances the log time of a group.
+    /// Advances the clock that timestamps a group's log entries.
     ///
     /// # Panics
     /// If the duration overflows.
     pub fn advance_time(&self, group: GroupId, time: Duration) {
-        let passed = u64::try_from(time.as_millis()).expect("not for ever");
+        let passed = u64::try_from(time.as_millis()).expect("duration fits in u64 milliseconds");
         self.replica(group, |replica| replica.now_ms += passed);
     }
 
-    /// The log time of a group, in milliseconds since 1970.
+    /// The timestamp of a group's next log entry, in milliseconds since 1970.
     #[must_use]
     pub fn now_ms(&self, group: GroupId) -> u64 {
         self.replica(group, |replica| replica.now_ms)
@@ -98,7 +98,7 @@ impl Cluster {
         self.groups.inner().replica(group, inspect)
     }
 
-    /// The group applies its next entries at this level.
+    /// Sets the level at which the group applies its next entries.
     pub fn set_level(&self, group: GroupId, level: Level) {
         self.replica(group, |replica| replica.level = level);
     }
@@ -167,7 +167,7 @@ impl Cluster {
         enqueued.expect("queued");
     }
 
-    /// Sweeps what is due in a group by its log time.
+    /// Sweeps everything in a group that is due by the group's clock.
     ///
     /// # Panics
     /// If a sweep fails.
@@ -179,7 +179,7 @@ impl Cluster {
     /// Asserts that sweeps remove all idle uploads.
     ///
     /// # Panics
-    /// When one is left.
+    /// If an upload is left.
     pub async fn assert_uploads_expire(&self) {
         for group in self.groups.mail_groups() {
             self.advance_time(group, Duration::from_millis(2 * UPLOAD_IDLE_MS));

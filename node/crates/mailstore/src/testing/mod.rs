@@ -19,11 +19,11 @@ use crate::front::Body;
 
 /// A mail group.
 pub const ONE: GroupId = GroupId(1);
-/// Another one.
+/// A second mail group.
 pub const TWO: GroupId = GroupId(2);
 /// An account.
 pub const ANN: AccountId = AccountId(11);
-/// Another one.
+/// A second account.
 pub const BOB: AccountId = AccountId(12);
 
 /// Mailboxes of a new account.
@@ -32,13 +32,13 @@ pub(crate) const DRAFTS: MailboxId = MailboxId(2);
 pub(crate) const SENT: MailboxId = MailboxId(3);
 pub(crate) const ARCHIVE: MailboxId = MailboxId(6);
 
-/// When messages of tests arrive.
+/// The arrival date of test messages.
 pub const DATE: InternalDate = InternalDate {
     utc_seconds: 1_790_000_000,
     offset_minutes: 120,
 };
 
-/// A name of a mailbox.
+/// Builds a mailbox name.
 ///
 /// # Panics
 /// If the name is invalid.
@@ -50,7 +50,7 @@ pub fn name(text: &str) -> MailboxName {
 /// A UID.
 ///
 /// # Panics
-/// When it is zero.
+/// If `number` is zero.
 #[must_use]
 pub fn uid(number: u32) -> Uid {
     Uid::new(number).expect("not zero")
@@ -101,8 +101,8 @@ impl Cluster {
     pub async fn body(&self, groups: &[GroupId], bytes: &[u8]) -> Body {
         let mut writer = self.mailstore().body_writer(groups.iter().copied());
         for chunk in bytes.chunks(100_000) {
-            writer.push(chunk).await.expect("taken");
+            writer.push(chunk).await.expect("chunk is written");
         }
-        writer.finish().await.expect("ended")
+        writer.finish().await.expect("body is finished")
     }
 }

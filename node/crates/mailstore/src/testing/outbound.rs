@@ -10,7 +10,7 @@ use crate::record::{DsnTarget, Forwarded, LocalCopy, Originator, OutboundEnvelop
 
 /// A node.
 pub const N1: NodeId = NodeId([1; 16]);
-/// Another one.
+/// A second node.
 pub const N2: NodeId = NodeId([2; 16]);
 
 /// A mailbox in a domain.
@@ -24,7 +24,7 @@ pub fn mailbox(text: &str) -> Mailbox {
     Mailbox::new(local.to_owned(), host).expect("a local part")
 }
 
-/// From Ann, who has logged in at [`N1`], through group [`ONE`].
+/// Builds outgoing mail from Ann, who has logged in at [`N1`]. It is queued in group [`ONE`].
 #[must_use]
 pub fn outgoing(recipients: &[&str]) -> Outgoing {
     let ann = mailbox("ann@test.example");
@@ -85,7 +85,7 @@ impl Cluster {
     /// Queues a message that has only remote recipients, and closes the delivery.
     ///
     /// # Panics
-    /// If it is rejected.
+    /// If the message is rejected.
     pub async fn send_out(&self, message: &[u8], outgoing: Outgoing) -> Enqueued {
         let body = self.body(&[outgoing.group], message).await;
         let delivered = self.mailstore().deliver(body, &self.submission(outgoing), &[]).await;

@@ -25,8 +25,8 @@ pub(crate) trait MailReplica {
 
     fn run_query<Q: GroupQuery>(&self, query: Q) -> Result<Q::Reply, Rejection>;
 
-    /// Asserts that accounts and bodies pass their checks, that the bodies have exactly the references that accounts and queue
-    /// hold, and that each blob of a body is named once.
+    /// Asserts that accounts and bodies pass their checks, that the bodies have exactly the references that the accounts and
+    /// queues hold, and that each blob of a body is referenced once.
     fn check(&self, accounts: &[AccountId]);
 }
 
@@ -62,7 +62,7 @@ impl MailReplica for Replica {
         for account in accounts {
             let report = self
                 .run_query(CheckAccount { account: *account })
-                .expect("the account is there");
+                .expect("the account exists");
             assert_eq!(report.findings, Vec::<String>::new(), "account {account}");
             for (body, count) in report.references {
                 *held.entry(body).or_default() += count;
@@ -92,7 +92,7 @@ impl MailReplica for Replica {
             pieces.extend(row.pieces.iter().map(|piece| piece.blob));
         }
         assert_eq!(stored, held, "references of bodies");
-        let report = self.run_query(CheckBodies {}).expect("the group is there");
+        let report = self.run_query(CheckBodies {}).expect("the group exists");
         assert_eq!(report.findings, Vec::<String>::new(), "bodies");
         assert_eq!(report.bodies, stored.len() as u64);
         let live = self.live_blobs();

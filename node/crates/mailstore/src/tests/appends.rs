@@ -28,7 +28,7 @@ async fn small(cluster: &Cluster, number: u64) -> NewMessage {
     new(cluster.body(&[ONE], &message(number)).await)
 }
 
-/// Two small messages and one of three pieces, after which a last one has to come.
+/// Begins an append with two small messages and one message of three pieces. The caller supplies the final message.
 async fn append_with_three_messages(cluster: &Cluster, account: &Account, mailbox: MailboxId) -> PendingAppend {
     let mut appending = account.begin_append(mailbox);
     appending.push(small(cluster, 1).await).await.unwrap();
@@ -40,7 +40,7 @@ async fn append_with_three_messages(cluster: &Cluster, account: &Account, mailbo
     appending
 }
 
-/// No message, no body, no upload.
+/// Asserts that no message, body or upload is stored.
 async fn assert_nothing_left(cluster: &Cluster, account: &Account) {
     assert_eq!(account.quota(Freshness::Latest).await.unwrap().messages, 0);
     let (blobs, uploads) = cluster.replica(ONE, |replica| {
@@ -66,7 +66,7 @@ async fn d18_multiappend_is_one_entry_and_one_modseq() {
     let last = small(&cluster, 4).await;
     let appended = appending.finish(last).await.unwrap();
     assert_eq!((appended.uids.first.get(), appended.uids.last.get()), (1, 4));
-    // The pieces of the first three, and one entry that has the body of the last one.
+    // One proposal per piece of the first three messages, and one for the command, which carries the body of the last message.
     assert_eq!(cluster.groups.counts(ONE).proposals, 1 + 1 + 3 + 1 + 1);
     let after = ann.quota(Freshness::Latest).await.unwrap();
     assert_eq!((after.messages, after.modseq.0), (4, before.0 + 1));
@@ -97,7 +97,7 @@ async fn rejected_multiappend_stores_nothing_and_frees_uploads() {
     assert_eq!(rejection(outcome), Some(Rejection::NoSuchMailbox));
     assert_nothing_left(&cluster, &ann).await;
 
-    // The quota is used up by the first two of them.
+    // The first two messages use up the quota.
     ann.set_quota(Some(600_000)).await.unwrap();
     let appending = append_with_three_messages(&cluster, &ann, inbox).await;
     let outcome = appending.finish(small(&cluster, 4).await).await;
@@ -105,7 +105,7 @@ async fn rejected_multiappend_stores_nothing_and_frees_uploads() {
     assert_nothing_left(&cluster, &ann).await;
     ann.set_quota(None).await.unwrap();
 
-    // The last one has too many keywords.
+    // The last message has too many keywords.
     let appending = append_with_three_messages(&cluster, &ann, inbox).await;
     let mut last = small(&cluster, 4).await;
     last.flags.keywords = (0..=KEYWORDS_PER_MESSAGE)
@@ -123,7 +123,7 @@ async fn abandoned_multiappend_leaves_nothing() {
     append_with_three_messages(&cluster, &ann, inbox).await.abort().await;
     assert_nothing_left(&cluster, &ann).await;
 
-    // Its session dies.
+    // The session ends without finishing the append.
     let appending = append_with_three_messages(&cluster, &ann, inbox).await;
     for _ in 0..8 {
         tokio::task::yield_now().await;

@@ -9,7 +9,7 @@ use crate::record::BodyRow;
 use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, Replica, flags, message, name, noise, uid, uids};
 use crate::{codec, key};
 
-/// A cluster in which Ann has a small message and one of several pieces.
+/// A cluster in which Ann has one small message and one multi-piece message.
 async fn with_two_messages() -> (Cluster, Account, MailboxId) {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;

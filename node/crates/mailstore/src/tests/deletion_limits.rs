@@ -1,4 +1,4 @@
-//! What deleted mail leaves behind is bounded: tombstones, due rows, the rows of threads and of deleted mailboxes.
+//! The rows left by deleted mail are bounded: tombstones, due rows, thread rows, and the rows of deleted mailboxes.
 
 use std::time::Duration;
 
@@ -18,10 +18,10 @@ use crate::state::{INBOX, deletion_counters_row};
 use crate::testing::{ANN, ARCHIVE, Cluster, Fault, MailReplica, ONE, TRASH, name, span};
 use crate::{ThreadKey, codec, key};
 
-/// Tombstones of an account with a small quota.
+/// The maximum number of bare tombstones in an account with a small quota.
 const BARE: usize = (KEPT_BYTES_MIN / ALLOWANCE_PER_TOMBSTONE_BYTES) as usize;
 
-/// Change, tombstone, due and bare rows.
+/// Counts the change, tombstone, due and bare rows.
 fn counts(cluster: &Cluster) -> [usize; 4] {
     cluster.replica(ONE, |replica| {
         [0x07, 0x08, 0x09, 0x1A].map(|table| replica.count_rows(table))
@@ -43,7 +43,7 @@ async fn m03_lagging_session_sees_all_expunges_after_tombstones_are_trimmed() {
     let mut inbox = ann.select(INBOX, SelectMode::ReadOnly).await.unwrap();
     expunge(&ann, ARCHIVE, &span(1, 3)).await;
     expunge(&ann, INBOX, &span(1, 4_400)).await;
-    // So many bodies fit the allowance.
+    // The allowance has space for 256 of these bodies.
     let all = BARE + 256;
     assert_eq!(counts(&cluster), [all, all, all, BARE]);
     for view in [&mut archive, &mut inbox] {
@@ -51,7 +51,7 @@ async fn m03_lagging_session_sees_all_expunges_after_tombstones_are_trimmed() {
         assert_eq!(view.exists(), 0);
     }
 
-    // A reader whose last page ended within the expunge that has lost tombstones since.
+    // A reader whose last page ended within an expunge whose tombstones have since been partly trimmed.
     let modseq = ann.mailbox(INBOX, Freshness::Latest).await.unwrap().tombstone_floor;
     let (account, mailbox, since) = (ANN, INBOX, Position { modseq, uid: 10 });
     let changes = cluster.replica(ONE, |replica| {
@@ -119,7 +119,7 @@ async fn create_copy_delete_loop_runs_its_own_sweeps() {
         );
         replica.check(&[ANN]);
     });
-    // Erasing finds a reply row and a bare row, too.
+    // The erasure must also remove a reply row and a bare row.
     thread(&cluster, &[2, 1]);
     ann.set_quota(Some(1)).await.unwrap();
     expunge(&ann, INBOX, &span(1, 257)).await;

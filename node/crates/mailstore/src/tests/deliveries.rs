@@ -349,7 +349,7 @@ async fn i07_inbox_is_never_replaced_by_an_empty_one() {
         before
     );
     assert_eq!(ann.quota(Freshness::Latest).await.unwrap().quota_bytes, None);
-    // A group that does not hold the account says so and shows nothing.
+    // A group that does not hold the account returns an error instead of an empty mailbox.
     let cluster = Cluster::new(&[TWO]);
     let error = cluster
         .mailstore()

@@ -1,4 +1,4 @@
-//! Removed accounts: their mail is erased in steps, and others keep theirs.
+//! Removed accounts: their mail is erased in steps, and other accounts keep their mail.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ use crate::rejection::Rejection;
 use crate::testing::{ANN, BOB, Cluster, DATE, MailReplica, ONE, Replica, flags, message, name, noise, uid};
 use crate::{DeliveryId, DeliveryKey, LockId, key};
 
-/// One message for Ann and Bob, by a client that sends it again as long as it gets no reply.
+/// Delivers one message to Ann and Bob, as a client that retries until it gets a reply.
 async fn send(cluster: &Cluster) -> Vec<Result<Accepted, StoreError>> {
     let delivery = Delivery {
         id: DeliveryId::random(),
@@ -51,7 +51,7 @@ async fn append(cluster: &Cluster, account: &Account, number: u64, keyword: &str
     account.append(inbox, new).await.unwrap();
 }
 
-/// A group in which every table has a row of Ann's, and Bob has a message in common with her.
+/// A group in which Ann has a row in every table and shares a message with Bob.
 async fn with_everything() -> (Cluster, Account, Account) {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let bob = cluster.mailstore().account(BOB, ONE);

@@ -39,7 +39,7 @@ fn row(cluster: &Cluster) -> AccountRow {
     cluster.replica(ONE, |replica| account_row(&replica.view(), ANN).unwrap())
 }
 
-/// Sets the counts, since no test has the time for millions of messages.
+/// Sets the message counts directly, since storing millions of messages would take too long.
 fn set_message_counts(cluster: &Cluster, in_account: u64, mailbox: MailboxId, in_mailbox: u64) {
     let account = AccountRow {
         messages: in_account,
@@ -144,7 +144,7 @@ async fn message_count_limits_apply_to_all_commands_except_deleting() {
         let expected = limit.filter(|_| kind == LimitKind::MessagesOfMailbox);
         assert_eq!(refusal(moved.map_err(|(_, error)| error)), expected);
 
-        // An account from before the bounds may be far above them.
+        // An account created before these limits existed may be far above them.
         set_message_counts(&cluster, 3 * MESSAGES_PER_ACCOUNT, TRASH, 3 * MESSAGES_PER_MAILBOX);
         ann.copy(ARCHIVE, &span(2, 2), TRASH).await.unwrap();
         ann.move_messages(ARCHIVE, &span(3, 3), TRASH).await.unwrap();
@@ -154,7 +154,7 @@ async fn message_count_limits_apply_to_all_commands_except_deleting() {
     }
 }
 
-/// Appends a message, and asserts that the check before it gives the same answer.
+/// Appends a message, and asserts that the preliminary check predicts the result.
 async fn saves(cluster: &Cluster, ann: &Account, mailbox: MailboxId) -> bool {
     let (quota, bytes) = (ann.quota(Freshness::Latest).await.unwrap(), message(1).len() as u64);
     let foreseen = ann
@@ -182,7 +182,7 @@ async fn a_full_account_saves_drafts_and_sent_mail_within_an_allowance() {
         cluster.fill(&ann, mailbox, 128, PIECE_BYTES);
         assert!(!saves(mailbox).await);
     }
-    // Neither of these makes the account smaller.
+    // Neither of these operations reduces the account's usage.
     ann.move_messages(SENT, &span(1, 9), ARCHIVE).await.unwrap();
     ann.copy(ARCHIVE, &span(1, 9), TRASH).await.unwrap();
     expunge(&ann, TRASH, &span(1, 9)).await;
@@ -208,7 +208,7 @@ async fn m11_append_expunge_loop_retains_newest_bodies_within_the_allowance() {
     for moves_first in [false, true] {
         let (cluster, ann) = Cluster::without_undelete(ANN).await;
         ann.set_quota(Some(32 << 20)).await.unwrap();
-        // Each round has a quarter of the allowance, and one body.
+        // Each round uses a quarter of the allowance, and one body.
         for round in 0..10 {
             cluster.fill(&ann, INBOX, 64, PIECE_BYTES);
             let uids = span(round * 64 + 1, round * 64 + 64);

@@ -1,5 +1,5 @@
-//! Random histories of commands, compared with a simple model of an account, ending with the check. Another account, which has
-//! the same deliveries, is erased meanwhile.
+//! Random command histories, compared with a simple model of an account and followed by the consistency check. A second account,
+//! which receives the same deliveries, is erased during the history.
 
 mod deleted;
 
@@ -61,7 +61,7 @@ pub(super) enum Step {
     Wait {
         minutes: u8,
     },
-    /// Of the other account.
+    /// Erases rows of the second account.
     Erase {
         rows: u8,
     },
@@ -346,7 +346,7 @@ impl Run {
         }
     }
 
-    /// Erases some rows of the other account, and returns whether none is left.
+    /// Erases some rows of the second account, and returns whether all its rows are now removed.
     fn erase(&mut self, rows: u8) -> bool {
         self.erasing = true;
         let (account, rows) = (BOB, rows.into());

@@ -1,4 +1,4 @@
-//! A view that starts from a cached list shows the same as one that loads the whole mailbox.
+//! A view that starts from a cached list shows the same messages as a view that loads the whole mailbox.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, name};
 use crate::{BodySource, IdSeed};
 
 const KEYWORDS: [&str; 3] = ["red", "green", "blue"];
-/// Enough for a mailbox to stay large enough to be cached, whatever a history expunges.
+/// Enough messages for the mailbox to stay large enough to be cached, whatever a history expunges.
 const MESSAGES: usize = 2 * KEPT_VIEW_MESSAGES_MIN;
 
 #[derive(Clone, Debug)]
@@ -29,7 +29,7 @@ enum Step {
         first: u32,
         count: u32,
     },
-    /// A new view, which stays open until the next one.
+    /// Opens a new view, which stays open until the next `Select`.
     Select {
         read_only: bool,
     },
@@ -38,7 +38,7 @@ enum Step {
         hold_back: bool,
     },
     Close,
-    /// Expunges are forgotten.
+    /// The records of expunges are purged.
     Forget,
 }
 

@@ -106,7 +106,7 @@ async fn session_that_saw_a_lost_message_gets_an_expunge() {
     fill(&cluster, inbox, 2).await;
     let mut view = ann.select(name("INBOX"), SelectMode::ReadOnly).await.unwrap();
     cluster.replica(ONE, |replica| {
-        // As if the entry that brought it had never come here: no row says that it was expunged.
+        // Simulates that the entry that added the message never reached this replica: no row records an expunge.
         replica.damage(key::hot(ANN, inbox, uid(2)), None);
         replica.apply(ResumeAfterRecovery, None).unwrap();
     });

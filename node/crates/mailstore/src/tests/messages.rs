@@ -1,4 +1,4 @@
-//! Flags, COPY, MOVE, EXPUNGE, and what stays of an expunged message.
+//! Flags, COPY, MOVE, EXPUNGE, and what remains of an expunged message.
 
 use std::time::Duration;
 
@@ -113,7 +113,7 @@ async fn m07_keywords_are_limited_per_message_and_per_mailbox() {
         .await;
     assert_eq!(rejection(error), Some(Rejection::Limit(LimitKind::KeywordsOfMailbox)));
 
-    // Nothing prevents a message from going there: keywords beyond the limit are dropped.
+    // The keyword limit never blocks a message from entering the mailbox: keywords beyond the limit are dropped.
     let archive = ann.mailbox(name("Archive"), Freshness::Latest).await.unwrap().info.id;
     ann.copy(inbox, &all, archive).await.unwrap();
     let set = flags(SystemFlags::NONE, &["k1", "fresh"]);
@@ -181,7 +181,7 @@ async fn a_moved_message_is_in_one_mailbox_at_every_instant() {
     let (done, error) = ann.move_messages(inbox, &uids(&[2]), trash).await.unwrap_err();
     assert!(done.is_empty());
     assert_eq!(error.class(), ErrorClass::Temporary);
-    // Onto itself: new UIDs, the same messages.
+    // A move into the same mailbox gives the same messages new UIDs.
     ann.move_messages(trash, &uids(&[1]), trash).await.unwrap();
     cluster.check(ONE, &[ANN]);
 }

@@ -61,7 +61,7 @@ impl Site {
         entry
     }
 
-    /// The holder has sent the owed DSNs, and reports these verdicts for the pending recipients.
+    /// Settles a claim: reports the pending DSNs as sent, and these verdicts for the pending recipients.
     async fn settle(&self, entry: &OutboundEntry, verdicts: &[Verdict]) {
         let claim = entry.row.claim.unwrap();
         let result = |((recipient, _), verdict): ((u16, _), &Verdict)| RecipientResult {
@@ -108,7 +108,7 @@ impl Site {
         }
     }
 
-    /// Each recipient's progress, and whether a DSN is owed for it.
+    /// Each recipient's progress, and whether a DSN is pending for the recipient.
     async fn states(&self) -> Vec<(Progress, bool)> {
         let recipients = self.all().await.into_iter().flat_map(|entry| entry.row.recipients);
         recipients.map(|to| (to.progress, to.pending_dsn.is_some())).collect()
@@ -118,7 +118,7 @@ impl Site {
         self.queue.summary().await.unwrap()
     }
 
-    /// After some days not a row and not a blob is left.
+    /// Asserts that no row and no blob is left after some days.
     async fn assert_nothing_stays(&self) {
         self.advance_time(2 * QUEUED_MS);
         let sweeper = Sweeper::new(self.cluster.mailstore().clone());
@@ -373,7 +373,7 @@ async fn remote_mail_is_queued_after_local_delivery_and_shares_its_body() {
     };
     send(&[to(ANN, ONE), to(BOB, ONE)]).await.unwrap_err();
     assert_eq!(site.all().await, []);
-    // Ann has it already, so the upload is left for the queue.
+    // Ann already has the message, so only the outbound queue uses the upload.
     send(&[to(ANN, ONE)]).await.unwrap();
     site.cluster.check(ONE, &[ANN]);
 
@@ -453,7 +453,7 @@ async fn queued_local_delivery_does_not_count_as_a_local_copy() {
     }
 }
 
-/// Ann and Bob forward to `x@a.org` and `y@a.org`. Both fail, and the message is kept.
+/// Ann and Bob forward to `x@a.org` and `y@a.org`. Both deliveries fail, and the message is retained as undeliverable.
 async fn with_undeliverable() -> Site {
     let (site, mut mail) = (Site::new(), crate::testing::forwarded(&["x@a.org", "y@a.org"]));
     mail.recipients[1].forwarded.as_mut().unwrap().account = Some(BOB);

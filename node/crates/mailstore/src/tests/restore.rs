@@ -1,4 +1,5 @@
-//! Restores from a past state (DESIGN D31): mail returns intact, into the right folder, and once. Restored folders expire.
+//! Restores from a past state (DESIGN D31): mail is restored intact, into the right folder, and only once. Restored folders
+//! expire.
 
 use std::time::Duration;
 
@@ -41,7 +42,7 @@ struct Fixture {
 }
 
 impl Fixture {
-    /// Then and now, Work has three messages of which the last is large, and Work/Old is empty.
+    /// In both the backup and the live account, Work has three messages, the last of which is large, and Work/Old is empty.
     async fn new() -> Self {
         let (cluster, ann) = Cluster::with_account(ANN).await;
         let work = ann.create(name("Work")).await.unwrap();
@@ -76,7 +77,7 @@ impl Fixture {
         self.ann.select_to_restore(&self.past, filter, mode).await.unwrap()
     }
 
-    /// Restores Work, and returns how many messages came back.
+    /// Restores Work, and returns the number of messages restored.
     async fn restore(&self, mode: &RestoreMode) -> u64 {
         let (selection, mut messages) = (self.select(&of("Work"), mode).await, 0);
         let mut room = FreeSpace(u64::MAX);
@@ -88,7 +89,7 @@ impl Fixture {
         messages
     }
 
-    /// Restores mail and metadata. Returns how many entries were announced, came back, and were left out.
+    /// Restores mail and metadata. Returns how many entries were announced, restored and skipped.
     async fn restore_entries(&self, filter: &RestoreFilter, mode: &RestoreMode) -> [u64; 3] {
         let (selection, mut room) = (self.select(filter, mode).await, FreeSpace(u64::MAX));
         self.ann.restore(&self.past, &selection, &mut room, drop).await.unwrap();
@@ -111,7 +112,7 @@ impl Fixture {
         value.map(|value| String::from_utf8(value.0).unwrap())
     }
 
-    /// The folders beside those of a new account, as in `A:2 A/B:0`.
+    /// Lists the folders and their message counts, as in `A:2 A/B:0`. Omits empty default folders.
     async fn folders(&self) -> String {
         let all = self.ann.list(Freshness::Latest).await.unwrap().mailboxes.into_iter();
         let own = all.filter(|info| info.id > ARCHIVE || info.messages > 0);
@@ -139,7 +140,7 @@ fn beside(top: &str) -> RestoreMode {
     }
 }
 
-/// All that a client can see of the first three messages of a folder.
+/// Everything that a client can see of the first three messages of a folder.
 async fn seen(account: &Account, folder: &str) -> Vec<(String, Vec<u8>)> {
     let selected = account.mailbox(name(folder), Freshness::Latest).await.unwrap();
     let mut all = Vec::new();
@@ -429,17 +430,17 @@ async fn restored_metadata_leaves_capacity_for_ordinary_entries() {
     scene.set(None, "own", Some(&value)).await;
 }
 
-/// Whether a restore of one account brings the rows of this table back.
+/// Whether a restore of one account restores the rows of this table.
 fn is_restored(table: AccountTable) -> bool {
     use AccountTable as T;
     match table {
         T::Account | T::Mailbox | T::Name | T::Subscription | T::Hot | T::Cold | T::Change | T::Keywords => true,
         T::Entry | T::EntryValue | T::Metadata => true,
-        // A restored message is a new one for POP3 and for threading.
+        // For POP3 and for threading, a restored message counts as a new message.
         T::Uidl | T::Thread | T::Reply => false,
-        // The state of sessions and deliveries at that time.
+        // The state of sessions and deliveries at the time of the backup.
         T::Maildrop | T::Delivery => false,
-        // Mail that was already deleted at that time.
+        // Mail that was already deleted at the time of the backup.
         T::Tombstone | T::RetainedBody | T::TombstoneTotal | T::BodylessTombstone => false,
         T::Deletion | T::DeletedMessage | T::DeletedTotal => false,
     }

@@ -95,7 +95,7 @@ fn message(entry: ViewEntry<'_>) -> Message {
     (entry.uid, entry.flags, entry.keywords.clone())
 }
 
-/// What the group has, read without a list.
+/// The messages that the group holds, read without a shared list.
 async fn stored(account: &Account) -> Vec<Message> {
     let (mut all, mut from) = (Vec::new(), Some(0));
     while let Some(at) = from {
@@ -110,7 +110,7 @@ async fn stored(account: &Account) -> Vec<Message> {
     all
 }
 
-/// A client that learns only from updates.
+/// A model client whose state comes only from updates.
 struct Client {
     view: MailboxView,
     messages: Vec<Message>,
@@ -196,7 +196,7 @@ async fn change_at_random(cluster: &Cluster, mut rng: StdRng) {
             }
             6..9 => delete(&ann, &uids).await,
             _ => {
-                // The first sweep frees bodies, the second one tombstones.
+                // The first sweep frees bodies, and the second removes tombstones.
                 for _ in 0..2 {
                     cluster.advance_time(ONE, Duration::from_millis(2 * TOMBSTONE_MS));
                     cluster.replica(ONE, |replica| replica.apply(Sweep, None).unwrap());
@@ -300,7 +300,7 @@ async fn a_message_whose_expunge_was_lost_shifts_no_sequence_number() {
 #[tokio::test]
 async fn waiting_sessions_share_a_load_failure_but_not_a_cancellation() {
     let (cluster, ann) = inbox(3, 0).await;
-    // Each SELECT reads the mailbox's row, and stops in the load or in the wait for it.
+    // Each SELECT reads the mailbox's row, and then blocks while loading the list or waiting for another session's load.
     let [mut first, mut second, mut third] = [(); 3].map(|()| Box::pin(ann.select(INBOX, SelectMode::ReadOnly)));
     for select in [&mut first, &mut second, &mut third] {
         assert!(select.as_mut().now_or_never().is_none());

@@ -1,4 +1,4 @@
-//! Which mailbox has which special use, and what else follows a RENAME.
+//! Which mailbox has which special use, and what else moves with a mailbox on RENAME.
 
 use mail_model::SpecialUse::{self, Archive, Drafts, Junk, Sent, Trash};
 use mail_model::{Level, NAME_BYTES_MAX};

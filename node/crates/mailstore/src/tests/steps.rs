@@ -1,4 +1,4 @@
-//! Changes to more messages than one entry takes, and what a failure in the middle leaves (DESIGN D18, P6).
+//! Changes to more messages than fit into one log entry, and the state after a failure between steps (DESIGN D18, P6).
 
 use mail_model::{Level, MailboxId};
 
@@ -29,7 +29,7 @@ async fn p6_a_large_copy_that_fails_leaves_nothing_or_is_uncertain() {
     }
     let kept = cluster.replica(ONE, |replica| replica.count_rows(0x28));
     assert_eq!(kept, 0, "undelete keeps no copy that was taken back");
-    // Level 3 rejects the first step. A lower level fails at the second, and rolls the first back.
+    // Level 3 rejects the first step. A lower level fails at the second step, and rolls back the first.
     for (level, room, entries) in [(Level::RISKY_DRAINS, 1_500, 4), (Level::ACCOUNT_RULES, 10_000, 1)] {
         cluster.set_level(ONE, level);
         ann.set_quota(Some((13_001 + room) * 2_000)).await.unwrap();

@@ -1,4 +1,5 @@
-//! Undelete (DESIGN M15): mail returns intact, into the right folder, and once. Retained mail is bounded, and eventually purged.
+//! Undelete (DESIGN M15): mail is recovered intact, into the right folder, and only once. Retained mail is bounded, and
+//! eventually purged.
 
 use std::time::Duration;
 
@@ -28,7 +29,7 @@ async fn append(cluster: &Cluster, ann: &Account, to: MailboxId, bytes: &[u8], s
     ann.append(to, new).await.unwrap();
 }
 
-/// Makes a folder with some different messages.
+/// Creates a folder with `messages` distinct messages.
 async fn folder(cluster: &Cluster, ann: &Account, text: &str, messages: usize) -> MailboxId {
     let id = ann.create(name(text)).await.unwrap();
     (0..messages).for_each(|_| cluster.fill(ann, id, 1, 1));
@@ -53,7 +54,7 @@ async fn selected(ann: &Account, filter: &DeletedFilter) -> String {
     shown.collect::<Vec<_>>().join(" ")
 }
 
-/// The mailboxes that have messages, in the same form.
+/// The non-empty mailboxes and their message counts, as in `A:2 A/B:1`.
 async fn held(ann: &Account) -> String {
     let mailboxes = ann.list(Freshness::Latest).await.unwrap().mailboxes.into_iter();
     let filled = mailboxes.filter(|info| info.messages > 0);
@@ -304,12 +305,12 @@ async fn interrupted_or_repeated_undelete_creates_no_duplicates() {
         assert_eq!((stepped.steps, stepped.has_more.is_err()), (steps, true));
     }
     assert_eq!(held(&ann).await, "a:3 b:3 c:3");
-    // Another administrator has selected the same before.
+    // Another administrator selected the same messages earlier.
     assert_eq!(ann.undelete(&first, later()).await.done.messages, 3);
     assert_eq!(undelete(&ann, &all()).await, 0);
     assert_eq!(held(&ann).await, "a:3 b:3 c:3 d:3");
 
-    // This deletion is still there when one of its messages is named again.
+    // This deletion still exists when one of its messages is requested a second time.
     let selection = ann
         .select_deleted(&DeletedFilter {
             with_copies: true,
@@ -347,7 +348,7 @@ async fn large_undelete_runs_in_pages_and_steps() {
     assert!(before - rows() <= SWEEP_ROWS, "DELETE touches few rows");
     let selection = ann.select_to_forget(&of("Archive")).await.unwrap();
     assert_eq!(selection.amount().messages, PAGE_ROWS as u64 + 1);
-    // Its sweeps leave the messages alone.
+    // The sweeps of the deleted mailbox do not remove its retained messages.
     sweep_after(&cluster, 0);
     assert_eq!(ann.forget_deleted(&selection, later()).await.steps, 5);
     assert_eq!(undelete(&ann, &all()).await, DELETIONS_PER_PAGE as u64 + 1);
@@ -366,7 +367,7 @@ async fn oldest_deleted_mail_over_the_limit_is_purged_in_bounded_steps() {
     cluster.fill(&ann, INBOX, 2, PIECE_BYTES);
     cluster.fill(&ann, TRASH, 1_500, 1);
     cluster.fill(&ann, ARCHIVE, 515, PIECE_BYTES);
-    // The bound is 512 such large messages, less the names of the folders.
+    // The limit is the size of 512 such large messages, minus the size of the folder names.
     ann.set_quota(Some(1)).await.unwrap();
     ann.delete(name("Trash")).await.unwrap();
     ann.delete(name("Archive")).await.unwrap();
@@ -395,7 +396,7 @@ async fn nothing_is_retained_below_level_9_or_if_the_policy_disables_it() {
     }
 }
 
-/// Ann keeps two expunged messages and a folder with two.
+/// Ann's retained mail is two expunged messages and a deleted folder with two messages.
 async fn with_both_kinds() -> Cluster {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     expunge(&ann, folder(&cluster, &ann, "a", 4).await, &span(1, 2)).await;

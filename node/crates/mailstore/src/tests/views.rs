@@ -99,7 +99,7 @@ async fn m11_expunges_are_held_back_while_sequence_numbers_are_in_use() {
     let entry = view.entry(seq(1)).unwrap();
     let (details, _) = ann.details(view.mailbox(), &[entry.uid], false).await.unwrap();
     assert!(details[0].summary.expunged, "still there for those who show it");
-    // A message that comes and goes meanwhile is never shown.
+    // A message that is added and expunged in the meantime is never shown.
     append(&cluster, &ann, 5).await;
     delete(&ann, &view, &[5]).await;
     assert_eq!(sync_updates(&mut view).await[0], Update::Expunged(seq(1)));

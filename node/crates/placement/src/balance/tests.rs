@@ -31,7 +31,7 @@ fn id(number: usize) -> [u8; 16] {
 }
 
 impl Cluster {
-    /// Three nodes of two shelves with 32 groups, and an empty fourth one with the shelves 6 and 7.
+    /// Three nodes of two shelves each with 32 groups, and an empty fourth node with the shelves 6 and 7.
     fn grown() -> Self {
         let mut cluster = Self::default();
         (0..3).for_each(|_| cluster.add_node(&[1, 1], None));
@@ -286,7 +286,7 @@ fn rebalance_is_safe_terminates_never_reverts_and_is_near_optimal() {
         cluster.shelf(full).free_space = FreeSpaceClass::NoReplicas;
         let forecast = cluster.forecast();
         let moves = cluster.run([Pace::Slow, Pace::Normal, Pace::Fast][seed as usize % 3]);
-        // The shelves that each replica has left, by its present place.
+        // The shelves that each replica has left, keyed by its current location.
         let mut left: BTreeMap<_, Vec<ShelfId>> = BTreeMap::new();
         for Move { from, to, .. } in &moves {
             let mut path = left.remove(&(from.group, from.place.shelf)).unwrap_or_default();

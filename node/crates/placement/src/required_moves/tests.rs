@@ -33,14 +33,14 @@ fn drained_shelf_is_emptied_and_refilled_after_the_drain() {
 #[test]
 fn unavailable_replicas_move_only_to_equally_safe_shelves() {
     let mut world = World::of(&[2, 2, 2]);
-    // The other shelf of the same node is equally safe. Another node that has a replica is not.
+    // The other shelf of the same node is equally safe. A shelf of another node that already has a replica is less safe.
     world.uses.insert(shelf_id(0, 0), ShelfUse::Away);
     world.settle();
     assert_eq!((world.groups_on(shelf_id(0, 0)).len(), world.shared_nodes()), (0, 0));
     let left = world.groups_on(shelf_id(0, 1));
     world.uses.insert(shelf_id(0, 1), ShelfUse::Away);
     assert_eq!((world.settle(), world.groups_on(shelf_id(0, 1))), (0, left));
-    // A fourth node can take all.
+    // A fourth node can take all the replicas.
     let mut world = World::of(&[1, 1, 1, 1]);
     world.uses.insert(shelf_id(0, 0), ShelfUse::Away);
     world.settle();
@@ -112,7 +112,7 @@ fn recently_full_shelf_accepts_only_required_moves() {
         world.settle();
         assert!(world.groups_on(was_filling).is_empty(), "{how:?}");
     }
-    // Its node has no other shelf any more.
+    // The shelf's node no longer has another usable shelf.
     world.uses.insert(beside, ShelfUse::Drained);
     world.settle();
     assert_eq!((world.groups_on(beside).len(), world.shared_nodes()), (0, 0));
@@ -188,7 +188,7 @@ fn a_drain_waits_for_a_shelf_that_is_as_safe_unless_risk_is_accepted() {
     world.uses.insert(drained, ShelfUse::DrainedAtAnyRisk);
     world.settle();
     assert_eq!((world.groups_on(drained).len(), world.shared_nodes()), (0, share));
-    // The node is back. Its groups become safe again at once, and before another drain goes on.
+    // The node is available again. Its groups are made safe at once, before another drain continues.
     world
         .uses
         .extend([(beside, ShelfUse::Open), (shelf_id(0, 0), ShelfUse::Drained)]);

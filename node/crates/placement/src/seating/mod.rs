@@ -28,13 +28,13 @@ pub struct SeatGoal {
     /// Voters of the system group.
     #[n(1)]
     pub directory: Option<usize>,
-    /// Mail groups. A goal with this number also has `replicas`.
+    /// The number of mail groups. A goal that sets this number also sets `replicas`.
     #[n(2)]
     pub groups: Option<usize>,
 }
 
 impl SeatGoal {
-    /// Fills this goal's missing counts from `before`.
+    /// Fills this goal's missing counts from `previous`.
     #[must_use]
     pub fn or(self, before: Self) -> Self {
         Self {
@@ -55,7 +55,7 @@ impl SeatGoal {
     }
 }
 
-/// The goal of a cluster, and its groups that take no accounts yet.
+/// The goal of a cluster, and its groups that do not accept accounts yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Seats {
     /// The goal.
@@ -90,7 +90,7 @@ pub struct VoteChange {
 pub struct WantedVotes {
     /// The change.
     pub change: VoteChange,
-    /// The members after it.
+    /// The members after the change.
     pub members: Members,
 }
 

@@ -133,14 +133,14 @@ fn can_delete_retired_rows(group: GroupId, rows: &[Assignment], wall_ms: u64) ->
 struct Shelf<'a> {
     site: &'a ShelfSite,
     condition: ShelfCondition,
-    /// Its replicas move to other shelves because it is drained or has long been unavailable.
+    /// The shelf's replicas move to other shelves because it is drained or has long been unavailable.
     is_vacated: bool,
     replicas: u64,
     arriving: usize,
 }
 
 impl Shelf<'_> {
-    /// Its load by weight, with `more` replicas.
+    /// The shelf's load relative to its weight, with `extra_replicas` added.
     fn price(&self, more: u64) -> u64 {
         price(self.replicas + more, self.site.weight.into())
     }
@@ -182,7 +182,7 @@ impl<'a> Shelves<'a> {
         }
     }
 
-    /// The shelf of a replica that runs.
+    /// The shelf of a replica, if the replica is running.
     fn shelf_if_running(&self, row: &Assignment) -> Option<&Shelf<'a>> {
         self.0
             .get(&row.place.shelf)
@@ -194,7 +194,7 @@ impl<'a> Shelves<'a> {
             .collect()
     }
 
-    /// Whether all these replicas run, and one of them is fit to lead.
+    /// Whether all these replicas are running, and at least one of them is fit to lead.
     fn can_vote(&self, voters: &[&Assignment]) -> bool {
         voters.iter().all(|row| self.shelf_if_running(row).is_some())
             && voters
@@ -203,7 +203,7 @@ impl<'a> Shelves<'a> {
                 .any(Shelf::is_healthy)
     }
 
-    /// The safest shelves for `count` more voters. Among equals, one that has a learner already comes first.
+    /// The safest shelves for `count` more voters. Among equally safe shelves, one that already has a learner is preferred.
     fn choose(
         &self,
         mut voters: Vec<&'a ShelfSite>,
@@ -247,7 +247,7 @@ impl<'a> Shelves<'a> {
         } else if is_complete_group(rows, group) && voter_count(rows, group) >= goal {
             vec![SeatStep::Open]
         } else {
-            // Its replicas are empty, and need not queue behind large ones.
+            // The replicas of a forming group are empty, so they need not queue behind large replicas.
             self.resize(group, rows, goal, usize::MAX)
         }
     }
@@ -320,8 +320,9 @@ impl<'a> Shelves<'a> {
         chosen.iter().map(|spot| SeatStep::Add(spot.place())).collect()
     }
 
-    /// Gives the system group one seat per node that is not vacated. `voters` has the node of each voter. If a node is left
-    /// without a replica, the move planner moves one there that is lost, vacated or shares a node with another.
+    /// Gives the system group one seat per node that is not vacated. `voters` lists the node of each voter. If a node is left
+    /// without a replica, the move planner moves a replica to it: one that is lost, is on a vacated shelf, or shares a node with
+    /// another replica.
     fn plan_one_seat_per_node(&mut self, voters: &[NodeId], mut learners: Vec<&Assignment>) -> Vec<SeatStep> {
         let staying = || self.0.values().filter(|shelf| !shelf.is_vacated);
         let mut unserved: BTreeSet<NodeId> = staying().map(|shelf| shelf.site.node).collect();
@@ -338,7 +339,7 @@ impl<'a> Shelves<'a> {
         let best = open
             .filter(|shelf| unserved.contains(&shelf.site.node))
             .min_by_key(|shelf| shelf.price(1));
-        // The directory is small, and a node needs it soon.
+        // The directory is small, and a node needs its replica soon, so the limit on incoming replicas does not apply.
         self.add_seats(Vec::from_iter(best.map(|shelf| shelf.site)), &[], usize::MAX)
     }
 

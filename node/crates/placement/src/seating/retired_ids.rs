@@ -1,4 +1,4 @@
-//! The ids of retired replicas whose rows were deleted. A disk that returns after years may still hold one of them.
+//! The ids of retired replicas whose rows were deleted. A disk that returns after years may still hold one of these replicas.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use minicbor::{Decode, Encode};
 
 use crate::succession::{LocalStep, StoredReplica};
 
-/// A set of replica ids, as runs from a first id to a last one. Runs neither overlap nor touch.
+/// A set of replica ids, stored as runs from a first id to a last id. Runs neither overlap nor touch.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 #[cbor(transparent)]
 pub struct RetiredReplicaIds(#[n(0)] BTreeMap<u64, u64>);

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - The directory's `apply` runs this file, so its results and error texts may change only with a new level.
-//! - A step may be based on stale rows, so each step is validated against the current ones.
+//! - A step may be based on stale rows, so each step is validated against the current rows.
 
 use std::collections::BTreeSet;
 
@@ -16,10 +16,10 @@ use crate::succession::{is_changing, is_complete_group, seat_holders};
 /// One step for one group.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum SeatStep {
-    /// Plans the first replica of a new group.
+    /// Bootstraps a new group by planning its first replica.
     #[n(0)]
     Found(#[n(0)] ReplicaPlace),
-    /// A forming group takes accounts from now on.
+    /// Opens a forming group, which accepts accounts from now on.
     #[n(1)]
     Open,
     /// Removes a forming group and all its replicas.
@@ -34,10 +34,10 @@ pub enum SeatStep {
     /// Marks two learners for promotion, or two voters for demotion.
     #[n(5)]
     Mark(#[n(0)] [ReplicaId; 2]),
-    /// Cancels the change with this number.
+    /// Cancels the vote change with this number.
     #[n(6)]
     CallOff(#[n(0)] u64),
-    /// Ends the change with this number. The leader of the group names the voters that it has committed.
+    /// Ends the vote change with this number. The group's leader supplies the set of voters that it has committed.
     #[n(7)]
     End(#[n(0)] u64, #[n(1)] BTreeSet<ReplicaId>),
     /// Removes the rows of retired replicas.
@@ -49,13 +49,13 @@ pub enum SeatStep {
 pub struct Seating<'a> {
     /// The group.
     pub group: GroupId,
-    /// Its replicas.
+    /// The group's replicas.
     pub rows: &'a mut Vec<Assignment>,
     /// Goal and forming groups.
     pub seats: &'a mut Seats,
     /// The id of the next new replica.
     pub next_replica: &'a mut ReplicaId,
-    /// Different for each step, such as its log index.
+    /// A number that is unique to each step, such as its log index.
     pub number: u64,
 }
 
@@ -113,7 +113,7 @@ impl Seating<'_> {
             }
             SeatStep::End(number, voters) => self.end_vote_change(*number, voters)?,
             SeatStep::Forget => {
-                // All at once: a retired replica whose successor had no row would hold its seat again.
+                // Remove all retired rows at once: a retired replica whose successor had no row would hold its seat again.
                 ensure(is_complete_group(self.rows, group), "it lacks replicas")?;
                 self.rows.retain(|row| !row.retired);
             }
@@ -193,7 +193,7 @@ impl Seating<'_> {
     fn end_vote_change(&mut self, number: u64, voters: &BTreeSet<ReplicaId>) -> Result<(), &'static str> {
         let change = self.change_numbered(number)?;
         let marked: Vec<_> = self.rows.iter_mut().filter(|row| row.vote_change.is_some()).collect();
-        // If the group has continued from one of the two alone, the other counts as a lost voter.
+        // If the group has continued from only one of the two marked replicas, the other replica counts as a lost voter.
         let votes = marked.iter().any(|row| voters.contains(&row.replica));
         let is_done = marked.iter().all(|row| row.votes != votes);
         ensure(is_done || change.is_cancelled, "a leader may still begin that change")?;

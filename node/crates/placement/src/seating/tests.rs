@@ -63,7 +63,7 @@ impl Cluster {
         outcome
     }
 
-    /// Takes the steps of one plan.
+    /// Makes one plan and applies its steps.
     fn plan(&mut self) -> Vec<(GroupId, SeatStep)> {
         let (situation, now) = (self.world.situation(&self.odd), Duration::from_millis(self.now_ms));
         let steps = self
@@ -104,7 +104,7 @@ impl Cluster {
         panic!("seats change without end");
     }
 
-    /// Voters and rows.
+    /// The number of voters and the number of rows of a group.
     fn size(&mut self, group: GroupId) -> (usize, usize) {
         (voter_count(self.rows(group), group), self.rows(group).len())
     }
@@ -191,7 +191,7 @@ fn directory_has_one_seat_per_remaining_node() {
     for node in 0..4 {
         let mut cluster = Cluster::of(&[1; 4], 3);
         cluster.seats = Seats::default();
-        // If this is a voter's node, the learner makes way for its successor.
+        // If this node holds a voter, the learner is dropped to make space for that voter's successor.
         cluster.odd = vec![(shelf_id(node, 0), drained)];
         let forecast = cluster.world.situation(&cluster.odd).without_surplus_learners();
         cluster.settle();

@@ -39,7 +39,7 @@ fn voters(group: &GroupPlan) -> impl Iterator<Item = ReplicaPlace> {
     group.voters.iter().map(|(_, place)| *place)
 }
 
-/// How many replicas each shelf of `spots` has.
+/// How many replicas each shelf of `sites` has.
 fn loads(spots: &[ShelfSite], plans: &[GroupPlan]) -> Vec<usize> {
     let all: Vec<ShelfId> = plans
         .iter()
@@ -102,7 +102,7 @@ proptest! {
             *firsts.entry(group.voters[0].1.node).or_default() += 1;
         }
         let (least, most) = (firsts.values().min().unwrap(), firsts.values().max().unwrap());
-        // Each choice is among only three replicas. Leaders move later anyway.
+        // The first replica is chosen among only three replicas. Leaders are rebalanced later anyway.
         prop_assert!(most - least <= 2, "{:?}", firsts);
     }
 
@@ -179,13 +179,13 @@ fn additional_replica_is_placed_by_the_bootstrap_rules() {
     let place = |carried: &dyn Fn(ShelfId) -> u64, may_take: &dyn Fn(&ShelfSite) -> bool| {
         place_one(&spots, carried, &beside, None, may_take)
     };
-    // Another node comes first, then its less loaded shelf.
+    // A node without a replica is preferred, and on that node the less loaded shelf.
     assert_eq!(place(&|_| 5, &|_| true), Some(shelf(2, 0)));
     assert_eq!(
         place(&|at| 5 + u64::from(at == shelf(2, 0)), &|_| true),
         Some(shelf(2, 1))
     );
-    // A node that already has a replica is acceptable as a fallback. Such a shelf is not.
+    // A node that already has a replica is acceptable as a fallback. A shelf that already has a replica is not.
     let third_is_down = |spot: &ShelfSite| spot.node != spots[4].node;
     assert_eq!(place(&|_| 5, &third_is_down), Some(shelf(0, 1)));
     assert_eq!(place(&|_| 5, &|spot| beside.contains(&spot.shelf)), None);

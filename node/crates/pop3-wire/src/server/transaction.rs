@@ -113,7 +113,7 @@ impl Server {
     }
 }
 
-/// One line of a list; none for a message that is marked.
+/// Writes one line of a listing. Writes nothing for a message that is marked as deleted.
 fn write_row(maildrop: &Maildrop, listing: Listing, output: &mut impl Write) {
     let number = listing.next + 1;
     let written = match listing.column {

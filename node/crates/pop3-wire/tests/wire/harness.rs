@@ -27,13 +27,14 @@ pub(crate) enum Commit {
     Uncertain,
 }
 
-/// Drives one connection. The password is `demo`; the maildrop of `busy` is in use, that of any other name is open.
+/// Drives one connection. The password is `demo`. The maildrop of the user `busy` is locked, and all other maildrops are
+/// available.
 pub(crate) struct Session {
     pub(crate) server: Server,
     pub(crate) now: Instant,
     pub(crate) messages: Vec<Vec<u8>>,
     pub(crate) commit: Commit,
-    /// Bytes of a message that are handed over at a time.
+    /// The number of message bytes passed to the server per call.
     pub(crate) step: usize,
     /// Whether messages are cut short after their first piece.
     pub(crate) breaks_off: bool,

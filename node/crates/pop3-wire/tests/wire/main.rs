@@ -1,4 +1,4 @@
-//! Whole connections as transcripts of `C:` and `S:` lines, and properties over any bytes.
+//! Whole connections as transcripts of `C:` and `S:` lines, and property tests over arbitrary bytes.
 
 mod authorization;
 mod harness;

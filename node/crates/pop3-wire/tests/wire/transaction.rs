@@ -87,7 +87,7 @@ fn top_sends_the_header_and_so_many_lines_and_reads_no_further() {
          C: TOP 3 1
          S: -ERR no such message",
     );
-    // Up to the CR that ends the last line asked for, three times.
+    // Each of the three TOP commands reads only up to the CR that ends its last requested line.
     assert_eq!(session.pieces_read, 7 + 17 + SECOND.len());
 }
 

@@ -34,22 +34,23 @@ pub struct BackupReader {
 pub struct CommittedEntries {
     /// Each entry's record and blob. A blob with no intact copy on any replica is [`piece::lost`].
     pub entries: Vec<(Bytes, Option<Bytes>)>,
-    /// Log time after the first entry that has a timestamp, in milliseconds since 1970. If none has one, that of `last`.
+    /// Log time after the first entry that has a timestamp, in milliseconds since 1970. If no entry has a timestamp, the time of
+    /// `last`.
     pub first_ms: u64,
-    /// The state after them.
+    /// The log position after these entries.
     pub last: LogPosition,
 }
 
 /// Why a replica cannot supply the requested data.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum BackupReadError {
-    /// Another replica may still have it.
+    /// This replica has purged the data. Another replica may still have it.
     #[error("this replica has purged that part of its log")]
     Purged,
-    /// No replica will ever have it.
+    /// The data was lost in a recovery. No replica will ever have it.
     #[error("the group was recovered from a replica that lacked that entry")]
     Recovered,
-    /// A piece is damaged here, and a replica that may have an intact copy does not answer.
+    /// A piece is damaged on this replica, and a replica that may have an intact copy does not answer.
     #[error("the piece of entry {0} is damaged here, and not all other replicas answer")]
     Unreachable(LogIndex),
     /// The shelf cannot be read.
@@ -58,38 +59,38 @@ pub enum BackupReadError {
 }
 
 impl BackupReader {
-    /// The replica.
+    /// The replica's id.
     #[must_use]
     pub fn replica(&self) -> ReplicaId {
         self.machine.store().id()
     }
 
-    /// Its group.
+    /// The replica's group.
     #[must_use]
     pub fn group(&self) -> GroupId {
         self.machine.store().group()
     }
 
-    /// The number of members that come before this one in the archiving order. Followers precede the usual leader, and members
-    /// known to be unavailable come last. Nodes with the same health information get the same order.
+    /// The number of members that come before this replica in the archiving order. Followers precede the usual leader, and
+    /// members known to be unavailable come last. Nodes with the same health information get the same order.
     #[must_use]
     pub fn rank(&self) -> usize {
         self.rank
     }
 
-    /// Whether all members of its group are on this node.
+    /// Whether all members of the replica's group are on this node.
     #[must_use]
     pub fn is_single_node(&self) -> bool {
         self.is_single_node
     }
 
-    /// The index of the last entry that it has applied.
+    /// The index of the last entry that the replica has applied.
     #[must_use]
     pub fn applied(&self) -> LogIndex {
         LogIndex(self.machine.applied().borrow().0)
     }
 
-    /// The group's level at that entry.
+    /// The group's level at the last applied entry.
     #[must_use]
     pub fn level(&self) -> Level {
         self.machine.level()
@@ -197,8 +198,8 @@ impl BackupReader {
         Ok((stored.head, blob))
     }
 
-    /// Fetches from another replica a blob that is not intact here and was live after the entry `live_at`. Returns `None` only if
-    /// every replica reported that it has no intact copy, because the archive records that result.
+    /// Fetches from another replica a blob that is not intact locally and was live after the entry `live_at`. Returns `None` only
+    /// if every replica reported that it has no intact copy, because the archive records that result.
     async fn fetch(&self, index: LogIndex, live_at: LogIndex) -> Result<Option<Bytes>, BackupReadError> {
         let error = match self.remote.fetch_blob(self.group(), index).await {
             Ok(record) => return Ok(Some(record)),

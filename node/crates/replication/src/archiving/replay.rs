@@ -1,4 +1,4 @@
-//! Rebuilds a past state of a group on an offline shelf, from the rows of a base and the entries after it.
+//! Rebuilds a past state of a group on an offline shelf, from the rows of a base snapshot and the entries after it.
 //!
 //! Invariant: replay uses the same apply code as a running group, so it reproduces the group's state.
 
@@ -34,7 +34,7 @@ pub enum ReplayError {
     Shelf(#[from] ShelfError),
 }
 
-/// A new replica that is loading the rows of a base.
+/// A new replica that is loading the rows of a base snapshot.
 pub struct BaseLoader(ReplicaStore);
 
 impl BaseLoader {
@@ -90,7 +90,7 @@ impl Replay {
         self.position
     }
 
-    /// The level of that state.
+    /// The level of the current state.
     #[must_use]
     pub fn level(&self) -> Level {
         self.machine.level()
@@ -138,7 +138,7 @@ impl Replay {
         Ok(())
     }
 
-    /// Appends and applies entries that lead from its state to `position`.
+    /// Appends and applies entries that lead from the current state to `position`.
     pub(super) async fn advance(
         &mut self,
         stored: Vec<LogEntry>,
@@ -163,7 +163,7 @@ impl Replay {
         Ok(QueryReply { token, reply })
     }
 
-    /// The blob records that came with replayed entries. The other blobs are in the base.
+    /// Reads the blob records that came with replayed entries. All other blobs are in the base snapshot.
     ///
     /// # Errors
     /// Shelf errors.

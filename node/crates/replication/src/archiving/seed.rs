@@ -2,8 +2,9 @@
 //!
 //! Invariants
 //! - The same state and the same [`Rebootstrap`] give the same bytes, on every machine.
-//! - The log continues after the past state, so no blob id is reused. Its term is one that the old group cannot have reached.
-//! - A replica's vote is written last. A replica with a vote is complete, and one without has promised nothing.
+//! - The log continues after the past state, so no blob id is reused. The new log uses a term that the old group cannot have
+//!   reached.
+//! - A replica's vote is written last. A replica with a vote is complete, and a replica without a vote has promised nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,11 +27,11 @@ const TAG: &[u8] = b"seed";
 
 /// The first entries that a group applies in a new cluster.
 pub struct Rebootstrap {
-    /// Its new replicas. The first voter counts as the leader that wrote these entries.
+    /// The group's new replicas. The first voter counts as the leader that wrote these entries.
     pub members: GroupPlan,
     /// The level that the commands need. A higher current level is kept.
     pub level: LevelMark,
-    /// Their log time, in milliseconds since 1970.
+    /// The log time of these entries, in milliseconds since 1970.
     pub time_ms: u64,
     /// Payloads for the state machine.
     pub commands: Vec<Bytes>,
@@ -109,7 +110,7 @@ pub struct Seeder {
 }
 
 impl Seeder {
-    /// Whether a replica that has never run is complete.
+    /// Whether seeding is complete for a replica that has never run.
     #[must_use]
     pub fn is_done(store: &ReplicaStore) -> bool {
         store.vote().is_some()

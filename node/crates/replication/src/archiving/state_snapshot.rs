@@ -18,7 +18,7 @@ use crate::types::TokioTypes;
 pub struct StateSnapshot {
     /// The log position of the state.
     pub position: LogPosition,
-    /// Its level.
+    /// The level of the state.
     pub level: LevelMark,
     machine: Machine,
     /// Dropped once the rows are read, because a view blocks garbage collection for all groups on its shelf.

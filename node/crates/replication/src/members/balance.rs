@@ -1,5 +1,5 @@
-//! Balances leaders across their groups' locations (DESIGN D13). A node or shelf that was unavailable leads nothing until this
-//! restores its share. [`leader_of`] picks the preferred leader.
+//! Balances leaders across their groups' locations (DESIGN D13). A node or shelf that was unavailable leads no group until this
+//! module restores its share. [`leader_of`] picks the preferred leader.
 //!
 //! Invariants
 //! - No leader moves until cluster health has been unchanged for a while.
@@ -34,7 +34,7 @@ pub(super) async fn balance<C: GroupTypes>(groups: Weak<Groups<C>>) {
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// Transfers the first group that has a different preferred leader. Returns whether there was one.
+    /// Transfers leadership of the first group that has a different preferred leader. Returns whether a transfer was started.
     async fn balance_one(&self) -> bool {
         let unfit = self.peers.unfit_to_lead();
         for replica in self.replicas.all() {

@@ -1,7 +1,7 @@
 //! Keeps a node whose clock is off the median from leading (DESIGN D5).
 //!
 //! Invariant: such a node transfers its leaderships and does not campaign, unless its group has been leaderless for
-//! [`LEADERLESS_MS`]. A group that only this node can lead then stays available, with the median as log time.
+//! [`LEADERLESS_TIMEOUT_MS`]. A group that only this node can lead then stays available, with the median time as log time.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -34,7 +34,7 @@ impl<C: GroupTypes> Default for ClockWatch<C> {
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// Checks the clock once, and gives up leadership if it is skewed.
+    /// Checks the clock once, and gives up leadership if the clock is skewed.
     pub(super) fn check_clock(&self, watch: &mut ClockWatch<C>) {
         let status = self.peers.timeline().status();
         log_status_change(watch.last_status, status);

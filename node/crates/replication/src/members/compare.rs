@@ -38,7 +38,7 @@ impl Comparison {
         self.in_progress.is_empty()
     }
 
-    /// Whether all digests are of the same level. Otherwise they say nothing about the rows.
+    /// Whether all digests are of the same level. Digests of different levels cannot show whether the rows are equal.
     #[must_use]
     pub fn is_comparable(&self) -> bool {
         let mut levels = self.digests.values().map(|digest| digest.level);

@@ -1,8 +1,9 @@
 //! Fast failover for groups whose leader is on a failed node or shelf (DESIGN D13).
 //!
-//! The node of the lowest healthy voter coordinates. The next node takes over later, in case the first does not know the leader.
-//! The coordinator asks the voters for their last log ids, and sends each a leadership transfer to the one with the longest log.
-//! The same happens when the leader's shelf is unfit, but only if a fit voter exists. The nodes of fit voters coordinate that.
+//! The node of the healthy voter with the lowest id coordinates. The next node takes over after a delay, in case the first node
+//! does not know the leader. The coordinator asks the voters for their last log ids, and sends each voter a leadership transfer
+//! to the voter with the longest log. The same happens when the leader's shelf is unfit, but only if a fit voter exists. In that
+//! case the nodes of fit voters coordinate.
 //!
 //! Invariant: a transfer names the vote that its receiver holds, so it can only depose the leader that was found to have failed.
 
@@ -40,7 +41,7 @@ fn choose_leader(voters: &[(ReplicaId, Votes)], answers: &[(ReplicaId, Option<Lo
 /// Starts failover for groups whose leader has failed or is on a node with a wrong clock.
 pub(super) async fn run_failover<C: GroupTypes>(groups: Weak<Groups<C>>) {
     let retry = Duration::from_millis(HAND_OVER_RETRY_MS);
-    // When this node starts failover for each group, unless it has a healthy leader by then.
+    // When this node starts failover for each group, unless the group has a healthy leader by then.
     let mut due: HashMap<GroupId, InstantOf<C>> = HashMap::new();
     let mut clock = ClockWatch::default();
     loop {
@@ -65,8 +66,8 @@ pub(super) async fn run_failover<C: GroupTypes>(groups: Weak<Groups<C>>) {
 
 impl<C: GroupTypes> Groups<C> {
     /// The groups that need a new leader according to a local replica: the leader has failed, or is unfit while a fit voter
-    /// exists, or the last election had no winner. Each maps to the number of retry intervals that this node waits, so that the
-    /// nodes of lower eligible voters go first.
+    /// exists, or the last election had no winner. Each group maps to the number of retry intervals that this node waits, so that
+    /// the nodes of eligible voters with lower ids go first.
     fn groups_needing_failover(&self) -> BTreeMap<GroupId, u32> {
         let health = self.peers.health().clone();
         let mut ranks = BTreeMap::new();
@@ -142,7 +143,7 @@ impl<C: GroupTypes> Groups<C> {
             .iter()
             .filter(|(_, _, _, vote)| is_deposed(vote.leader_id))
             .copied();
-        // Contact the new leader last, after the others have released the old one.
+        // Contact the new leader last, after the other voters have released the old leader.
         let (next, others): (Vec<_>, Vec<_>) = replies.partition(|(id, ..)| *id == leader);
         for wave in [others, next] {
             let transfers = wave.into_iter();
@@ -159,7 +160,7 @@ impl<C: GroupTypes> Groups<C> {
         (!is_doubtful).then_some((id, place, last, vote))
     }
 
-    /// Like `request_log_end`, but includes doubtful replicas and reports whether the replica is one.
+    /// Like `request_log_end`, but includes doubtful replicas, and also returns whether the replica is doubtful.
     pub(super) async fn request_any_log_end(
         &self,
         id: ReplicaId,
@@ -189,7 +190,8 @@ impl<C: GroupTypes> Groups<C> {
             leader,
         };
         let timeout = Duration::from_millis(HAND_OVER_RETRY_MS);
-        // A voter that does not answer follows the old leader until its election timeout. The others may form a majority.
+        // A voter that does not answer follows the old leader until its election timeout. The other voters may still form a
+        // majority.
         let frame = rpc::write_request(&row, &[]);
         let _ = self.peers.call(place.node, Class::Vote, frame, timeout).await;
     }
@@ -229,7 +231,7 @@ mod tests {
             choose_leader(&of_five, &[(one, at(1, 1), fit), (two, at(1, 2), fit)]),
             None
         );
-        // Joint change from voters one and three to all three: no leader can win without both.
+        // Joint change from voters one and three to all three voters: no leader can win without both of the old voters.
         let mut growing = of_three;
         growing[1].1 = Votes { old: false, new: true };
         assert_eq!(
@@ -258,10 +260,10 @@ mod tests {
     #[test]
     fn failover_prefers_a_fit_voter_among_those_that_can_win() {
         let (one, two, three) = (ReplicaId(1), ReplicaId(2), ReplicaId(3));
-        // The unfit leader is ahead, as usual for a leader, but the others form a majority.
+        // The unfit leader is ahead, as usual for a leader, but the other voters form a majority.
         let answers = [(one, at(2, 9), false), (two, at(2, 7), true), (three, at(2, 8), true)];
         assert_eq!(choose_leader(&voters(3), &answers), Some(three));
-        // With two voters its vote is needed, so the other must catch up first.
+        // With two voters the unfit leader's vote is needed, so the other voter must catch up first.
         let two_of_them = voters(2);
         assert_eq!(
             choose_leader(&two_of_them, &[(one, at(2, 9), false), (two, at(2, 8), true)]),

@@ -17,8 +17,8 @@ use crate::transport::Class;
 use crate::types::{CommandKind, GroupTypes, LogCommand, ReplicaPlace};
 
 impl<C: GroupTypes> Groups<C> {
-    /// Raises a group's level by one if it is below `allowed`, the cluster's level. Returns the resulting level, or `None` if
-    /// this node does not lead the group.
+    /// Raises a group's level by one if it is below `cluster_level`. Returns the resulting level, or `None` if this node does not
+    /// lead the group.
     ///
     /// # Errors
     /// The reason for the failure. The group keeps its level, and a later retry may succeed.
@@ -43,8 +43,8 @@ impl<C: GroupTypes> Groups<C> {
         }
     }
 
-    /// Records on every member's shelf that it may hold data of this level. Otherwise an older version could start on such a
-    /// shelf, and the group could lack a majority that accepts the level's entry.
+    /// Records on every member's shelf that the shelf may hold data of this level. Otherwise an older release could start on such
+    /// a shelf, and the group could lack a majority that accepts the level's entry.
     async fn record_level_on_members(&self, leader: &Replica<C>, mark: &LevelMark) -> Result<(), String> {
         let shelf = leader.machine().store().shelf();
         let admitted = self.replicas.levels.admit(shelf, mark).await;
@@ -57,14 +57,14 @@ impl<C: GroupTypes> Groups<C> {
         for ((id, place, votes), answer) in members.iter().zip(join_all(requests).await) {
             match answer {
                 Some(ReplyRow::Newer { upto }) => {
-                    return Err(format!("node {} of replica {id} knows levels up to {upto}", place.node));
+                    return Err(format!("node {} of replica {id} supports levels only up to {upto}", place.node));
                 }
                 answer => answers.push((*votes, matches!(answer, Some(ReplyRow::Done)))),
             }
         }
         match is_majority(answers) {
             true => Ok(()),
-            false => Err("most of its replicas do not answer".to_owned()),
+            false => Err("a majority of the group's replicas does not answer".to_owned()),
         }
     }
 

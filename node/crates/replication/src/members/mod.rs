@@ -1,5 +1,5 @@
-//! Group maintenance: membership, leadership, levels, and recovery after quorum loss. It runs on the group's leader, or on the
-//! node that has to act for the group.
+//! Group maintenance: membership, leadership, levels, and recovery after quorum loss. This code runs on the group's leader, or on
+//! the node that has to act for the group.
 //!
 //! Invariants
 //! - Raft elections decide leadership. A wrong health verdict here only costs an election.

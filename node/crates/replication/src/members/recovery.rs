@@ -2,10 +2,11 @@
 //! seeing what may be lost.
 //!
 //! Invariants
-//! - Recovery is refused while a majority answers, and from a replica whose log is behind another reachable one. Doubtful
-//!   replicas do not count towards a majority (`replicas/doubtful.rs`), but may have the longest log.
-//! - The existing log is unchanged. Recovery appends an entry that makes the survivor the only member, so entries that others had
-//!   acknowledged beyond that point are lost. A command that must run first follows in the same write.
+//! - Recovery is refused while a majority answers, and from a replica whose log is behind that of another reachable replica.
+//!   Doubtful replicas do not count towards a majority (`replicas/doubtful.rs`), but may have the longest log.
+//! - The existing log is unchanged. Recovery appends an entry that makes the survivor the only member, so entries that other
+//!   replicas had acknowledged beyond that point are lost. If the state machine has a command that must run first, it follows in
+//!   the same write.
 //! - The group continues in a term in which no replica can have campaigned, so all earlier votes are void.
 //! - The other replicas must never run again, or the group would split in two. The caller retires them.
 
@@ -36,15 +37,15 @@ const RECOVERY_NODE_ID: NodeId = NodeId([0; 16]);
 pub struct Survivor {
     /// The local replica.
     pub replica: ReplicaId,
-    /// Its group.
+    /// The replica's group.
     pub group: GroupId,
-    /// Where it is.
+    /// The replica's node and shelf.
     pub place: ReplicaPlace,
-    /// Whether its shelf may have lost acknowledged data.
+    /// Whether the replica's shelf may have lost acknowledged data.
     pub is_doubtful: bool,
-    /// Log time of the last entry that it has applied, in milliseconds since 1970.
+    /// Log time of the last entry that the replica has applied, in milliseconds since 1970.
     pub written_ms: u64,
-    /// Where the other members are.
+    /// The locations of the other members.
     pub others: Vec<ReplicaPlace>,
 }
 
@@ -73,8 +74,9 @@ struct RespondingReplica {
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// A group's members according to a local replica, using a doubtful one only as a fallback. Also includes planned replicas
-    /// that it does not list, because it missed their addition or they have yet to join. They may have a longer log.
+    /// A group's members according to a local replica, using a doubtful replica only as a fallback. Also includes planned
+    /// replicas that the local replica does not list, because it missed their addition or they have yet to join. Those replicas
+    /// may have a longer log.
     async fn members_on_disk(&self, group: GroupId) -> Result<Roster, RecoveryError> {
         let running = self.replicas.of_group(group).into_iter().next();
         let mut members = match running {
@@ -102,7 +104,7 @@ impl<C: GroupTypes> Groups<C> {
 
     /// Returns the `members` that answer, and whether their non-doubtful voters form a majority. A majority of the planned
     /// members also counts, because a replica that missed a move knows only the old members. A plan with fewer voters is ignored,
-    /// since it results from retiring some.
+    /// since such a plan results from retiring voters.
     async fn poll_replicas(&self, group: GroupId, members: &Roster) -> (Vec<RespondingReplica>, bool) {
         let requests = members.iter().map(|(replica, place, _)| async move {
             let (last, _, is_doubtful) = self.request_any_log_end(*replica, *place).await?;
@@ -169,7 +171,7 @@ impl<C: GroupTypes> Groups<C> {
     /// Makes a survivor the only member and the leader of its group.
     ///
     /// # Errors
-    /// Its shelf fails, or it does not restart.
+    /// The survivor's shelf fails, or the survivor does not restart.
     pub(crate) async fn recover_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
         let copy = self.replicas.start_spec(survivor.replica);
         let copy = copy.ok_or(RecoveryError::NotHere(survivor.group))?;
@@ -186,8 +188,8 @@ impl<C: GroupTypes> Groups<C> {
     }
 }
 
-/// Durably appends a single-member membership to a replica's log, as the leader of a new term would. The command `first` follows,
-/// with its log time.
+/// Durably appends a single-member membership to a replica's log, as the leader of a new term would. `first_command`, if any,
+/// follows with its log time.
 async fn append_sole_membership(
     store: &ReplicaStore,
     place: ReplicaPlace,
@@ -217,7 +219,7 @@ async fn append_sole_membership(
     durably(store, |done| store.save_vote(vote.to_record(), done)).await?;
 
     let alone = Membership::new(vec![BTreeSet::from([node_id])], BTreeMap::from([(node_id, place)]));
-    let membership = EntryPayload::Membership(alone.expect("it has a place"));
+    let membership = EntryPayload::Membership(alone.expect("the only voter has a location"));
     let commands = first.map(|(payload, log_time_ms)| session_commands(leader_id.term, payload, log_time_ms));
     let commands = commands.into_iter().flatten().map(EntryPayload::Normal);
     let next = held.last.map_or(0, |last| last.index + 1);
@@ -228,12 +230,12 @@ async fn append_sole_membership(
     });
     let entries = entries.collect();
     durably(store, |done| store.append(entries, done)).await?;
-    // Any promises that it may have lost were made to a group that no longer exists.
+    // Any promises that the replica may have lost were made to a group that no longer exists.
     let shelf = store.shelf().clone();
     store.shelf().run_io(move || shelf.trust_replica(node_id)).await
 }
 
-/// An internal command, preceded by the one that opens its session. Terms only grow, so each recovery gets a newer session.
+/// An internal command, preceded by the command that opens its session. Terms only grow, so each recovery gets a newer session.
 fn session_commands(term: u64, payload: Bytes, log_time_ms: u64) -> [LogCommand; 2] {
     let request = RequestId {
         node: RECOVERY_NODE_ID,

@@ -1,13 +1,13 @@
 //! Reconciles a group's members with the target membership, one step at a time, on the leader (DESIGN D7).
 //!
 //! Invariants
-//! - A replica gets a vote only after it has applied an entry proposed for this purpose, and its state at that entry equals that
-//!   of every other replica that answers.
+//! - A replica gets a vote only after it has applied an entry proposed for this purpose, and its state at that entry equals the
+//!   state of every other replica that answers.
 //! - Every step names the membership that it is based on, so concurrent decisions do not undo each other.
-//! - The step that creates a joint membership also completes one that a dead leader left behind.
+//! - The step that creates a joint membership also completes a joint membership that a dead leader left behind.
 //! - No step reduces the number of voters.
-//! - The target counts as reached only once it is committed. The replaced replica then stops permanently, and before the commit
-//!   it could hold the only copy of the entry that removes it.
+//! - The target counts as reached only once it is committed, because the replaced replica then stops permanently. Before the
+//!   commit, that replica could hold the only copy of the entry that removes it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -30,14 +30,14 @@ pub enum MemberProgress {
     InProgress,
     /// The members match the target.
     Done,
-    /// The change of votes with this number is over, and these replicas vote.
+    /// The vote change with this number has ended, and these replicas are the voters.
     Voting(u64, BTreeSet<ReplicaId>),
 }
 
 /// Why a membership step failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MemberChangeError {
-    /// The group did not accept it. A later retry may succeed.
+    /// The group did not accept the step. A later retry may succeed.
     #[error("group {group} did not change its members: {reason}")]
     NotAccepted {
         /// The group.
@@ -58,9 +58,9 @@ pub enum MemberChangeError {
 /// The next step towards the target membership.
 #[derive(Debug, PartialEq, Eq)]
 enum Step {
-    /// Add these as learners.
+    /// Add these replicas as learners.
     AddLearners(BTreeMap<ReplicaId, ReplicaPlace>),
-    /// Make exactly these the voters.
+    /// Make exactly these replicas the voters.
     SetVoters(BTreeSet<ReplicaId>),
     /// Remove these members.
     RemoveMembers(BTreeSet<ReplicaId>),
@@ -70,7 +70,7 @@ enum Step {
 }
 
 /// Adjusts the target members for losses. For each lost target member, a lost current member keeps its seat until a successor can
-/// take it. A loss therefore never changes the quorum size.
+/// take the seat. A loss therefore never changes the quorum size.
 fn target_after_losses(current: &Membership, wanted: &Members, is_lost: impl Fn(&ReplicaId) -> bool) -> Members {
     let (lost, mut members): (Members, Members) = wanted.clone().into_iter().partition(|(id, _)| is_lost(id));
     let voters: BTreeSet<_> = current.voter_ids().collect();
@@ -116,7 +116,7 @@ fn caught_up_members(leader: &ReplicaStatus) -> BTreeSet<ReplicaId> {
         .collect()
 }
 
-/// Commits a change of members, unless they have changed since `based_on`. See [`Replica::change_members`].
+/// Commits a membership change, unless the members have changed since `base_membership`. See [`Replica::change_members`].
 pub(super) async fn commit<C: GroupTypes>(
     leader: &Replica<C>,
     change: openraft::ChangeMembers<ReplicaId, ReplicaPlace>,
@@ -153,7 +153,8 @@ impl<C: GroupTypes> Groups<C> {
                 let is_committed = based_on
                     .log_id()
                     .is_none_or(|id| leader.has_applied(LogIndex(id.index)));
-                // A leader that has removed itself transfers leadership a moment later. `Done` would get it stopped before that.
+                // A leader that has removed itself transfers leadership a moment later. Returning `Done` would get it stopped
+                // before the transfer.
                 let is_member = current.get_node(&leader.id()).is_some();
                 return Ok(if is_committed && is_member {
                     MemberProgress::Done
@@ -170,7 +171,7 @@ impl<C: GroupTypes> Groups<C> {
                 if !new.is_empty() && !self.are_in_sync(&leader, &new).await? {
                     return Ok(MemberProgress::InProgress);
                 }
-                // A joint change is finished without the directory.
+                // A joint change that has already begun is finished without consulting the directory.
                 if current.get_joint_config().last() != Some(&voters) && !is_current.await {
                     return Ok(MemberProgress::InProgress);
                 }
@@ -189,7 +190,7 @@ impl<C: GroupTypes> Groups<C> {
             .unwrap_or_default()
     }
 
-    /// Whether the replicas have all committed entries and the same state.
+    /// Whether the `new_voters` have all committed entries and the same state as the other replicas.
     pub(super) async fn are_in_sync(&self, leader: &Replica<C>, new: &[ReplicaId]) -> Result<bool, MemberChangeError> {
         let status = leader.status();
         let near = caught_up_members(&status);
@@ -207,7 +208,7 @@ impl<C: GroupTypes> Groups<C> {
             return Ok(false);
         }
         if !comparison.is_comparable() {
-            let reason = "its replicas are at different levels, and cannot be compared".to_owned();
+            let reason = "the group's replicas are at different levels and cannot be compared".to_owned();
             return Err(MemberChangeError::NotAccepted { group, reason });
         }
         if !comparison.is_equal() {
@@ -285,11 +286,11 @@ mod tests {
             )
         };
         assert_eq!(step(&[1, 2, 3], &[1, 2, 3], &[3]), Step::Nothing);
-        // 4 replaced 3 and was lost before its promotion was recorded.
+        // Replica 4 replaced replica 3 and was lost before its promotion was recorded.
         assert_eq!(step(&[1, 2, 4], &[1, 2, 3], &[3, 4]), Step::Nothing);
         let taken_in = Step::AddLearners([(ReplicaId(5), place(5))].into());
         assert_eq!(step(&[1, 2, 4], &[1, 2, 5], &[3, 4]), taken_in);
-        // Two of five, replaced one after the other.
+        // Two of five voters are lost, and are replaced one after the other.
         assert_eq!(
             step(&[1, 2, 3, 4, 5], &[1, 2, 3, 6, 5], &[4, 5]),
             Step::AddLearners([(ReplicaId(6), place(6))].into())
@@ -297,11 +298,11 @@ mod tests {
         let now = membership(&[&[1, 2, 3, 4, 5]], &[1, 2, 3, 4, 5, 6]);
         let wanted_now = target_after_losses(&now, &wanted(&[1, 2, 3, 6, 5], &[]), |id| [4, 5].contains(&id.0));
         assert_eq!(next_step(&now, &wanted_now), Step::SetVoters(ids(&[1, 2, 3, 5, 6])));
-        // 4 was retired before it took the seat of 3, so 3 still holds it.
+        // Replica 4 was retired before it took the seat of replica 3, so replica 3 still holds the seat.
         let now = membership(&[&[1, 2, 3]], &[1, 2, 3, 4]);
         let wanted_now = target_after_losses(&now, &wanted(&[1, 2, 4], &[]), |id| id.0 == 4);
         assert_eq!(next_step(&now, &wanted_now), Step::Wait);
-        // An administrator recovers the group from 1 alone.
+        // An administrator recovers the group from replica 1 alone.
         assert_eq!(step(&[1], &[1, 2, 3], &[2, 3]), Step::Nothing);
     }
 

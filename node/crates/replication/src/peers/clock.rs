@@ -1,14 +1,14 @@
 //! Decides whether this node's clock is trusted, and which time its leaders stamp on entries (DESIGN D5).
 //!
-//! A node keeps a *timeline*. It follows the wall clock while that advances steadily against the monotonic clock, and ignores
-//! jumps. Other nodes' timelines arrive in liveness frames. They are stored as offsets from the monotonic clock, so that a step
-//! of the local clock shows immediately.
+//! A node keeps a *timeline*. The timeline follows the wall clock while the wall clock advances steadily against the monotonic
+//! clock, and ignores jumps. Other nodes' timelines arrive in liveness frames. They are stored as offsets from the monotonic
+//! clock, so that a step of the local clock shows immediately.
 //!
 //! Invariants
 //! - A jump of more than [`CLOCK_JUMP_MS`] affects neither log time nor expiry until half of the other nodes also show the new
-//!   time, or it has been steady for [`CLOCK_ACCEPT_MS`].
-//! - A node more than [`CLOCK_OFF_MS`] off the median does not lead. Meanwhile it stamps the median.
-//! - With only two clocks that differ, the wrong one is unknown, so neither counts as off.
+//!   time, or the new time has been steady for [`CLOCK_TRUST_DELAY_MS`].
+//! - A node more than [`CLOCK_OFFSET_MS_MAX`] off the median does not lead. Meanwhile it stamps entries with the median time.
+//! - If there are only two clocks and they differ, it is unknown which is wrong, so neither counts as skewed.
 //!
 //! This module is pure: the caller supplies both clocks.
 
@@ -18,7 +18,7 @@ use mail_model::NodeId;
 
 use crate::limits::{CLOCK_ACCEPT_MS, CLOCK_JUMP_MS, CLOCK_OFF_MS, CLOCK_SAMPLE_MS};
 
-/// The wall clock, used only for log time. It is a trait so that tests can supply a wrong one.
+/// The wall clock, used only for log time. It is a trait so that tests can supply a wrong clock.
 pub trait Clock: Send + Sync + 'static {
     /// Milliseconds since 1970.
     fn now_ms(&self) -> u64;
@@ -39,14 +39,14 @@ impl Clock for SystemClock {
 pub(crate) struct ClockReading {
     /// Milliseconds since an epoch that is fixed while the node runs.
     pub(crate) mono_ms: u64,
-    /// Milliseconds since 1970, if the clock is right.
+    /// Milliseconds since 1970, if the wall clock is correct.
     pub(crate) wall_ms: u64,
 }
 
 /// The status of a node's clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ClockStatus {
-    /// How far it is ahead of the median of the nodes' clocks, in milliseconds; negative when behind.
+    /// How far the clock is ahead of the median of the nodes' clocks, in milliseconds; negative when behind.
     pub ahead_ms: i64,
     /// The offset is so large that this node does not lead.
     pub is_off: bool,
@@ -57,12 +57,12 @@ pub struct ClockStatus {
 /// A sample of another node's timeline.
 #[derive(Clone, Copy, Debug)]
 struct Sample {
-    /// Its timeline minus the local monotonic clock.
+    /// The other node's timeline minus the local monotonic clock.
     offset_ms: i64,
     at_mono_ms: u64,
 }
 
-/// A jump that is not accepted.
+/// A clock jump that is not accepted yet.
 #[derive(Clone, Copy, Debug)]
 struct Jump {
     /// The new clock minus the monotonic clock, updated while it stays steady.
@@ -104,13 +104,13 @@ impl ClockMonitor {
         self.samples.insert(node, sample);
     }
 
-    /// This node's timeline now, for the others.
+    /// This node's current timeline, as reported to the other nodes.
     pub(crate) fn timeline_ms(&mut self, now: ClockReading) -> u64 {
         let offset = self.sample_local_clock(now);
         u64::try_from(signed(now.mono_ms).saturating_add(offset)).unwrap_or(0)
     }
 
-    /// What a leader stamps now: its timeline, or the median while that is off.
+    /// The timestamp for a new entry: this node's timeline, or the median time while the timeline is skewed.
     pub(crate) fn stamp_ms(&mut self, now: ClockReading) -> u64 {
         let own = self.timeline_ms(now);
         let status = self.status(now);
@@ -176,7 +176,7 @@ impl ClockMonitor {
         agreeing > 0 && agreeing * 2 >= self.others
     }
 
-    /// How far `own` is ahead of the median of all clocks. Zero if it lies between the middle two.
+    /// How far `local_offset` is ahead of the median of all clocks. Zero if it lies between the middle two clocks.
     fn ahead_of_median(&self, own: i64, mono_ms: u64) -> i64 {
         let fresh = self.samples.values().filter(|sample| is_fresh(sample, mono_ms));
         let mut all: Vec<_> = fresh.map(|sample| sample.offset_ms).chain([own]).collect();

@@ -24,7 +24,7 @@ impl<C: GroupTypes> Deadline<C> {
         Self(C::now() + timeout)
     }
 
-    /// A deadline that is `by` earlier.
+    /// A deadline that is earlier by `margin`.
     pub(crate) fn earlier_by(self, by: Duration) -> Self {
         Self(self.0 - by)
     }
@@ -44,8 +44,8 @@ impl<C: GroupTypes> Deadline<C> {
     }
 }
 
-/// Retry backoff. Each delay is about a quarter of the time so far, so a caller resumes soon after a new leader is elected.
-/// Delays are capped, and jittered by half so that callers that fail together do not retry together.
+/// Retry backoff. Each delay is about a quarter of the total time waited so far, so a caller resumes soon after a new leader is
+/// elected. Delays are capped, and jittered by half so that callers that fail together do not retry together.
 pub(crate) struct Backoff {
     next_ms: u64,
     /// The jitter seed, different for every caller.

@@ -44,7 +44,7 @@ impl Health {
             && self.unfit_shelves.is_empty()
     }
 
-    /// Whether a replica at `place` should not lead: it has failed, or its node reports it as unfit.
+    /// Whether a replica at `place` should not lead: its node or shelf has failed, or its node reports the shelf as unfit.
     #[must_use]
     pub fn is_unfit(&self, place: ReplicaPlace) -> bool {
         let unfit = self.unfit_shelves.get(&place.node);
@@ -80,8 +80,8 @@ impl Health {
         is_majority(members.map(|(place, votes)| (votes, self.free_space(place) < FreeSpaceClass::NoGrowth)))
     }
 
-    /// Whether a group should free what it can: most of its voters are one threshold from rejecting growth, or a working voter is
-    /// one threshold from stopping.
+    /// Whether a group should free as much as it can: most of its voters are one free-space class away from rejecting growth, or
+    /// a working voter is one class away from stopping.
     pub(crate) fn is_low_on_space(&self, members: &[(ReplicaPlace, Votes)]) -> bool {
         let has_free_space =
             |(place, votes): &(ReplicaPlace, Votes)| (*votes, self.free_space(*place) < FreeSpaceClass::NoLeaders);
@@ -116,7 +116,7 @@ impl Health {
     }
 }
 
-/// Replaces a node's entry in `known`. Returns whether it changed.
+/// Replaces a node's entry in `by_node`. Returns whether the entry changed.
 fn replace<S, T>(known: &mut BTreeMap<NodeId, S>, node: NodeId, shelves: Vec<T>) -> bool
 where
     S: FromIterator<T> + PartialEq,

@@ -1,5 +1,5 @@
-//! Failure detection (DESIGN D13). Each node sends each other node a small frame every [`LIVENESS_MS`], and immediately when a
-//! shelf's status changes. The frame reports the sender's shelves, and the reply carries the receiver's time.
+//! Failure detection (DESIGN D13). Each node sends each other node a small frame every [`LIVENESS_INTERVAL_MS`], and immediately
+//! when a shelf's status changes. The frame reports the sender's shelves, and the reply carries the receiver's time.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -17,7 +17,7 @@ use crate::transport::Class;
 use crate::types::GroupTypes;
 
 impl<C: GroupTypes> Peers<C> {
-    /// Starts probing another node. The task exits when this value or `wanted` is dropped.
+    /// Starts probing another node. The task exits when this value or the `Arc` behind `probe_guard` is dropped.
     pub(super) fn spawn_probe(self: &Arc<Self>, node: NodeId, wanted: Weak<()>) {
         drop(C::spawn(probe_loop(Arc::downgrade(self), node, wanted)));
     }

@@ -4,7 +4,7 @@
 //! | state | written by | read by |
 //! |---|---|---|
 //! | [`Health`]: dead nodes; bad, full and unfit shelves | liveness frames, and this node's reports of its own shelves | request routing and failover |
-//! | [`Timeline`]: this node's time and that of the others | liveness frames | proposals and the choice of leaders |
+//! | [`Timeline`]: this node's time and that of the other nodes | liveness frames | proposals and the choice of leaders |
 //! | [`AppendQueues`]: AppendEntries that wait for a frame | local leaders | the frames that carry them |
 //!
 //! Invariants
@@ -58,7 +58,7 @@ pub(crate) struct Peers<C: GroupTypes> {
 }
 
 impl<C: GroupTypes> Peers<C> {
-    /// A cluster of `node` and `others` further nodes, none of them reachable yet.
+    /// A cluster of `node` and `other_node_count` further nodes, none of them reachable yet.
     pub(crate) fn new(node: NodeId, others: usize, clock: Arc<dyn Clock>) -> Self {
         Self {
             node,
@@ -87,7 +87,7 @@ impl<C: GroupTypes> Peers<C> {
         self.node
     }
 
-    /// This node's time and its offset from the others.
+    /// This node's time and its offset from the other nodes' clocks.
     pub(crate) fn timeline(&self) -> &Timeline<C> {
         &self.timeline
     }
@@ -97,7 +97,7 @@ impl<C: GroupTypes> Peers<C> {
         self.round_trips.borrow().get(&node).copied().unwrap_or(Duration::MAX)
     }
 
-    /// Whether a request to a node can afford to wait for the one before it.
+    /// Whether the round trip to a node is short enough for a request to wait for the previous request.
     pub(crate) fn is_near(&self, node: NodeId) -> bool {
         node == self.node || self.round_trip(node) <= Duration::from_millis(NEAR_MS)
     }
@@ -144,7 +144,7 @@ impl<C: GroupTypes> Peers<C> {
         self.health.borrow()
     }
 
-    /// Waits until the health differs from `known`. Cancel safe.
+    /// Waits until the health differs from `previous`. Cancel safe.
     pub(crate) async fn wait_for_change(&self, known: &Health) {
         self.health.wait_for(|health| health != known).await;
     }

@@ -1,6 +1,6 @@
-//! The set of other nodes: those that this node probes, and unknown nodes that probe this one.
+//! The set of other nodes: those that this node probes, and unknown nodes that probe this node.
 //!
-//! An unknown node joined while this node was unavailable. It may be the only route to the directory.
+//! An unknown node is one that joined while this node was unavailable. It may be the only route to the directory.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, MutexGuard, PoisonError};
@@ -51,7 +51,7 @@ impl<C: GroupTypes> Peers<C> {
         }
     }
 
-    /// Forgets the health of a node, unless it is watched again.
+    /// Clears the health state of a node, unless the node is being probed again.
     pub(super) fn forget(&self, node: NodeId) {
         let others = self.lock_others();
         if !others.nodes.contains_key(&node) {

@@ -2,12 +2,12 @@
 //!
 //! | queue | carries | frames in flight |
 //! |---|---|---|
-//! | to a node | heartbeats | [`BEAT_FRAMES_MAX`] |
-//! | to a shelf of a near node | small requests with entries | [`ENTRY_FRAMES_MAX`] |
+//! | to a node | heartbeats | [`HEARTBEAT_FRAMES_MAX`] |
+//! | to a shelf of a node with low latency | small requests with entries | [`ENTRY_FRAMES_MAX`] |
 //!
 //! Invariants
-//! - A request that is unanswered when the rest of its batch is answered is resent on its own, so a stuck replica cannot block
-//!   the others' replies. Entries never wait for another shelf (P4).
+//! - A request that is unanswered when the rest of its batch is answered is resent separately, so a stuck replica cannot block
+//!   the other replicas' replies. Entries never wait for another shelf (P4).
 //! - The task that completes a frame sends the requests queued meanwhile, so no request waits while no frame is in flight.
 
 use std::collections::BTreeMap;
@@ -39,7 +39,7 @@ type Target = (NodeId, Option<ShelfId>);
 
 #[derive(Default)]
 struct AppendQueue {
-    /// Cloned into every frame in flight, so the reference count counts them.
+    /// Cloned into every frame in flight, so the reference count gives the number of frames in flight.
     in_flight: Arc<()>,
     waiting: Vec<Request>,
 }
@@ -50,7 +50,7 @@ pub(super) struct AppendQueues(Mutex<BTreeMap<Target, AppendQueue>>);
 
 impl AppendQueues {
     /// Queues `request` and returns the next frame to send. Returns `None` if the queue is empty or the in-flight limit is
-    /// reached. At the limit, the first frame to complete sends the next one.
+    /// reached. At the limit, the task whose frame completes first sends the next frame.
     fn next(&self, to: Target, request: Option<Request>) -> Option<Frame> {
         let mut queues = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let queue = queues.entry(to).or_default();
@@ -58,7 +58,7 @@ impl AppendQueues {
         if Arc::strong_count(&queue.in_flight) > to.1.map_or(BEAT_FRAMES_MAX, |_| ENTRY_FRAMES_MAX) {
             return None;
         }
-        // Drop abandoned requests. They would pile up while a node is unreachable, and delay new ones afterwards.
+        // Drop abandoned requests. They would pile up while a node is unreachable, and delay new requests afterwards.
         queue.waiting.retain(|(_, waiter)| !waiter.is_closed());
         if queue.waiting.is_empty() {
             return None;

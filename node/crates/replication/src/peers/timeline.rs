@@ -20,7 +20,7 @@ pub(crate) struct Timeline<C: GroupTypes> {
 }
 
 impl<C: GroupTypes> Timeline<C> {
-    /// Starts the timeline now, in a cluster with `others` further nodes.
+    /// Starts the timeline now, in a cluster with `other_nodes` further nodes.
     pub(super) fn new(clock: Arc<dyn Clock>, others: usize) -> Self {
         Self {
             clock,
@@ -65,7 +65,7 @@ impl<C: GroupTypes> Timeline<C> {
         self.monitor().timeline_ms(self.instants())
     }
 
-    /// The status of this node's clock relative to the others.
+    /// The status of this node's clock relative to the other nodes' clocks.
     pub(crate) fn status(&self) -> ClockStatus {
         self.monitor().status(self.instants())
     }
@@ -80,7 +80,7 @@ impl<C: GroupTypes> Timeline<C> {
         }
     }
 
-    /// Nodes whose clocks are off the median, including `own` if applicable.
+    /// Nodes whose clocks are off the median, including `local_node` if its clock is.
     pub(super) fn skewed_nodes(&self, own: NodeId) -> BTreeSet<NodeId> {
         let now = self.instants();
         let mut monitor = self.monitor();

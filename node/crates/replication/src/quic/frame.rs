@@ -5,7 +5,7 @@
 //!
 //! Invariants
 //! - A handler sees only complete requests.
-//! - A code below [`Code::TimedOut`] means that no handler has seen the request, and none will.
+//! - A code below [`Code::TimedOut`] means that no handler has seen the request, and no handler ever will.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -155,7 +155,7 @@ pub(super) fn reply_head(len: usize) -> Bytes {
     head.freeze()
 }
 
-/// Both sides check the class's limit, far below 4 GiB, before they write.
+/// Encodes a length. Both sides check the class's limit, which is far below 4 GiB, before they write.
 fn length(len: usize) -> u32 {
     u32::try_from(len).unwrap_or(u32::MAX)
 }

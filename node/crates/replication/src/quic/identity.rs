@@ -27,7 +27,7 @@ pub(super) fn peer_of(identity: Option<Box<dyn Any>>) -> Option<NodeId> {
     node_of(chain_of(identity)?.first()?)
 }
 
-/// All certificates of that identity.
+/// The certificate chain of a connection's peer identity.
 pub(super) fn chain_of(identity: Option<Box<dyn Any>>) -> Option<Vec<CertificateDer<'static>>> {
     identity?.downcast().ok().map(|chain| *chain)
 }

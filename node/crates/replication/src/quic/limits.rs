@@ -56,7 +56,7 @@ pub const BULK: ClassLimits = ClassLimits {
 };
 
 impl ClassLimits {
-    /// The bounds of `class`.
+    /// The limits of `class`.
     #[must_use]
     pub const fn of(class: Class) -> Self {
         match class {
@@ -93,8 +93,8 @@ impl Bound for ClassLimits {
     }
 }
 
-/// Requests that a node serves per call that its peer may have in flight. The margin covers requests that briefly outlive their
-/// caller's deadline, and those from the peer's previous process.
+/// How many requests a node serves at once for each call that its peer may have in flight. The margin covers requests that
+/// briefly outlive their caller's deadline, and requests from the peer's previous process.
 pub const SERVED_PER_CALL: usize = 2;
 
 /// Streams that a new connection may open before the peer announces the limit for its class.
@@ -107,14 +107,14 @@ pub const CALLS_WAITING_MAX: usize = 1_024;
 /// Flow-control window of one stream. It fits a piece and its header without a stall.
 pub const STREAM_WINDOW_BYTES: u32 = 1 << 20;
 
-/// Connections per class from one peer: the active one, and an abandoned one that this node does not yet know to be dead. One
-/// more closes the oldest.
+/// Connections per class from one peer: the active connection, and an abandoned connection that this node does not yet know to be
+/// dead. A further connection closes the oldest.
 pub const CONNECTIONS_PER_PEER_AND_CLASS: usize = 2;
 
 /// Maximum inbound connections in total.
 pub const CONNECTIONS_MAX: usize = 1_024;
 
-/// Concurrent handshakes. Each costs a signature. Above half of this, a peer must first validate its address.
+/// Maximum concurrent handshakes. Each costs a signature. Above half of this number, a peer must first validate its address.
 pub const HANDSHAKES_MAX: usize = 64;
 
 /// Additional handshakes, reserved for callers with the validated address of a node.
@@ -131,7 +131,7 @@ pub const ATTEMPTS_BYTES_MAX: u64 = 4 << 20;
 /// Length of connection ids, long enough to avoid random collisions.
 pub const CONNECTION_ID_BYTES: usize = 8;
 
-/// Connect timeout per address. With [`FIRST_RTT`], a lost first datagram is retransmitted twice within it.
+/// Connect timeout per address. With [`INITIAL_RTT`], a lost first datagram is retransmitted twice within this time.
 pub const DIAL_MAX: Duration = Duration::from_millis(1_500);
 
 /// The initial round-trip estimate. Nodes are assumed to be in one building or one town.
@@ -143,15 +143,15 @@ pub const ADDRESSES_PER_PEER_MAX: usize = 4;
 /// Connections that one call tries, since a connection may turn out to be dead before the request is written.
 pub const ATTEMPTS_PER_CALL_MAX: usize = 3;
 
-/// Backoff after the first failed dial. It doubles with each further failure. Half of it is jitter, so that nodes do not dial in
-/// step.
+/// Backoff after the first failed dial. It doubles with each further failure. Half of the backoff is jitter, so that nodes do not
+/// dial at the same time.
 pub const BACK_OFF_MIN: Duration = Duration::from_millis(50);
 /// Maximum backoff between dials, and so the longest delay before a started node is found. An inbound connection from the peer
 /// ends the backoff.
 pub const BACK_OFF_MAX: Duration = Duration::from_secs(1);
 
-/// Idle timeout of a connection. The layer above detects failures much earlier. This only frees a dead peer's resources and fails
-/// calls with long deadlines.
+/// Idle timeout of a connection. The layer above detects failures much earlier. This timeout only frees a dead peer's resources
+/// and fails calls with long deadlines.
 pub const IDLE_MAX: Duration = Duration::from_secs(2);
 
 /// Keep-alive interval. Three probes may be lost.
@@ -174,23 +174,25 @@ pub const FORMER_KEY_GRACE: Duration = Duration::from_secs(2);
 /// Handshake bytes that may be buffered behind a lost packet. A node's certificate chain grows with each key renewal.
 pub const HANDSHAKE_BYTES_MAX: usize = 64 << 10;
 
-/// Largest datagram that QUIC probes a path for. On links with jumbo frames, large datagrams save much of the CPU of a copy.
+/// Largest datagram that QUIC probes a path for. On links with jumbo frames, large datagrams save much of the CPU time of copying
+/// a replica.
 pub const DATAGRAM_BYTES_MAX: u16 = 6_500;
 
-// quinn hands the kernel ten datagrams at once, as one UDP packet. If that is too large, it drops them without an error.
+// quinn hands the kernel ten datagrams at once, as one UDP packet. If that packet is too large, the datagrams are dropped without
+// an error.
 const _: () = assert!(1_200 <= DATAGRAM_BYTES_MAX && 10 * DATAGRAM_BYTES_MAX as u32 <= 65_507);
 const _: () = assert!(VOTE.holds() && LOG.holds() && BULK.holds());
 // One batch from the replication log reader, with a record header per entry, must fit in one request.
 const _: () = assert!(2 * REPLICATE_BYTES_MAX <= LOG.request_bytes_max);
 const _: () = assert!(2 * BLOB_BYTES_MAX <= BULK.request_bytes_max && 2 * BLOB_BYTES_MAX <= BULK.reply_bytes_max);
 const _: () = assert!(2 * COPY_BYTES_MAX <= BULK.request_bytes_max && BLOB_BYTES_MAX < COPY_BYTES_MAX);
-// A heartbeat takes less than half of that.
+// A heartbeat takes less than half of the 256 bytes assumed here.
 const _: () = assert!(256 * BEATS_PER_FRAME_MAX < VOTE.request_bytes_max);
 // Votes never exhaust the byte budget.
 const _: () = assert!(VOTE.request_bytes_max * VOTE.calls_max <= VOTE.bytes_max);
 const _: () = assert!(KEEP_ALIVE.as_millis() * 4 <= IDLE_MAX.as_millis());
 const _: () = assert!(BACK_OFF_MIN.as_millis() <= BACK_OFF_MAX.as_millis());
-// PTO is three times the first RTT, then doubles: 300 ms, 900 ms.
+// QUIC's probe timeout (PTO) is three times the initial RTT, then doubles: 300 ms, 900 ms.
 const _: () = assert!(FIRST_RTT.as_millis() * 9 < DIAL_MAX.as_millis());
 const _: () = assert!(DIAL_MAX.as_millis() < HANDSHAKE_MAX.as_millis());
 

@@ -11,7 +11,7 @@
 //! During backoff a call fails immediately and is not queued, so that the caller can try another node.
 //!
 //! Invariants
-//! - One dial runs at a time, in its own task, so a caller that gives up does not cancel it for the others.
+//! - One dial runs at a time, in its own task, so a caller that gives up does not cancel the dial for the other callers.
 //! - `Unreachable` is returned only if the request's last byte was not passed to QUIC, or the peer reported that it refused the
 //!   request before handling it.
 //! - A call never waits past its deadline, and at most `CALLS_WAITING_MAX` calls wait for a permit.
@@ -65,7 +65,7 @@ impl Links {
         }
     }
 
-    /// The link to `node`, if the table of peers has it.
+    /// The link to `node`, if the peer table lists the node.
     pub(super) fn link_to(&self, node: NodeId, class: Class) -> Option<Arc<Link>> {
         let mut links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
         let known = self.peers.contains_node(node);
@@ -232,8 +232,8 @@ impl Link {
         self.calls.acquire().await.map_err(|_| self.unreachable("closed"))
     }
 
-    /// Passes the whole request to QUIC and sets `is_sent` in the same step. Replaces a connection that turns out to be dead before
-    /// that.
+    /// Passes the whole request to QUIC and sets `is_sent` in the same step. Replaces a connection that turns out to be dead
+    /// before the request is written.
     async fn send(
         self: &Arc<Self>,
         links: &Links,
@@ -296,7 +296,7 @@ impl Link {
             State::Down { failures, .. } => *failures,
         };
         let (done, ended) = watch::channel(());
-        // Calls in flight keep a connection that is replaced here until they end.
+        // A connection that is replaced here stays open until its calls in flight end.
         *state = State::Dialing { ended: ended.clone() };
         drop(state);
         let (link, peers) = (self.clone(), links.peers.clone());

@@ -4,8 +4,8 @@
 //! # Three connections to a peer, one for each class
 //! Streams of one QUIC connection share its congestion window, flow control window and loss recovery. Priorities order only
 //! unsent data. A vote sent while 8 MiB of a snapshot are in flight would wait for the congestion window, and a slow bulk reader
-//! would close the flow control window for it too. With one connection per class, they share only the socket, whose queue is a
-//! few milliseconds long.
+//! would close the flow control window for the vote too. With one connection per class, the classes share only the socket, whose
+//! queue is a few milliseconds long.
 //!
 //! Each class is a separate ALPN protocol (`holdfast-vote/2`, …), so a connection's class, windows and limits are fixed before
 //! the first stream. Each node dials for its own calls and the other direction has separate connections, so simultaneous dials
@@ -18,10 +18,10 @@
 //!
 //! Invariants
 //! - The peer is the node it claims to be: a call reaches only the holder of a certificate for the id that was called,
-//!   and `from` is read from the caller's verified certificate. Every handshake verifies both; none is resumed.
+//!   and `from` is read from the caller's verified certificate. Every handshake verifies both certificates; no TLS session is resumed.
 //! - Both ends ask the [`PeerTable`] whether the other's key is accepted: after each handshake, and whenever keys change.
-//! - `Unreachable` means that no handler saw the request, and none will.
-//! - No class waits for a less urgent one, whether for a slot, a window or a lock.
+//! - `Unreachable` means that no handler saw the request, and no handler ever will.
+//! - No class waits for a less urgent class, whether for a slot, a window or a lock.
 //! - Every queue has a bound, in [`limits`].
 //!
 //! Must not know: what requests mean.
@@ -81,11 +81,11 @@ pub struct QuicConfig {
 /// The timeouts of a transport. The defaults are the production values.
 #[derive(Clone, Copy, Debug)]
 pub struct QuicTimeouts {
-    /// See [`limits::DIAL_MAX`].
+    /// See [`limits::DIAL_TIMEOUT`].
     pub dial: Duration,
-    /// See [`limits::HANDSHAKE_MAX`].
+    /// See [`limits::HANDSHAKE_TIMEOUT`].
     pub handshake: Duration,
-    /// See [`limits::IDLE_MAX`].
+    /// See [`limits::IDLE_TIMEOUT`].
     pub idle: Duration,
 }
 
@@ -187,7 +187,7 @@ impl QuicTransport {
         self.node
     }
 
-    /// Where it listens.
+    /// The address on which the transport listens.
     #[must_use]
     pub fn local_addr(&self) -> SocketAddr {
         self.address
@@ -200,8 +200,8 @@ impl QuicTransport {
         self.refused.load(Ordering::Relaxed)
     }
 
-    /// Shuts down gracefully: stops accepting requests and making calls, waits up to `within` for running requests, and notifies
-    /// the peers. Later calls return `Unreachable`.
+    /// Shuts down gracefully: stops accepting requests and making calls, waits up to `grace_period` for running requests, and
+    /// notifies the peers. Later calls return `Unreachable`.
     pub async fn close(&self, within: Duration) {
         self.closing.send_replace(true);
         self.endpoint.set_server_config(None);
@@ -228,7 +228,7 @@ impl QuicTransport {
 }
 
 impl Transport for QuicTransport {
-    /// `within` is capped at [`HANDLE_MAX`], after which no node processes a request.
+    /// `call_timeout` is capped at [`HANDLER_TIMEOUT`], after which no node processes a request.
     fn call(
         &self,
         to: NodeId,

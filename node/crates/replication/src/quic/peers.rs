@@ -65,7 +65,7 @@ impl PeerTable {
         }
     }
 
-    /// Records a node's source address if it has no other. A node calls from its listening port.
+    /// Records a node's source address if the table has no address for the node. A node calls from its listening port.
     pub(super) fn learn_address(&self, node: NodeId, address: SocketAddr) {
         let mut rows = self.rows.write().unwrap_or_else(PoisonError::into_inner);
         if rows.get(&node).is_none_or(|known| known.is_empty()) && !self.is_barred(node) {
@@ -89,8 +89,8 @@ impl PeerTable {
         self.key_check.send_replace(Some(KeyCheck(Box::new(is_accepted))));
     }
 
-    /// Signals that this node now presents another key. New calls use new connections, so that none is cut off when the old key
-    /// expires.
+    /// Signals that this node now presents another key. New calls use new connections, so that no call is cut off when the old
+    /// key expires.
     pub fn own_key_changed(&self) {
         self.own_key_changes.send_modify(|count| *count += 1);
     }
@@ -110,12 +110,12 @@ impl PeerTable {
                 self.barred_by.send_replace(None);
                 return refusal;
             }
-            // This table holds the sender.
+            // This cannot fail, because this table holds the sender.
             let _ = refusals.changed().await;
         }
     }
 
-    /// Forgets `node`: it cannot be called any more.
+    /// Removes `node` from the table, so that it can no longer be called.
     pub fn remove(&self, node: NodeId) {
         self.rows.write().unwrap_or_else(PoisonError::into_inner).remove(&node);
     }

@@ -2,7 +2,8 @@
 //!
 //! Invariants
 //! - `from` comes from the connection's verified certificate.
-//! - A failure before the handler is called is reported with a code that means "not handled". A later failure never is.
+//! - A failure before the handler is called is reported with a code that means "not handled". A later failure never gets such a
+//!   code.
 //! - Each peer has its own share of connections, requests and bytes, and cannot use another peer's.
 //! - Unauthenticated clients cannot exhaust the handshakes that peers need, even with spoofed addresses.
 //! - A request over a limit is refused immediately and not queued. The caller knows its deadline and can retry, and unread
@@ -39,7 +40,7 @@ pub(super) struct Server {
     handshakes: Arc<Semaphore>,
     /// Handshake permits reserved for known peers.
     reserved: Arc<Semaphore>,
-    /// Each node's last source address. A multihomed machine may not use the listed one.
+    /// Each node's last source address. A multihomed machine may not use its listed address.
     sources: Mutex<HashMap<NodeId, IpAddr>>,
     refused: Arc<AtomicU64>,
     closing: watch::Receiver<bool>,
@@ -330,7 +331,7 @@ impl PeerLimiter {
         }
     }
 
-    /// Registers a connection. Closes the peer's oldest one if there are too many.
+    /// Registers a connection. Closes the peer's oldest connection if there are too many.
     fn register(&self, connection: &Connection) {
         let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
         connections.push_back(connection.clone());

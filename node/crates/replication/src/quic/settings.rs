@@ -3,7 +3,7 @@
 //! Invariants
 //! - Every connection verifies both certificates in its own handshake. Resumption is off, and so is early data, which could also
 //!   be replayed.
-//! - A peer may open request streams only on inbound connections, and one greeting stream only on outbound ones.
+//! - A peer may open request streams only on inbound connections, and one greeting stream only on outbound connections.
 
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
@@ -49,7 +49,7 @@ pub(super) fn endpoint(reset_key: &[u8; 32]) -> EndpointConfig {
     let mut config = EndpointConfig::new(Arc::new(hmac::Key::new(hmac::HMAC_SHA256, reset_key)));
     config.cid_generator(|| Box::new(RandomIds));
     let is_valid = config.max_udp_payload_size(DATAGRAM_BYTES_MAX).is_ok();
-    assert!(is_valid, "`limits.rs` proves its range");
+    assert!(is_valid, "`limits.rs` asserts that the datagram size is in range");
     config
 }
 

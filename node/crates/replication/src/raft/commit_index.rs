@@ -1,25 +1,25 @@
-//! Propagates the commit index to followers. A leader learns that an entry is committed after it has sent it. An immediate
-//! notification would cost one more frame per follower and write. The next entry carries the commit index anyway, and nodes that
-//! wait for it learn it earlier:
+//! Propagates the commit index to followers. A leader learns that an entry is committed only after it has sent the entry. An
+//! immediate notification would cost one more frame per follower and write. The next entry carries the commit index anyway, and
+//! nodes that wait for the commit learn of it earlier:
 //!
 //! | who | learns the commit index |
 //! |---|---|
 //! | replicas of the node that asked for the write, or for the latest position | with the reply |
 //! | all others | with the next entry, or in a separate frame after a delay |
 //!
-//! openraft applies entries once it receives their commit index. After passing one on, a follower pauses briefly and then passes
-//! on the latest. Entries that arrive quickly are thus applied in one batch. Most of them change the same rows, and each batch
-//! has a fixed cost.
+//! openraft applies entries once it receives their commit index. After passing a commit index to openraft, a follower pauses
+//! briefly and then passes on the latest commit index. Entries that arrive quickly are thus applied in one batch. This is
+//! cheaper, because most of them change the same rows and each batch has a fixed cost.
 //!
 //! Invariants
 //! - Entries and heartbeats are never delayed. Nor is anything in the system group, because directory changes take effect on
 //!   every node immediately.
-//! - A commit index for entries that some follower may lack is delayed by at most one check. These frames also report how far the
-//!   leader's own log is synced, which matters if it loses an entry that not all followers have.
+//! - A commit index for entries that some follower may lack is delayed by at most one check interval. These frames also report
+//!   how far the leader's own log is synced, which matters if the leader loses an entry that not all followers have.
 //! - A replica accepts a commit index from a reply only if it comes from the leader that it follows and is in contact with. A
 //!   commit is never undone.
 //! - An entry that a local caller waits for is applied immediately.
-//! - openraft receives a commit index only under the vote of the leader that announced it, or of a later one.
+//! - openraft receives a commit index only under the vote of the leader that announced it, or of a later leader.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
@@ -87,20 +87,21 @@ pub(crate) fn coalesce_commits<C: GroupTypes>(
     coalesced.boxed()
 }
 
-/// The commit index that a follower knows, and the one that it has passed to openraft.
+/// The commit index that a follower knows, and the commit index that it has passed to openraft.
 #[derive(Default)]
 pub(crate) struct CommitTracker {
     leader: Option<Vote>,
     known: Option<LogId>,
     forwarded: Option<LogId>,
-    /// openraft was notified recently, and gets the rest when the pause ends.
+    /// openraft was notified recently, and gets the latest commit index when the pause ends.
     is_pausing: bool,
     /// The highest index that a local caller has waited for.
     wanted: u64,
 }
 
 impl CommitTracker {
-    /// Records a leader's request and rewrites its commit index to the one due to openraft now. Returns whether a pause starts.
+    /// Records a leader's request and rewrites its commit index to the value that openraft should get now. Returns whether a
+    /// pause starts.
     pub(crate) fn on_request<C: GroupTypes>(&mut self, request: &mut AppendEntriesRequest<C>) -> bool {
         // A later leader's commit index must not appear in this leader's request: openraft would commit the wrong entries.
         if self.is_outdated(request.vote) {
@@ -128,7 +129,7 @@ impl CommitTracker {
         self.take_pending()
     }
 
-    /// Ends a pause. Returns the commit index to pass to openraft now. If there is one, another pause starts.
+    /// Ends a pause. Returns the commit index to pass to openraft now. If a commit index is pending, another pause starts.
     pub(crate) fn after_pause(&mut self) -> Option<(Vote, LogId)> {
         let pending = self.take_pending();
         self.is_pausing = pending.is_some();
@@ -238,7 +239,7 @@ mod tests {
         }
     }
 
-    /// The commit index that openraft gets for such a request, and whether a pause starts.
+    /// The commit index that openraft gets for a request with the commit index `committed`, and whether a pause starts.
     fn forwarded(tracker: &mut CommitTracker, committed: u64) -> (u64, bool) {
         let mut request = request((1, committed));
         let begins = tracker.on_request(&mut request);

@@ -142,9 +142,9 @@ impl RaftLogStorage<TokioTypes> for FromZero {
 }
 
 fn stores(shelf: &Shelf) -> (FromZero, Machine) {
-    let store = shelf.create_replica(ReplicaId(1), GroupId(1)).expect("creates");
+    let store = shelf.create_replica(ReplicaId(1), GroupId(1)).expect("the replica is created");
     let feeds = Arc::new(FeedHub::default());
-    let machine = Machine::open(store.clone(), Arc::new(NoopMachine), feeds).expect("opens");
+    let machine = Machine::open(store.clone(), Arc::new(NoopMachine), feeds).expect("the state machine opens");
     let log = LogStore::new(store, Arc::new(NoPeers), Arc::new(AtomicU64::new(0)));
     (FromZero(log), machine)
 }
@@ -155,7 +155,7 @@ struct InMemory;
 impl StoreBuilder<TokioTypes, FromZero, Machine, Shelf> for InMemory {
     async fn build(&self) -> Result<(Shelf, FromZero, Machine), StorageError<TokioTypes>> {
         let engine = MemDisk::new("m").open();
-        let shelf = Shelf::start(engine.label().clone(), Arc::new(engine)).expect("starts");
+        let shelf = Shelf::start(engine.label().clone(), Arc::new(engine)).expect("the shelf starts");
         let (log, machine) = stores(&shelf);
         Ok((shelf, log, machine))
     }
@@ -175,9 +175,9 @@ const IDENTITY: ShelfIdentity = ShelfIdentity {
 fn shelf_in(root: &Path, pool: &SharedPool) -> Shelf {
     let (dir, state_dir) = (root.join("shelf"), root.join("state"));
     for made in [&dir, &state_dir] {
-        std::fs::create_dir(made).expect("makes");
+        std::fs::create_dir(made).expect("the directory is created");
     }
-    shelf::init("r", &dir, &IDENTITY, pool).expect("makes");
+    shelf::init("r", &dir, &IDENTITY, pool).expect("the shelf is initialized");
     let config = ShelfConfig {
         name: "r".to_owned(),
         dir,
@@ -220,7 +220,7 @@ async fn openraft_suite_passes_on_an_in_memory_shelf() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn openraft_suite_passes_on_a_rocksdb_shelf() {
-    let pool = SharedPool::new(1, 8 << 20).expect("makes");
+    let pool = SharedPool::new(1, 8 << 20).expect("the pool is created");
     Suite::test_all(OnDisk { pool }).await.expect("conforms");
 }
 
@@ -235,6 +235,6 @@ fn a_vote_is_given_only_once_it_is_synced() {
         "an unsynced vote would not survive a power cut"
     );
     shelf.pump();
-    let saved = saved.now_or_never().expect("it is synced");
-    saved.expect("the shelf is well");
+    let saved = saved.now_or_never().expect("the vote is synced");
+    saved.expect("the shelf is healthy");
 }

@@ -3,7 +3,7 @@
 //! Invariants
 //! - The digest covers every row of the state after that entry and before the next. Bodies are covered through their hashes in
 //!   the rows.
-//! - Neither `apply` nor the next entry waits for it. A shelf computes one digest at a time and yields to user traffic.
+//! - Neither `apply` nor the next entry waits for the digest. A shelf computes one digest at a time and yields to user traffic.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -20,7 +20,7 @@ use crate::watched::Watched;
 pub struct Digest {
     /// The level of the state.
     pub level: Level,
-    /// BLAKE3 over all its rows, in their order.
+    /// BLAKE3 over all rows of the state, in key order.
     pub hash: [u8; 32],
 }
 
@@ -37,7 +37,8 @@ impl fmt::Debug for Digest {
 }
 
 impl Digest {
-    /// Hashes a state of this level. Blocks on the disk for as long as the group's size requires. Stops early if the shelf ends.
+    /// Hashes a state of this level. Blocks on the disk for as long as the group's size requires. Stops early if the shelf is
+    /// closed or fails.
     fn compute(view: &StateView, level: Level, shelf: &Shelf) -> Result<Self, ShelfError> {
         let mut hasher = blake3::Hasher::new();
         let (mut page, mut outcome) = (0, Ok(()));

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - Events reach a subscriber in log order. A slow subscriber loses events, and its last queued event is then `Lagged`, whether
-//!   or not more follow.
+//!   or not more events follow.
 //! - Delivery never blocks.
 //! - When the source replica stops or its disk hangs, its subscribers move to another replica.
 

@@ -2,14 +2,16 @@
 //!
 //! Invariants
 //! - Only votes wait for the disk inside openraft's core; appends report through their callback.
-//! - Entries are split: the head goes to the log and the blob beside it, in one batch (DESIGN D3). Only
-//!   [`LogReader::limited_get_log_entries`], which feeds replication, reattaches blobs.
-//! - A reader's error is fatal to a leader, so a missing or damaged blob is first fetched from another replica. If none has it
-//!   and its entry is applied, it is sent as lost ([`piece::lost`]). One piece must not prevent a group from being copied.
-//! - openraft does not wait for the readers of a leader that steps down. They may request entries that the next leader has
-//!   truncated, so they get no error.
-//! - A blob written by a later version does not count as damaged. The replica stops and leaves leadership to one that supports
-//!   it.
+//! - Entries are split: the head goes to the log and the blob is stored separately, in one batch (DESIGN D3). Only
+//!   [`LogReader::limited_get_log_entries`], which feeds replication, reattaches blobs. A blob is the stored record of one body
+//!   piece.
+//! - A reader's error is fatal to a leader, so a missing or damaged blob is first fetched from another replica. If no replica has
+//!   the blob and its entry is applied, a lost-piece marker ([`piece::lost`]) is sent instead. One lost blob must not prevent a
+//!   group from being copied.
+//! - openraft does not wait for the readers of a leader that steps down. Those readers may request entries that the next leader
+//!   has truncated, so they get no error.
+//! - A blob written by a later release does not count as damaged. The replica stops and leaves leadership to a replica that
+//!   supports the format.
 
 use std::fmt::Debug;
 use std::io;
@@ -81,12 +83,12 @@ impl LogStore {
         self.synced.clone()
     }
 
-    /// The group whose log it is.
+    /// The group that this log belongs to.
     pub(crate) fn group(&self) -> GroupId {
         self.store.group()
     }
 
-    /// The shelf that it is on.
+    /// The shelf that holds this log.
     pub(crate) fn shelf(&self) -> &Shelf {
         self.store.shelf()
     }
@@ -119,7 +121,7 @@ impl LogStore {
         Ok(entries)
     }
 
-    /// One page without blobs, from memory if it is there.
+    /// Reads one page without blobs, from memory if it is cached.
     async fn read_page(&self, range: Range<u64>) -> Result<Vec<LogEntry>, io::Error> {
         let range = LogIndex(range.start)..LogIndex(range.end);
         match self.store.try_read_tail(range.clone(), READ_BYTES_MAX, false) {
@@ -166,7 +168,8 @@ impl LogStore {
         }
     }
 
-    /// Fetches a missing or damaged blob from another replica and repairs the local copy. If no replica has it, the blob is lost.
+    /// Fetches a missing or damaged blob from another replica and repairs the local copy. If no replica has the blob, it is
+    /// declared lost.
     pub(crate) async fn fetch_and_repair(&self, index: LogIndex) -> Result<Bytes, io::Error> {
         let (group, replica) = (self.store.group(), self.store.id());
         tracing::warn!(%group, %replica, %index, "blob is missing or damaged here, asking another replica");
@@ -408,7 +411,7 @@ mod tests {
         let mut reader = RaftLogStorage::<TokioTypes>::get_log_reader(&mut log).await;
         let mut read = async || RaftLogReader::<TokioTypes>::limited_get_log_entries(&mut reader, 5, 7).await;
         assert_eq!(read().await.unwrap_err().kind(), io::ErrorKind::NotFound);
-        // Another replica leads, and then this one again, with new readers.
+        // Another replica leads, and then this replica leads again, with new readers.
         for (term, leader) in [(2, 2), (3, 1)] {
             vote(term, leader);
             assert!(read().await.unwrap().is_empty());

@@ -3,7 +3,7 @@
 //!
 //! Invariants
 //! - State and applied log id change in one batch, which is written after the entries that it reflects.
-//! - Replies and feed events are sent only after that batch is written. In the system group it is also synced first.
+//! - Replies and feed events are sent only after that batch is written. In the system group the batch is also synced first.
 //! - The group's level never falls.
 
 use std::ops::ControlFlow;
@@ -44,7 +44,7 @@ pub(crate) type RaftSnapshot = Snapshot<LeaderId, mail_model::ReplicaId, Replica
 pub(crate) enum GroupSnapshot {
     /// A replica's state and blobs when the snapshot was built, and that replica.
     View(StateView, Machine),
-    /// Fully staged beside the current state of the replica that will install it.
+    /// A snapshot that is fully staged alongside the current state of the replica that will install it.
     Staged(StagedSnapshot),
 }
 
@@ -119,12 +119,12 @@ impl Machine {
         &self.transfers
     }
 
-    /// Log time of the last entry that is applied, in milliseconds since 1970; 0 before the first. Blocks on the disk.
+    /// Log time of the last applied entry, in milliseconds since 1970; 0 before the first entry. Blocks on the disk.
     pub(crate) fn log_time(&self) -> Result<u64, ShelfError> {
         state_rows::log_time(&self.store, &self.store.state_view()?)
     }
 
-    /// The members that the applied state names. Blocks on the disk.
+    /// The membership in the applied state. Blocks on the disk.
     pub(crate) fn membership(&self) -> Result<StoredMembership, ShelfError> {
         state_rows::membership(&self.store, &self.store.state_view()?)
     }
@@ -148,7 +148,7 @@ impl Machine {
         Ok((Token(applied.map_or(0, |applied| applied.index)), Bytes::from(reply)))
     }
 
-    /// Whether a command makes the group grow (DESIGN D12).
+    /// Whether a command increases the group's disk usage (DESIGN D12).
     pub(crate) fn grows(&self, payload: &[u8]) -> bool {
         self.app.grows(payload)
     }
@@ -165,8 +165,8 @@ impl Machine {
         &self.applied
     }
 
-    /// Applies the next entries and notifies their waiters directly. Otherwise openraft's tasks would be woken before them.
-    /// Blocks on the disk.
+    /// Applies the next entries and notifies their waiters directly. Otherwise openraft's tasks would be woken before the
+    /// waiters. Blocks on the disk.
     fn apply_and_notify<C: GroupTypes>(
         &self,
         entries: &[Entry],
@@ -239,8 +239,9 @@ impl Machine {
         Ok(applied_count)
     }
 
-    /// Rejects an entry that is already applied. A stopped openraft instance may have applied more than this one knows, and this
-    /// one must then restart. Applying an entry twice would treat its body as unreferenced.
+    /// Rejects an entry that is already applied. A stopped openraft instance may have applied more entries than the current
+    /// instance knows of, and the current instance must then restart. Applying an entry twice would treat its body as
+    /// unreferenced.
     fn ensure_not_applied(&self, view: &StateView, index: u64) -> Result<(), ShelfError> {
         let applied = state_rows::applied(&self.store, view)?;
         match applied.filter(|applied| index <= applied.index) {
@@ -253,7 +254,7 @@ impl Machine {
         }
     }
 
-    /// Starts a background digest of the current state. If it fails, the other replicas get no digest.
+    /// Starts a background digest of the current state. If the digest fails, the other replicas get no digest from this replica.
     fn start_digest(&self, index: LogIndex) -> Result<(), ShelfError> {
         let (view, digests, shelf) = (
             self.store.state_view()?,
@@ -344,7 +345,7 @@ impl Machine {
         self.feeds.deliver(events);
     }
 
-    /// A snapshot of what is applied now. Blocks on the disk.
+    /// Builds a snapshot of the applied state. Blocks on the disk.
     fn snapshot_now(&self) -> Result<RaftSnapshot, ShelfError> {
         let view = self.store.state_view()?;
         Ok(Snapshot {
@@ -371,7 +372,7 @@ impl Machine {
         Ok(())
     }
 
-    /// Stages another replica's view beside the current state. Blocks on the disk.
+    /// Stages another replica's view alongside the current state. Blocks on the disk.
     fn stage_view(&self, tag: &[u8], view: &StateView) -> Result<StagedSnapshot, ShelfError> {
         self.store.discard_staged()?;
         let staging = self.store.stage(tag)?;
@@ -474,8 +475,8 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
         Ok(())
     }
 
-    /// A snapshot exists once one was built or installed, or entries were purged. It is built from the applied state, which
-    /// covers any purged entries.
+    /// A snapshot exists once a snapshot was built or installed, or entries were purged. It is built from the applied state,
+    /// which covers any purged entries.
     async fn get_current_snapshot(&mut self) -> Result<Option<RaftSnapshot>, io::Error> {
         let machine = self.clone();
         let read = self.store.shelf().run_io(move || {

@@ -5,13 +5,13 @@
 //! | [`log_store::LogStore`]: log and vote | openraft | openraft, other replicas |
 //! | [`machine::Machine`]: the applied state, including client sessions | openraft, one batch at a time | queries, snapshots, digests |
 //! | [`feed::FeedHub`]: the group's local subscribers | subscribers | the machine, which notifies them |
-//! | [`seen::SeenTable`]: what other replicas promised | the network, on each acknowledgement | a starting node |
+//! | [`seen::SeenTable`]: the votes and entries that other replicas acknowledged | the network, on each acknowledgement | a starting node |
 //!
 //! Invariants
 //! - No openraft type is stored or sent in openraft's own encoding.
-//! - Data from a later version is rejected and left unchanged.
+//! - Data from a later release is rejected and left unchanged.
 //!
-//! Must not know: which replicas run here, and which nodes are healthy.
+//! Must not know: which replicas run on this node, and which nodes are healthy.
 
 pub(crate) mod commit_index;
 #[cfg(test)]

@@ -28,7 +28,7 @@ use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::{Class, ReplicaTransport, TransportError};
 use crate::types::{GroupTypes, LogId, ReplicaPlace, Vote};
 
-/// Makes peers for one group.
+/// Creates the [`Peer`] clients of one group.
 pub(crate) struct PeerFactory<C> {
     transport: Arc<dyn ReplicaTransport>,
     seen: Arc<SeenTable>,
@@ -124,7 +124,7 @@ impl<C: GroupTypes> Peer<C> {
             // The replica is missing or stopped. `Unreachable` makes openraft back off.
             Ok((ReplyRow::Refused { reason }, _)) => Err(RPCError::Unreachable(Unreachable::from_string(reason))),
             Ok((ReplyRow::Newer { upto }, _)) => {
-                let reason = format!("its program knows levels up to {upto}");
+                let reason = format!("the peer's release supports levels only up to {upto}");
                 Err(RPCError::Unreachable(Unreachable::from_string(reason)))
             }
             Ok(read) => Ok(read),
@@ -182,7 +182,7 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
         rpc: AppendEntriesRequest<C>,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<C>, RPCError<C>> {
-        // Without entries it is a heartbeat, which must not wait behind bodies.
+        // A request without entries is a heartbeat, which must not wait behind bodies.
         let class = if rpc.entries.is_empty() {
             Class::Vote
         } else {

@@ -3,7 +3,7 @@
 //! Invariants
 //! - Only one transfer step runs on a shelf at a time, however many groups are being rebuilt.
 //! - A transfer never pauses on a shelf without user traffic.
-//! - A transfer always progresses: the pause per [`PACED_BYTES`] is bounded.
+//! - A transfer always progresses: the pause per [`TRANSFER_BYTES_PER_YIELD`] is bounded.
 
 use std::mem;
 use std::time::Duration;
@@ -18,7 +18,7 @@ use crate::types::GroupTypes;
 /// Runs one transfer step on an I/O thread, under the shelf's throttle. `step` also returns the bytes that it read or wrote.
 ///
 /// # Errors
-/// Those of `step`, or the one that ended the shelf.
+/// The error of `step`, or the error with which the shelf failed or was closed.
 pub(crate) async fn run_throttled<C: GroupTypes, T: Send + 'static>(
     shelf: &Shelf,
     step: impl FnOnce() -> Result<(T, usize), ShelfError> + Send + 'static,

@@ -1,4 +1,4 @@
-//! Checks whether a locally read piece record is usable or must be replaced by another replica's.
+//! Checks whether a locally read piece record is usable or must be replaced by another replica's copy.
 
 use bytes::Bytes;
 use shelf::piece::{self, PieceError};
@@ -7,7 +7,7 @@ use shelf::{ErrorClass, ShelfError, ShelfLabel};
 /// Returns the record if it is intact, and `None` if it is damaged or missing.
 ///
 /// # Errors
-/// [`ErrorClass::Newer`] for a record from a later version, which may be valid and must not be replaced. Also any shelf error
+/// [`ErrorClass::Newer`] for a record from a later release, which may be valid and must not be replaced. Also any shelf error
 /// other than damage.
 pub(crate) fn intact_record(
     shelf: &ShelfLabel,
@@ -26,7 +26,7 @@ pub(crate) fn intact_record(
     }
 }
 
-/// A piece record in a format that only later versions support.
+/// A piece record in a format that only later releases support.
 #[cfg(test)]
 pub(crate) fn newer_format_record() -> Bytes {
     let known = piece::encode(b"a body", piece::PiecePosition::Whole).expect("small");

@@ -1,5 +1,5 @@
-//! Records what this node saw from other replicas, to detect one that returns with lost data (DESIGN D10): its last vote, and how
-//! far its log was durable under that vote.
+//! Records what this node saw from other replicas, to detect a replica that returns with lost data (DESIGN D10). A record holds
+//! the replica's last vote, and how far its log was durable under that vote.
 //!
 //! Invariants
 //! - Only data on the replica's disk is recorded: votes that it granted or campaigned with, and entries that it acknowledged.
@@ -7,7 +7,7 @@
 //! - A later vote may truncate the log, so a record says nothing about the log under another vote. That is sufficient: votes and
 //!   entries share one write-ahead log, so a replica that still has the later vote has everything written before it.
 //!
-//! The table is not persisted. A node without records raises no objection, which only weakens detection.
+//! The table is not persisted. A node without records reports no data loss, which only weakens detection.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -21,9 +21,9 @@ use crate::types::{LeaderId, LogId};
 /// The last vote and entry seen from one replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct SeenPosition {
-    /// The vote that it held on disk.
+    /// The vote that the replica held on disk.
     pub(crate) vote: LeaderId,
-    /// The last entry that it acknowledged under that vote.
+    /// The last entry that the replica acknowledged under that vote.
     pub(crate) last: Option<LogId>,
 }
 
@@ -57,12 +57,12 @@ impl fmt::Display for SeenPosition {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct DurablePosition {
     pub(crate) vote: Option<LeaderId>,
-    /// The last log id of its log or of its applied state, whichever is later.
+    /// The last log id of the replica's log or of its applied state, whichever is later.
     pub(crate) last: Option<LogId>,
 }
 
 impl DurablePosition {
-    /// Whether the replica has lost data that others saw from it.
+    /// Whether the replica has lost data that other nodes saw from it.
     pub(crate) fn is_behind(&self, seen: &SeenPosition) -> bool {
         self.vote < Some(seen.vote) || (self.vote == Some(seen.vote) && self.last < seen.last)
     }

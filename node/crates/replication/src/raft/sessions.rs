@@ -1,21 +1,22 @@
 //! Exactly-once requests. A group stores request outcomes, so that a retry gets the same reply and is not applied twice (DESIGN
 //! D5).
 //!
-//! A front node has one session in each group; limits and errors call it a lane. Its rows are in the replicated state:
+//! Each node that sends requests has one session in each group. Some limit names and error messages call a session a lane. Its
+//! rows are in the replicated state:
 //!
 //! | key | value |
 //! |---|---|
 //! | `FF 10` node | the session: incarnation, acked-below, and the outcomes of the last requests |
 //! | `FF 12` node, counter (big-endian) | an outcome that does not fit in the session row |
 //!
-//! Most senders have few requests in flight, and each request acknowledges the earlier ones. Then only the session row exists. It
-//! is read from memory and written once per batch.
+//! Most senders have few requests in flight, and each request acknowledges the earlier requests. Then only the session row
+//! exists. It is read from memory and written once per batch.
 //!
 //! Invariants
 //! - A request takes effect at most once, however often and in whatever order it is proposed.
-//! - acked-below only grows within an incarnation. No outcome below it exists, in the session or in a separate row.
+//! - `acked_below` only grows within an incarnation. No outcome with a lower counter exists, in the session or in a separate row.
 //! - Separate rows have counters below `rows_below`, so higher counters need no lookup.
-//! - An incarnation is replaced only by a later one, which deletes its rows.
+//! - An incarnation is replaced only by a later incarnation, which deletes the rows of the earlier one.
 
 use std::ops::ControlFlow;
 
@@ -32,7 +33,7 @@ use crate::types::{Incarnation, RequestId, RequestOutcome};
 const SESSION: u8 = 0x10;
 const OUTCOME: u8 = 0x12;
 
-/// The session of one front node in a group.
+/// The session of one sending node in a group.
 #[derive(Encode, Decode)]
 pub(crate) struct Session {
     /// Requests from other incarnations are rejected.
@@ -57,7 +58,7 @@ struct SessionOutcome {
     row: Vec<u8>,
 }
 
-/// The reply follows the row.
+/// A stored request outcome. The reply bytes follow the encoded row.
 #[derive(Encode, Decode)]
 enum StoredOutcome {
     #[n(0)]
@@ -71,9 +72,9 @@ enum StoredOutcome {
 
 /// The result of looking up a request before it is applied.
 pub(crate) enum SessionLookup {
-    /// It must not be applied, or not again.
+    /// The request must not be applied, or not again.
     Done(RequestOutcome),
-    /// It may be applied. The caller then records its outcome in this session.
+    /// The request may be applied. The caller then records its outcome in this session.
     New(Session),
 }
 
@@ -183,7 +184,7 @@ impl Session {
         self.incarnation == request.incarnation && request.counter < self.acked_below
     }
 
-    /// Stores the reply of a request that was just applied, and deletes those that its sender has acknowledged.
+    /// Stores the reply of a request that was just applied, and deletes the outcomes that its sender has acknowledged.
     ///
     /// # Errors
     /// When the shelf fails.
@@ -229,7 +230,7 @@ impl Session {
         txn.put(outcome_key(node, counter), row);
     }
 
-    /// Deletes the outcome rows with counters below `below`.
+    /// Deletes the outcome rows with counters below `end_counter`.
     fn delete_rows(&self, txn: &mut StateTxn<'_>, node: NodeId, below: u64) -> Result<(), ShelfError> {
         let below = below.min(self.rows_below);
         if below <= self.acked_below {
@@ -284,7 +285,7 @@ mod tests {
         }
     }
 
-    /// Outcomes that have rows of their own.
+    /// The number of outcomes that are stored in separate rows.
     fn separate_row_count(txn: &StateTxn<'_>) -> usize {
         let mut rows = 0;
         let range = KeyRange::new(outcome_key(NODE, 0), outcome_key(NODE, u64::MAX));

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `FF 00` | log id of the last applied entry |
 //! | `FF 01` | membership with the entry that set it |
-//! | `FF 02` | log time: the highest leader's clock so far, in milliseconds since 1970 |
+//! | `FF 02` | log time: the highest timestamp that any leader has stamped so far, in milliseconds since 1970 |
 //! | `FF 03` | the group's level (`level.rs`) |
 //! | `FF 10`, `FF 12` | client sessions (`sessions.rs`) |
 //!
@@ -21,7 +21,7 @@ const APPLIED: &[u8] = &[0xFF, 0x00];
 const MEMBERSHIP: &[u8] = &[0xFF, 0x01];
 const LOG_TIME: &[u8] = &[0xFF, 0x02];
 
-/// Why such a row cannot be read.
+/// Why one of these rows cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum StateRowError {
     /// The shelf failed.
@@ -51,7 +51,7 @@ pub(super) fn set_applied(txn: &mut StateTxn<'_>, last: &LogId) {
     txn.put(APPLIED, last.to_record());
 }
 
-/// The members that a state names. Blocks on the disk.
+/// The membership stored in a state. Blocks on the disk.
 pub(super) fn membership(store: &ReplicaStore, view: &StateView) -> Result<StoredMembership, ShelfError> {
     Ok(read(store, view, MEMBERSHIP)?.unwrap_or_default())
 }

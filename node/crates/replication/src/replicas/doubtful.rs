@@ -1,10 +1,10 @@
-//! Doubtful replicas: their shelf has lost acknowledged data, or cannot prove that it has not. They may be a group's best
-//! remaining copy, so their data is kept until the group has a majority without them.
+//! Doubtful replicas: their shelf has lost acknowledged data, or cannot prove that it has not. A doubtful replica may be a
+//! group's best remaining copy, so its data is kept until the group has a majority without it.
 //!
 //! Invariants
 //! - A doubtful replica does not run: it does not vote, accept entries or serve reads. It reports the end of its log, so that an
 //!   administrator can recover the group from it (`members/recovery.rs`).
-//! - It never counts towards a majority.
+//! - A doubtful replica never counts towards a majority.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError, RwLock};

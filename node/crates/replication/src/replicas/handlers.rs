@@ -43,7 +43,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
     }
 
-    /// AppendEntries.
+    /// Handles AppendEntries.
     pub(crate) async fn append(&self, row: RequestRow, rest: Bytes) -> Bytes {
         let RequestRow::Append {
             to,
@@ -99,7 +99,7 @@ impl<C: GroupTypes> Replicas<C> {
             Err(error) => return refused(error),
         };
         let answers = requests.into_iter().map(|request| async move {
-            // Copy the request, or one group's log tail would keep the entries of all others in memory.
+            // Copy the request, or else one group's log tail would keep the entries of all other groups in memory.
             match rpc::read_request(&Bytes::copy_from_slice(&request)) {
                 Ok((row, rest)) => {
                     let timeout = Duration::from_millis(BEAT_WITHIN_MS);
@@ -181,7 +181,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
         // The shelf's other replicas need the remaining space. The transfer resumes once there is space again.
         if self.peers.health().free_space(replica.place()) >= FreeSpaceClass::NoGrowth {
-            return refused("its shelf has no room for a copy");
+            return refused("the receiving shelf has no space for a snapshot");
         }
         let step = run_throttled::<C, _>(&shelf, move || match machine.handle_snapshot_step(row, rest) {
             Ok((reply, bytes)) => Ok((Ok(reply), bytes)),

@@ -1,6 +1,6 @@
 //! Drives the timers of local replicas. All leaders send heartbeats at the same instant. openraft's own timers, which tick ten
-//! times a second per group, run only for replicas that miss a leader (`Replica::tick`). For quiescent groups, one roll call per
-//! node replaces the heartbeats (`replica/quiescence.rs`).
+//! times a second per group, run only for replicas that have not heard from a leader (`Replica::tick`). For quiescent groups, one
+//! roll call (a batched liveness check of the followers) per node replaces the heartbeats (`replica/quiescence.rs`).
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -91,7 +91,7 @@ async fn run_heartbeats<C: GroupTypes>(replicas: Weak<Replicas<C>>) {
     let interval = Duration::from_millis(HEARTBEAT_MS);
     loop {
         let Some(replicas) = replicas.upgrade() else { return };
-        // A stuck replica queues thousands of heartbeats and then blocks. The timeout keeps it from delaying the others.
+        // A stuck replica queues thousands of heartbeats and then blocks. The timeout keeps it from delaying the other replicas.
         let _ = join(C::timeout(interval, replicas.tick()), C::sleep(interval)).await;
     }
 }

@@ -42,7 +42,7 @@ impl LogHolds {
     }
 
     /// The last entry of a group that backups allow to be purged, or `None` if no hold applies. A shelf that is filling up
-    /// honours only backups that make progress, and one that accepts no mail honours none.
+    /// honours only backups that make progress. A shelf that accepts no more mail honours no backup.
     pub(super) fn purge_limit(&self, group: GroupId, free_space: FreeSpaceClass) -> Option<LogIndex> {
         let (inner, has_space) = (self.lock(), free_space < FreeSpaceClass::NoLeaders);
         let pins = inner.pinned.iter().filter(|(of, _)| *of == group);

@@ -1,7 +1,7 @@
 //! Keeps data of unsupported levels off this node's shelves. `docs/developer/levels.md` describes the life cycle of a level.
 //!
 //! Invariants
-//! - A node accepts no entry, snapshot or replica of a level that its version does not support.
+//! - A node accepts no entry, snapshot or replica of a level that its release does not support.
 //! - A shelf durably records which level it may hold before the first byte of that level reaches it ([`KnownLevels::admit`]).
 //! - Data rejected for its level is left unchanged. It is not retired, set aside or treated as damaged.
 
@@ -16,7 +16,7 @@ use crate::watched::Watched;
 /// Why a node rejects data of a level.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NotAdmitted {
-    /// Its version does not support the level.
+    /// The node's release does not support the level.
     #[error("this program does not know {0}")]
     Newer(LevelMark),
     /// The shelf failed to record the level.
@@ -24,7 +24,7 @@ pub(crate) enum NotAdmitted {
     Shelf(#[from] ShelfError),
 }
 
-/// The highest level that this version supports, and any higher one that the node has encountered.
+/// The highest level that this release supports, and any higher level that the node has encountered.
 pub(crate) struct KnownLevels {
     max_level: Level,
     /// The highest unsupported level encountered.
@@ -32,7 +32,7 @@ pub(crate) struct KnownLevels {
 }
 
 impl KnownLevels {
-    /// `max_level` is the highest level that this version supports.
+    /// `max_level` is the highest level that this release supports.
     pub(crate) fn new(max_level: Level) -> Self {
         Self {
             max_level,
@@ -40,12 +40,12 @@ impl KnownLevels {
         }
     }
 
-    /// The reply for a request that had no effect because it needs a later version.
+    /// The reply for a request that had no effect because it needs a later release.
     pub(crate) fn too_new_reply(&self) -> Bytes {
         rpc::too_new_reply(self.max_level)
     }
 
-    /// Lets a local shelf receive data of a level, by recording that level on it.
+    /// Lets a local shelf receive data of a level, by recording that level on the shelf.
     pub(crate) async fn admit(&self, shelf: &Shelf, mark: &LevelMark) -> Result<(), NotAdmitted> {
         if self.record_if_unsupported(mark) {
             return Err(NotAdmitted::Newer(mark.clone()));
@@ -89,7 +89,7 @@ impl KnownLevels {
         Err(ShelfError::new(label, ErrorClass::Newer, "start replica", detail))
     }
 
-    /// Returns whether a level needs a later version, and records it if so.
+    /// Returns whether a level needs a later release, and records the level if so.
     pub(crate) fn record_if_unsupported(&self, mark: &LevelMark) -> bool {
         if mark.level <= self.max_level {
             return false;

@@ -4,12 +4,12 @@
 //! |---|---|---|
 //! | [`RunningReplicas`]: the running local replicas | starting and ending replicas, failing shelves | every request |
 //! | [`Plans`]: the planned locations of replicas | the layer above | requests for groups without a local replica |
-//! | [`RetiredReplicas`]: those that never run again | the layer above, other nodes, shelves that are read | every vote and entry that arrives |
+//! | [`RetiredReplicas`]: replicas that must never run again | the layer above, other nodes, shelves that are read | every vote and entry that arrives |
 //! | [`KnownLevels`]: supported and encountered levels | entries, snapshots and replicas of a later level | the task that stops an outdated node |
-//! | [`DoubtfulReplicas`], and those that could not be started | starting and ending replicas | recovery; the next attempt |
+//! | [`DoubtfulReplicas`], and replicas that could not be started | starting and ending replicas | recovery; the next attempt |
 //!
 //! Invariants
-//! - A frame for a replica that does not run here is refused; it never reaches another one.
+//! - A frame for a replica that does not run on this node is refused; it never reaches another replica.
 //! - Votes and entries of a retired replica are refused.
 //!
 //! Must not know: the meaning of commands, and who sends them.
@@ -74,7 +74,7 @@ pub(crate) struct Replicas<C: GroupTypes> {
     pub(crate) plans: Plans,
     /// Retired replicas, whose messages are ignored (DESIGN D2).
     pub(crate) retired: RetiredReplicas,
-    /// The levels that this version supports.
+    /// The levels that this release supports.
     pub(crate) levels: KnownLevels,
     /// Replicas that may have lost acknowledged data. They do not run.
     pub(crate) doubtful: DoubtfulReplicas,
@@ -87,7 +87,7 @@ pub(crate) struct Replicas<C: GroupTypes> {
 
 impl<C: GroupTypes> Replicas<C> {
     /// Creates an empty registry. `shelves` are this node's shelves, all still unread. `max_level` is the highest level that this
-    /// version supports.
+    /// release supports.
     pub(crate) fn new(peers: Arc<Peers<C>>, plans: Plans, shelves: BTreeSet<ShelfId>, max_level: Level) -> Self {
         Self {
             peers,
@@ -112,7 +112,7 @@ impl<C: GroupTypes> Replicas<C> {
         self.failed_to_start.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The replica with this id, if it runs here.
+    /// The replica with this id, if it runs on this node.
     pub(crate) fn get(&self, id: ReplicaId) -> Option<Arc<Replica<C>>> {
         self.running.read().unwrap_or_else(PoisonError::into_inner).get(id)
     }
@@ -183,7 +183,7 @@ impl<C: GroupTypes> Replicas<C> {
         }
     }
 
-    /// Subscribes to the events of a running local replica. Returns the subscriber as an error if none is healthy.
+    /// Subscribes to the events of a running local replica. Returns the subscriber as an error if no local replica is healthy.
     pub(crate) fn subscribe(
         &self,
         group: GroupId,

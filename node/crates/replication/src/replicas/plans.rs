@@ -36,7 +36,7 @@ impl Plans {
         self.read().values().cloned().collect()
     }
 
-    /// Where the replicas of a group are.
+    /// The planned members of a group, with their locations.
     pub(crate) fn members(&self, group: GroupId) -> Roster {
         let of =
             |rows: &[(ReplicaId, ReplicaPlace)], votes| rows.iter().map(|(id, place)| (*id, *place, votes)).collect();

@@ -1,7 +1,7 @@
 //! Log retention. Replicas retain their logs by size, and twice as much for lagging followers (DESIGN D7).
 //!
-//! Unreferenced bodies are removed with the entries that freed them. With few writes that would take forever, and a full disk
-//! would stay full. In that case the log is purged just to remove them.
+//! Unreferenced bodies are removed when the entries that freed them are purged. With few writes that would take forever, and a
+//! full disk would stay full. In that case the log is purged just to remove those bodies.
 //!
 //! Invariants
 //! - Only applied entries are purged. A leader keeps what a follower needs, unless the follower is far behind or the leader's
@@ -22,8 +22,8 @@ use super::{ReplicaStatus, Replicas};
 use crate::limits::{FREE_BODIES_MS, LOG_CHECK_MS, LOG_HELD_FACTOR};
 use crate::types::GroupTypes;
 
-/// The last entry that a replica may purge, if its log has grown by `grown` bytes since the last purge and should retain about
-/// `keep`.
+/// The last entry that a replica may purge, if its log has grown by `log_bytes` since the last purge and should retain about
+/// `retention_bytes`.
 fn purge_upto(status: &ReplicaStatus, grown: u64, keep: u64) -> Option<u64> {
     if grown < keep || status.applied_index == 0 {
         return None;
@@ -35,14 +35,14 @@ fn purge_upto(status: &ReplicaStatus, grown: u64, keep: u64) -> Option<u64> {
     Some(slowest.unwrap_or(u64::MAX).min(status.applied_index)).filter(|upto| *upto > 0)
 }
 
-/// The last entry that backups allow a replica to purge. They need the log after `hold`.
+/// The last entry that backups allow a replica to purge. Backups need the log after `hold`.
 fn backup_purge_limit(hold: Option<LogIndex>, grown: u64, keep: u64) -> u64 {
     let hold_applies = grown < keep.saturating_mul(LOG_HELD_FACTOR);
     hold.filter(|_| hold_applies).map_or(u64::MAX, |hold| hold.0)
 }
 
 impl<C: GroupTypes> Replicas<C> {
-    /// Starts trimming the local replicas' logs to about `keep_bytes` each. The task exits when this value is dropped.
+    /// Starts trimming the local replicas' logs to about `retention_bytes` each. The task exits when this value is dropped.
     pub(crate) fn start_log_retention(self: &Arc<Self>, keep_bytes: u64) {
         drop(C::spawn(retention_loop(Arc::downgrade(self), keep_bytes)));
     }
@@ -87,7 +87,7 @@ async fn retention_loop<C: GroupTypes>(replicas: Weak<Replicas<C>>, keep_bytes: 
                     pause_ms,
                     free_space > FreeSpaceClass::Enough,
                 );
-                // One hung disk must not delay the others for long.
+                // One hung disk must not delay the replicas on other disks for long.
                 drop(C::timeout(Duration::from_millis(LOG_CHECK_MS), freeing).await);
             }
         }

@@ -1,9 +1,10 @@
-//! Retired replicas never run again, although their disks may return unaware of that (DESIGN D2). A node reads the set from its
-//! shelves and exchanges it with other nodes. `docs/developer/replication.md` has the table of cases.
+//! Retired replicas never run again, although their disks may return without a record of the retirement (DESIGN D2). A node reads
+//! the set of retired replicas from its shelves and exchanges it with other nodes. `docs/developer/replication.md` has the table
+//! of cases.
 //!
 //! Invariants
-//! - Retirement is permanent. If two copies of the directory conflict, the one recovered more recently wins and the other is
-//!   obsolete.
+//! - Retirement is permanent. If two copies of the directory conflict, the copy recovered more recently wins and the other copy
+//!   is obsolete.
 //! - A starting node reports retired replicas only after it has read its shelves, or tried to.
 //! - The retirement of a local replica is written to its disk before anything else depends on it.
 
@@ -25,7 +26,7 @@ use crate::watched::Watched;
 /// The retired replicas known to this node.
 pub(crate) struct RetiredReplicas {
     retired: RwLock<GivenUpReplicas>,
-    /// Local shelves that are still unread and may list more.
+    /// Local shelves that are still unread and may list more retired replicas.
     unread: Watched<BTreeSet<ShelfId>>,
 }
 
@@ -66,7 +67,7 @@ impl RetiredReplicas {
         }
     }
 
-    /// Whether a directory last recovered at this time is the newest one known here.
+    /// Whether a directory that was last recovered at this time is the newest directory known to this node.
     pub(crate) fn is_newest_directory(&self, recovered_ms: u64) -> bool {
         recovered_ms >= self.read().recovered_ms
     }
@@ -89,8 +90,8 @@ impl RetiredReplicas {
 }
 
 impl<C: GroupTypes> Replicas<C> {
-    /// Asks the other nodes whether local replicas were retired while this node was out of contact, and stops those permanently.
-    /// Waits for any silent node that is not yet known to be dead.
+    /// Asks the other nodes whether local replicas were retired while this node was out of contact, and stops those replicas
+    /// permanently. Waits for any silent node that is not yet known to be dead.
     pub(crate) async fn stop_retired(&self) {
         let running = self.all();
         if running.is_empty() {

@@ -1,4 +1,4 @@
-//! The running replicas of a node, indexed by id and by group. There may be hundreds, and every request looks one up.
+//! The running replicas of a node, indexed by id and by group. There may be hundreds, and every request looks up a replica.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -37,7 +37,7 @@ impl<R> RunningReplicas<R> {
         self.replicas.get(&id).map(|(_, replica)| replica.clone())
     }
 
-    /// In the order of their ids.
+    /// All running replicas, ordered by id.
     pub(crate) fn all(&self) -> Vec<Arc<R>> {
         self.replicas.values().map(|(_, replica)| replica.clone()).collect()
     }

@@ -1,11 +1,12 @@
-//! Starts this node's replicas. It first asks the other nodes what they saw from each, and then runs those that still have that
-//! data (DESIGN D10).
+//! Starts this node's replicas. The node first asks the other nodes what they saw from each replica, and then runs the replicas
+//! that still have that data (DESIGN D10).
 //!
 //! Invariants
 //! - No replica runs until every other node has answered or timed out.
-//! - A retired replica never runs again. That is written to its disk before it is reported (`retired.rs`).
-//! - A replica that has less than others saw from it is doubtful, and never runs with the rest of its group again. That is
-//!   written to its disk before it is reported. A shelf has one write-ahead log, so all its replicas become doubtful together.
+//! - A retired replica never runs again. The retirement is written to its disk before it is reported (`retired.rs`).
+//! - A replica that has less data than other nodes saw from it is doubtful, and never runs with the rest of its group again. That
+//!   status is written to its disk before it is reported. A shelf has one write-ahead log, so all its replicas become doubtful
+//!   together.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError};
@@ -34,32 +35,32 @@ pub enum StartError {
     /// The shelf reports an error.
     #[error(transparent)]
     Shelf(#[from] ShelfError),
-    /// It has lost acknowledged data and is doubtful.
+    /// The replica has lost acknowledged data and is doubtful.
     #[error("replica {replica} of group {group} is doubtful: others saw {seen} from it, and it has {held}")]
     LostData {
         /// The replica.
         replica: ReplicaId,
-        /// Its group.
+        /// The replica's group.
         group: GroupId,
-        /// The vote and entry that others saw from it.
+        /// The vote and entry that other nodes saw from the replica.
         seen: String,
-        /// The vote and entry that it has.
+        /// The vote and entry that the replica has on disk.
         held: String,
     },
-    /// Another replica on its shelf has lost acknowledged data, so this one is doubtful too.
+    /// Another replica on the same shelf has lost acknowledged data, so this replica is doubtful too.
     #[error("replica {replica} of group {group} is doubtful: its shelf has lost acknowledged writes")]
     ShelfLostData {
         /// The replica.
         replica: ReplicaId,
-        /// Its group.
+        /// The replica's group.
         group: GroupId,
     },
-    /// Its group has retired it and continues without it.
+    /// The group has retired the replica and continues without it.
     #[error("replica {replica} of group {group} is retired: its group has given it up")]
     GivenUp {
         /// The replica.
         replica: ReplicaId,
-        /// Its group.
+        /// The replica's group.
         group: GroupId,
     },
     /// openraft rejects the stored data.
@@ -67,7 +68,7 @@ pub enum StartError {
     Raft {
         /// The replica.
         replica: ReplicaId,
-        /// Its group.
+        /// The replica's group.
         group: GroupId,
         /// openraft's error.
         cause: String,
@@ -77,17 +78,17 @@ pub enum StartError {
 /// A replica to be started.
 #[derive(Clone)]
 pub struct ReplicaSpec {
-    /// Its storage.
+    /// The replica's storage.
     pub store: ReplicaStore,
-    /// Its location.
+    /// The replica's location.
     pub place: ReplicaPlace,
-    /// Its state machine.
+    /// The replica's state machine.
     pub app: Arc<dyn StateMachine>,
 }
 
 impl<C: GroupTypes> Replicas<C> {
     /// Runs local replicas until they are stopped or their shelf fails. First asks the other nodes, in one batch, what they saw
-    /// from these replicas, and waits at most [`ASK_SEEN_MS`]. The results are in the order of `starting`.
+    /// from these replicas, and waits at most [`STARTUP_QUERY_TIMEOUT_MS`]. The results are in the order of `specs`.
     pub(crate) async fn start(self: &Arc<Self>, starting: Vec<ReplicaSpec>) -> Vec<Result<(), StartError>> {
         if starting.is_empty() {
             return Vec::new();
@@ -131,7 +132,7 @@ impl<C: GroupTypes> Replicas<C> {
         outcomes
     }
 
-    /// The replicas in `starting` that have less than others saw from them, with both positions.
+    /// The replicas in `specs` that have less data than other nodes saw from them, with both positions.
     async fn find_data_loss(&self, starting: &[ReplicaSpec]) -> BTreeMap<ReplicaId, (SeenPosition, DurablePosition)> {
         let ids = starting.iter().map(|spec| spec.store.id()).collect();
         let mut nodes = self.plans.other_nodes(self.peers.node());
@@ -150,7 +151,7 @@ impl<C: GroupTypes> Replicas<C> {
         data_loss
     }
 
-    /// Durably marks every replica of a shelf as doubtful, and stops the running ones.
+    /// Durably marks every replica of a shelf as doubtful, and stops those that are running.
     async fn mark_shelf_doubtful(&self, id: ShelfId, shelf: &Shelf) -> Result<(), ShelfError> {
         // A replica that is already running may have lost data too.
         for running in self.all().iter().filter(|running| running.place().shelf == id) {
@@ -275,8 +276,8 @@ impl<C: GroupTypes> Replicas<C> {
         Ok(())
     }
 
-    /// Asks `nodes` what they saw from each replica in `of`, and returns the maximum of the timely answers. The result is empty
-    /// if the replicas `are_running`. Records the replicas that are reported as retired.
+    /// Asks `nodes` what they saw from each replica in `replica_ids`, and returns the maximum of the answers that arrive in time.
+    /// The result is empty if `are_running` is set. Records the replicas that are reported as retired.
     pub(super) async fn request_seen(
         &self,
         nodes: BTreeSet<NodeId>,
@@ -287,7 +288,7 @@ impl<C: GroupTypes> Replicas<C> {
         let timeout = Duration::from_millis(ASK_SEEN_MS);
         let requests = nodes.into_iter().map(|node| {
             let frame = frame.clone();
-            // The transport also enforces the timeout, but start-up relies on this one.
+            // The transport also enforces the timeout, but start-up must not depend on the transport for that.
             async move { C::timeout(timeout, self.peers.call(node, Class::Vote, frame, timeout)).await }
         });
         let mut latest: BTreeMap<ReplicaId, SeenPosition> = BTreeMap::new();

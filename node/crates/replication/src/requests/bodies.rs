@@ -1,7 +1,7 @@
 //! Reads body pieces from an intact local replica, or else from any other replica of the group. Damaged copies found on the way
 //! are repaired.
 //!
-//! Invariant: a piece in a later version's format does not count as damaged and is never replaced.
+//! Invariant: a piece in a later release's format does not count as damaged and is never replaced.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -170,7 +170,7 @@ impl<C: GroupTypes> Requests<C> {
         let local = self.replicas.of_group(group);
         let is_behind = local.iter().any(|replica| !replica.has_applied(index));
         if local.is_empty() {
-            // Its shelf may be about to be opened.
+            // The shelf of the group's local replica may be about to be opened.
             return refused(format!("no replica of group {group} here"));
         }
         let (mut is_damaged, mut is_newer) = (false, false);

@@ -23,7 +23,7 @@ impl<C: GroupTypes> Requests<C> {
         let Some(replica) = self.replicas.leader_of(group) else {
             return self.not_leader(group, None);
         };
-        // Entries before this one may raise the level, and none lowers it.
+        // Entries before this command may raise the level, but no entry lowers it.
         let group_level = replica.machine().level();
         if level > group_level {
             return too_new_reply(group_level);
@@ -63,7 +63,7 @@ impl<C: GroupTypes> Requests<C> {
         }
     }
 
-    /// Answers a query once a replica here has applied `at_least`.
+    /// Answers a query once a local replica has applied `at_least`.
     pub(crate) async fn answer_query(
         &self,
         group: GroupId,

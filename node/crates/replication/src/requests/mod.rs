@@ -5,7 +5,7 @@
 //! | [`ClientSessions`]: this process's requests in flight | each change of a group | request ids |
 //! | leader hints | answers | the next request |
 //! | [`SharedReads`], [`ReadIndexes`]: readers waiting for a group's latest position | readers | the request in flight |
-//! | permits for long polls | feeds | feeds, of which some have to wait |
+//! | permits for long polls | feeds | feeds, which wait when no permit is free |
 //!
 //! Invariants
 //! - A request takes effect once, however often it is sent.

@@ -1,4 +1,4 @@
-//! Writes to groups. Each is retried under one request id until it has an outcome or is cancelled.
+//! Writes to groups. Each write is retried under one request id until it has an outcome or is cancelled.
 //!
 //! Invariants
 //! - A request keeps its id across retries, so retrying is safe.
@@ -75,14 +75,14 @@ impl<C: GroupTypes> Requests<C> {
             }
             C::sleep(backoff.next().min(deadline.remaining())).await;
         }
-        unreachable!("attempts go on until the deadline")
+        unreachable!("the retry loop ends only by returning")
     }
 
     /// Opens this incarnation's session in the group. `Err` has the reason for a failure.
     async fn open_session(&self, group: GroupId, session: &ClientSession, deadline: Deadline<C>) -> Result<(), String> {
         let _guard = C::timeout(deadline.remaining(), session.opening.lock())
             .await
-            .map_err(|_| "its client session is being opened".to_owned())?;
+            .map_err(|_| "timed out waiting for the client session to open".to_owned())?;
         while !session.is_open() {
             let command = LogCommand::without_payload(CommandKind::OpenSession, session.open_request());
             let opened = self.retry_proposal(group, &command, Level::FIRST, || session.open_request(), deadline);
@@ -90,7 +90,7 @@ impl<C: GroupTypes> Requests<C> {
                 RetryResult::RequestOutcome(RequestOutcome::Nothing) => session.set_open(true),
                 RetryResult::RequestOutcome(RequestOutcome::NoSession(Some(known))) => session.supersede(known),
                 RetryResult::RequestOutcome(unexpected) => {
-                    return Err(format!("opening a lane was answered with {unexpected}"));
+                    return Err(format!("unexpected outcome when opening a client session: {unexpected}"));
                 }
                 RetryResult::NotAccepted(reason) | RetryResult::Unknown(reason) => return Err(reason),
                 RetryResult::NoSpace => return Err(NO_SPACE.to_owned()),
@@ -188,7 +188,7 @@ fn check_size(bytes: usize, limit: usize) -> Result<(), ProposeError> {
     Ok(())
 }
 
-/// A later run of this node closed the session, or the session dropped the request. The outcome cannot be known here.
+/// A later run of this node closed the session, or the session dropped the request. This process cannot know the outcome.
 fn uncertain_outcome(group: GroupId, outcome: &RequestOutcome) -> ProposeError {
     let reason = format!("the group answered {outcome}");
     ProposeError::Uncertain { group, reason }

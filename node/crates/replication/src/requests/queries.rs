@@ -49,7 +49,7 @@ impl<C: GroupTypes> Requests<C> {
                 }
                 Attempt::Answer(..) | Attempt::NoSpace => "the reply does not match the request".to_owned(),
                 Attempt::NotAccepted(reason) | Attempt::Unknown(reason) => {
-                    // That node may no longer have a replica, so try another one next.
+                    // That node may no longer have a replica, so try another node next.
                     self.set_hint(group, None);
                     reason
                 }
@@ -59,10 +59,10 @@ impl<C: GroupTypes> Requests<C> {
             }
             C::sleep(backoff.next().min(deadline.remaining())).await;
         }
-        unreachable!("attempts go on until the deadline")
+        unreachable!("the retry loop ends only by returning")
     }
 
-    /// Queries a local replica, if there is one that is not far behind.
+    /// Queries a local replica that is not far behind, if any.
     async fn query_local(
         &self,
         group: GroupId,

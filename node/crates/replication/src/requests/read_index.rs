@@ -68,7 +68,7 @@ impl<C: GroupTypes> Requests<C> {
             }
             C::sleep(backoff.next().min(deadline.remaining())).await;
         }
-        unreachable!("attempts go on until the deadline")
+        unreachable!("the retry loop ends only by returning")
     }
 }
 

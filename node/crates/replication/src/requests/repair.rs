@@ -48,7 +48,7 @@ impl<C: GroupTypes> Requests<C> {
 /// Why a damaged piece was not repaired.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum RepairPieceError {
-    /// Its replica does not run.
+    /// The replica does not run on this node.
     #[error("replica {0} does not run here")]
     NotHere(ReplicaId),
     /// The entry is not applied, so its piece is not yet certain.

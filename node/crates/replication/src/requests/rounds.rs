@@ -1,4 +1,4 @@
-//! Request coalescing. One round per key is in flight, and callers that arrive meanwhile wait for the next.
+//! Request coalescing. One round per key is in flight, and callers that arrive meanwhile wait for the next round.
 //!
 //! Invariant: a caller's round begins after the caller arrives.
 
@@ -23,7 +23,7 @@ impl<K: Ord, W> Rounds<K, W> {
         !is_running
     }
 
-    /// Begins a round for the first `limit` waiters. If there are none, the rounds end.
+    /// Begins a round for the first `limit` waiters. If there are no waiters, the rounds end.
     pub(super) fn begin(&self, key: K, limit: usize) -> Vec<W> {
         let mut rounds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         match rounds.get_mut(&key).filter(|waiting| !waiting.is_empty()) {

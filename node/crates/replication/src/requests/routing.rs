@@ -73,7 +73,7 @@ impl<C: GroupTypes> Requests<C> {
         timeout: Duration,
     ) -> Attempt {
         let Some(place) = self.likely_leader(group, attempt_number) else {
-            return Attempt::NotAccepted("none of its replicas is healthy".to_owned());
+            return Attempt::NotAccepted("no replica of the group is healthy".to_owned());
         };
         match self.peers.call_place(place, class, frame, timeout).await {
             Ok(reply) => self.classify_reply(group, &reply),
@@ -91,11 +91,11 @@ impl<C: GroupTypes> Requests<C> {
         match rpc::read_reply(reply) {
             Ok((ReplyRow::NotLeader { leader }, _)) => {
                 self.set_hint(group, leader);
-                Attempt::NotAccepted("its leader is not known yet".to_owned())
+                Attempt::NotAccepted("the group's leader is not known yet".to_owned())
             }
             Ok((ReplyRow::Refused { reason }, _)) => Attempt::NotAccepted(reason),
             Ok((ReplyRow::NoSpace, _)) => Attempt::NoSpace,
-            Ok((ReplyRow::Newer { upto }, _)) => Attempt::NotAccepted(format!("it accepts only levels up to {upto}")),
+            Ok((ReplyRow::Newer { upto }, _)) => Attempt::NotAccepted(format!("the group accepts only levels up to {upto}")),
             Ok((ReplyRow::Unsettled { reason }, _)) => {
                 self.set_hint(group, None);
                 Attempt::Unknown(reason)

@@ -4,7 +4,7 @@
 //! Invariants
 //! - A counter is used once per incarnation and group.
 //! - A request keeps its original incarnation, so a reopened session never repeats it under another id.
-//! - acked-below is the lowest counter in flight. A request that may still be retried is never below it.
+//! - `acked_below` is the lowest counter in flight. A request that may still be retried never has a lower counter.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -66,7 +66,7 @@ impl ClientSession {
         }
     }
 
-    /// Raises the incarnation above one that the group knows. Call it only while the session is not open.
+    /// Raises the incarnation above `known_incarnation`, which the group has stored. Call it only while the session is not open.
     pub(crate) fn supersede(&self, known: Incarnation) {
         let mut state = self.lock();
         if state.incarnation <= known {
@@ -97,7 +97,7 @@ pub(crate) struct PendingRequest {
 }
 
 impl PendingRequest {
-    /// The request id, with the current acked-below.
+    /// The request id, with the current `acked_below`.
     pub(crate) fn request(&self) -> RequestId {
         let state = self.session.lock();
         RequestId {
@@ -108,7 +108,7 @@ impl PendingRequest {
         }
     }
 
-    /// Records that another process has opened a session under this node's name. The next request opens a later one.
+    /// Records that another process has opened a session under this node's name. The next request opens a later session.
     pub(crate) fn mark_superseded(&self) {
         let mut state = self.session.lock();
         if state.incarnation == self.incarnation {

@@ -3,12 +3,12 @@
 //!
 //! | the leader is at | the exchange carries | the leader checks |
 //! |---|---|---|
-//! | the other node | this node's votes there, and the committed position back | before the reply |
-//! | this node | the other node's votes back | after the reply |
+//! | the other node | this node's votes in the request, and the committed position in the reply | before the reply |
+//! | this node | the other node's votes in the reply | after the reply |
 //!
 //! Invariants
 //! - Both nodes read their votes after the read has arrived. No clock is involved.
-//! - An exchange either confirms a read or gives no result. In that case `read_index.rs` asks the group separately.
+//! - An exchange either confirms a read or gives no result. Without a result, `read_index.rs` asks the group separately.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -35,7 +35,7 @@ pub(super) type SharedReads = Rounds<NodeId, (GroupId, oneshot::Sender<Confirmed
 type VoteRows = Vec<(ReplicaId, VoteRow)>;
 
 impl<C: GroupTypes> Requests<C> {
-    /// The group's latest position, if an exchange confirms it soon. `local` are the group's replicas on this node.
+    /// The group's latest position, if an exchange confirms it soon. `local_replicas` are the group's replicas on this node.
     pub(super) async fn shared_read(
         self: &Arc<Self>,
         group: GroupId,
@@ -63,7 +63,7 @@ impl<C: GroupTypes> Requests<C> {
         Some(Token(committed.index))
     }
 
-    /// The nearest node that has the leader and a majority together with this one. That may be this node itself.
+    /// The nearest node that, together with this node, has the group's leader and a majority. That may be this node itself.
     fn partner_of(&self, replica: &Replica<C>) -> Option<NodeId> {
         let (this, (_, leader)) = (self.peers.node(), replica.leader()?);
         let members = replica.members();
@@ -123,7 +123,7 @@ impl<C: GroupTypes> Requests<C> {
         rpc::write_reply(&ReplyRow::Confirmed { groups }, &[])
     }
 
-    /// The committed log id, if a local replica leads the group and these votes and the local ones confirm that.
+    /// The committed log id, if a local replica leads the group and `peer_votes` and the local votes confirm its leadership.
     async fn confirm(&self, group: GroupId, theirs: VoteRows) -> Option<LogId> {
         let leader = self.replicas.leader_of(group)?;
         let mut votes = self.replicas.last_votes(group);

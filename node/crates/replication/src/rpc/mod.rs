@@ -4,8 +4,8 @@
 //! payloads. The row holds their lengths.
 //!
 //! Invariants
-//! - A request to a replica names that replica. A node that does not run it refuses, so a late frame never reaches another
-//!   replica.
+//! - A request to a replica names that replica. A node that does not run the replica refuses the request, so a late frame never
+//!   reaches another replica.
 //! - A frame that fails to decode is refused entirely.
 
 mod rows;
@@ -48,7 +48,7 @@ pub(crate) fn too_new_reply(upto: Level) -> Bytes {
     write_reply(&ReplyRow::Newer { upto }, &[])
 }
 
-/// The reply for a request to a replica that does not run here.
+/// The reply for a request to a replica that does not run on this node.
 pub(crate) fn not_here(replica: ReplicaId) -> Bytes {
     refused(format!("replica {replica} does not run here"))
 }
@@ -123,7 +123,7 @@ pub(crate) fn append_entries(lengths: &[(u32, u32)], mut rest: Bytes) -> Result<
 pub(crate) fn take(rest: &mut Bytes, len: u32) -> Result<Bytes, RecordError> {
     let len = usize::try_from(len).unwrap_or(usize::MAX);
     if len > rest.len() {
-        return Err(RecordError::malformed("request", "shorter than the lengths in it"));
+        return Err(RecordError::malformed("request", "the frame is shorter than its length fields say"));
     }
     Ok(rest.split_to(len))
 }

@@ -1,4 +1,4 @@
-//! The rows at the start of frames. Variant and field numbers are never reused once a release has written them.
+//! The fixed header rows at the start of frames. Variant and field numbers are never reused once a release has written them.
 
 use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
@@ -24,7 +24,7 @@ pub(crate) enum RequestRow {
         #[n(4)]
         pre_vote: bool,
     },
-    /// AppendEntries. Heads and blobs follow, in order, with these lengths.
+    /// AppendEntries. The entry heads and blobs follow the row, in order, with these lengths.
     #[n(1)]
     Append {
         #[n(0)]
@@ -37,7 +37,7 @@ pub(crate) enum RequestRow {
         commit: Option<LogIdRow>,
         #[n(4)]
         lengths: Vec<(u32, u32)>,
-        /// How far the leader's own log is synced.
+        /// The last entry that the leader has synced to its own log.
         #[n(5)]
         synced: Option<LogIdRow>,
     },
@@ -88,7 +88,7 @@ pub(crate) enum RequestRow {
         #[n(2)]
         within_ms: u64,
     },
-    /// The stored record of a blob.
+    /// Requests the stored record of a blob.
     #[n(6)]
     Blob {
         #[n(0)]
@@ -147,8 +147,8 @@ pub(crate) enum RequestRow {
         #[n(2)]
         index: LogIndex,
     },
-    /// Several missing blobs. Their records follow, in order, with these lengths. An older node refuses this, and gets its copy
-    /// once it is upgraded.
+    /// Several missing blobs. Their records follow, in order, with these lengths. A node with an older release refuses this
+    /// request, and receives the snapshot once it is upgraded.
     #[n(18)]
     SnapshotBlobs {
         #[n(0)]
@@ -184,12 +184,12 @@ pub(crate) enum RequestRow {
         #[cbor(default)]
         unfit_shelves: Vec<ShelfId>,
     },
-    /// Asks what the receiver saw from these replicas, which are about to restart (DESIGN D10).
+    /// Asks for the last vote and entry that the receiver saw from these replicas, which are about to restart (DESIGN D10).
     #[n(14)]
     Seen {
         #[n(0)]
         of: Vec<ReplicaId>,
-        /// They are already running, so only ask whether they are retired.
+        /// The replicas are already running, so the request only asks whether they are retired.
         #[n(1)]
         #[cbor(default)]
         are_running: bool,
@@ -229,7 +229,7 @@ pub(crate) enum RequestRow {
     /// ReadIndex for several groups, whichever of the two nodes leads them (`requests/shared_reads.rs`).
     #[n(20)]
     Confirm {
-        /// Each with the last votes of the sender's replicas.
+        /// The groups, each with the last votes of the sender's replicas.
         #[n(0)]
         groups: Vec<(GroupId, Vec<(ReplicaId, VoteRow)>)>,
     },
@@ -245,7 +245,7 @@ pub(crate) enum RequestRow {
 /// A node's contribution to a read of one group.
 #[derive(Encode, Decode)]
 pub(crate) struct ConfirmedRow {
-    /// The last votes of its replicas.
+    /// The last votes of the node's replicas of the group.
     #[n(0)]
     pub(crate) votes: Vec<(ReplicaId, VoteRow)>,
     /// The committed log id, if the node leads the group and the votes of both nodes confirm that.
@@ -256,7 +256,7 @@ pub(crate) struct ConfirmedRow {
 /// A reply's fixed part.
 #[derive(Encode, Decode)]
 pub(crate) enum ReplyRow {
-    /// To RequestVote.
+    /// Reply to RequestVote.
     #[n(0)]
     Vote {
         #[n(0)]
@@ -266,7 +266,7 @@ pub(crate) enum ReplyRow {
         #[n(2)]
         last: Option<LogIdRow>,
     },
-    /// To AppendEntries.
+    /// Reply to AppendEntries.
     #[n(1)]
     Append {
         #[n(0)]
@@ -275,7 +275,7 @@ pub(crate) enum ReplyRow {
     /// Success, with no data.
     #[n(2)]
     Done,
-    /// To a proposal: the outcome of applying it. The reply follows.
+    /// Reply to a proposal: the outcome of applying it. The state machine's reply follows.
     #[n(3)]
     Proposed {
         #[n(0)]
@@ -299,13 +299,13 @@ pub(crate) enum ReplyRow {
         #[n(1)]
         committed: Option<LogIdRow>,
     },
-    /// To a query. The state machine's reply follows.
+    /// Reply to a query. The state machine's reply follows.
     #[n(6)]
     Answer {
         #[n(0)]
         index: u64,
     },
-    /// To a request for a blob. Its record follows if an intact one exists.
+    /// Reply to a blob request. The blob's record follows if an intact copy exists.
     #[n(7)]
     Blob {
         #[n(0)]
@@ -334,7 +334,8 @@ pub(crate) enum ReplyRow {
         blobs: Vec<LogIndex>,
         #[n(1)]
         next: Option<LogIndex>,
-        /// Retired replicas of the group have left blobs there, so a [`RequestRow::SnapshotReuse`] is worthwhile.
+        /// Retired replicas of the group have left blobs on the receiver's shelf, so a [`RequestRow::SnapshotReuse`] is
+        /// worthwhile.
         #[n(2)]
         #[cbor(default)]
         may_reuse: bool,
@@ -345,7 +346,7 @@ pub(crate) enum ReplyRow {
         #[n(0)]
         events: Vec<(u64, u32)>,
     },
-    /// To [`RequestRow::Seen`]. Replicas without a record are omitted.
+    /// Reply to [`RequestRow::Seen`]. Replicas without a record are omitted.
     #[n(13)]
     Seen {
         #[n(0)]
@@ -354,12 +355,12 @@ pub(crate) enum ReplyRow {
         #[n(1)]
         #[cbor(default)]
         retired: Vec<ReplicaId>,
-        /// The recovery time of the directory that lists them. See [`crate::GivenUpReplicas::recovered_ms`].
+        /// The recovery time of the directory that lists the retired replicas. See [`crate::GivenUpReplicas::recovered_ms`].
         #[n(2)]
         #[cbor(default)]
         recovered_ms: u64,
     },
-    /// To [`RequestRow::Liveness`]: the node is alive, and this is its time.
+    /// Reply to [`RequestRow::Liveness`]: the node is alive. Carries the node's clock.
     #[n(14)]
     Alive {
         #[n(0)]
@@ -374,7 +375,7 @@ pub(crate) enum ReplyRow {
     /// No effect: the group lacks space for a command that grows it (DESIGN D12).
     #[n(15)]
     NoSpace,
-    /// To [`RequestRow::Digest`].
+    /// Reply to [`RequestRow::Digest`].
     #[n(16)]
     Digest {
         #[cbor(n(0), with = "minicbor::bytes")]
@@ -383,32 +384,33 @@ pub(crate) enum ReplyRow {
         #[cbor(n(1), default, skip_if = "Level::is_first")]
         level: Level,
     },
-    /// To [`RequestRow::Digest`]: the digest is still being computed. Retry.
+    /// Reply to [`RequestRow::Digest`]: the digest is still being computed. The caller should retry.
     #[n(17)]
     DigestInProgress,
-    /// To [`RequestRow::Shared`]. Replies follow, in order, with these lengths. An empty one is not ready yet.
+    /// Reply to [`RequestRow::Shared`]. The individual replies follow, in order, with these lengths. An empty reply is not ready
+    /// yet.
     #[n(18)]
     Shared {
         #[n(0)]
         lengths: Vec<u32>,
     },
-    /// No effect: the request needs a level above `upto`, the highest that the node or group accepts.
+    /// No effect: the request needs a level above `max_level`, the highest that the node or group accepts.
     #[n(19)]
     Newer {
         #[n(0)]
         upto: Level,
     },
-    /// To Confirm.
+    /// Reply to [`RequestRow::Confirm`].
     #[n(20)]
     Confirmed {
         /// In the order of the request.
         #[n(0)]
         groups: Vec<ConfirmedRow>,
     },
-    /// To RollCall.
+    /// Reply to [`RequestRow::RollCall`].
     #[n(21)]
     Present {
-        /// In the order of the request.
+        /// One flag per follower, in the order of the request.
         #[n(0)]
         each: Vec<bool>,
     },

@@ -16,7 +16,7 @@ use crate::api::{
 
 const REASON: &str = "a test injects a fault";
 
-/// How a group fails. Calls that a fault does not name succeed.
+/// How a group fails. Calls that a fault's description does not mention succeed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// A proposal is refused, and has no effect.
@@ -25,7 +25,7 @@ pub enum Fault {
     NoSpace,
     /// A proposal takes effect, but its answer is lost.
     LostAnswer,
-    /// Other proposals overtake it.
+    /// A proposal is delayed, so that other proposals overtake it.
     Slow,
     /// A proposal is applied a second time under another index, as if exactly-once had failed.
     Twice,
@@ -33,7 +33,8 @@ pub enum Fault {
     Held,
     /// Proposals and queries never return.
     Hangs,
-    /// Proposals are uncertain and have no effect. ReadIndex fails. The local replica still answers what it knows.
+    /// Proposals return an uncertain outcome and have no effect. ReadIndex fails. The local replica still answers queries from
+    /// its applied state.
     NoLeader,
     /// ReadIndex and queries fail.
     Unreadable,
@@ -51,22 +52,22 @@ pub enum Fault {
     BlobDamaged(LogIndex),
 }
 
-/// The calls so far.
+/// Call counters.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Counts {
     /// Proposals, whatever their outcome.
     pub proposals: u64,
-    /// Proposals that met [`Fault::Held`].
+    /// Proposals that were blocked by [`Fault::Held`].
     pub held: u64,
     /// Proposals that took effect.
     pub applied: u64,
     /// Applied proposals that had a blob.
     pub blobs: usize,
-    /// Queries that were passed on.
+    /// Queries that were forwarded to the wrapped client.
     pub queries: u64,
     /// Queries and ReadIndex calls that a fault refused.
     pub refused_reads: u64,
-    /// The most bytes of blobs that were in flight at one time.
+    /// The peak number of blob bytes in flight.
     pub in_flight_bytes_max: usize,
     in_flight_bytes: usize,
 }
@@ -214,7 +215,7 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
                 }
                 Some(Fault::Held) => {
                     self.count(group, |counts| counts.held += 1);
-                    self.released.acquire().await.expect("is never closed").forget();
+                    self.released.acquire().await.expect("the semaphore is never closed").forget();
                     self.forward_proposal(group, command, timeout).await
                 }
                 _ => self.forward_proposal(group, command, timeout).await,
@@ -266,7 +267,7 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
 
     fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> BoxFuture<'_, Vec<Option<CheckedPiece>>> {
         match self.persistent_fault(group) {
-            // The caller then reads each blob alone, and meets the fault there.
+            // The caller then reads each blob individually, and those reads hit the fault.
             Some(Fault::BlobsGone { .. } | Fault::BlobsDamaged { .. } | Fault::BlobDamaged(_)) => {
                 Box::pin(ready(vec![None; indexes.len()]))
             }

@@ -1,6 +1,6 @@
-//! A client whose groups are one memory replica each. It applies a proposal at once.
+//! A client whose groups each consist of one in-memory replica. Proposals are applied immediately.
 //!
-//! `bench micro` counts instructions through this client, so it does as little as it can.
+//! `bench micro` counts instructions through this client, so the client does as little work as possible.
 
 use std::collections::BTreeMap;
 use std::future::ready;
@@ -49,7 +49,7 @@ impl<M: StateMachine> MemoryGroups<M> {
         visit(&mut self.group(group).replica)
     }
 
-    /// From now on queries see the present state, unless their token asks for a later one.
+    /// Freezes the state that queries see, unless a query's token requires a later state.
     pub fn freeze_local_replica(&self, group: GroupId) {
         let mut group = self.group(group);
         group.frozen = Some((Token(group.replica.applied), group.replica.view()));

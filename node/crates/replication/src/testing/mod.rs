@@ -2,7 +2,7 @@
 //!
 //! - [`MemoryReplica`] applies entries to any state machine, without Raft, network or disk.
 //! - [`MemoryGroups`] is a client of such replicas. Its calls always succeed.
-//! - [`FaultyGroups`] wraps that client or the real one. It makes calls fail, and counts them.
+//! - [`FaultyGroups`] wraps that client or the real one. It injects faults and counts calls.
 //!
 //! The kit panics if a test names an unknown group, or if the state machine returns an error.
 

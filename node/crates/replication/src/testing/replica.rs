@@ -18,13 +18,13 @@ pub struct Entry {
     log_time_ms: u64,
 }
 
-/// What one transaction did.
+/// The effects of one transaction.
 pub struct Effects {
-    /// The reply to its last entry.
+    /// The reply to the transaction's last entry.
     pub reply: Vec<u8>,
     /// The events of all its entries.
     pub events: Vec<StateEvent>,
-    /// Whether it wrote anything.
+    /// Whether the transaction wrote anything.
     pub has_written: bool,
 }
 
@@ -36,7 +36,7 @@ pub struct MemoryReplica<M> {
     pub store: ReplicaStore,
     /// The index of the last entry.
     pub applied: u64,
-    /// The level at which it applies entries and answers queries. Initially the first level.
+    /// The level at which the replica applies entries and answers queries. Initially the first level.
     pub level: Level,
     /// The log time, in milliseconds since 1970.
     pub now_ms: u64,
@@ -44,7 +44,7 @@ pub struct MemoryReplica<M> {
     pub tick_ms: u64,
     /// Runs after every transaction, for assertions that hold for all commands.
     pub invariant: fn(&Effects),
-    /// The blob of each entry that had one, by index. Freed blobs stay.
+    /// The blob of each entry that had one, by index. Freed blobs are not removed from this map.
     pub blobs: BTreeMap<u64, Bytes>,
     /// All entries so far.
     pub log: Vec<Entry>,
@@ -154,7 +154,7 @@ impl<M: StateMachine> MemoryReplica<M> {
         rows
     }
 
-    /// How many keys begin with this byte.
+    /// Counts the keys that begin with the byte `table`.
     #[must_use]
     pub fn count_rows(&self, table: u8) -> usize {
         self.rows()

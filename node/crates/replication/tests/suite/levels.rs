@@ -1,4 +1,4 @@
-//! A group raises its level while nodes run different versions.
+//! A group raises its level while nodes run different releases.
 
 use std::time::Duration;
 
@@ -27,7 +27,7 @@ async fn applied_at(home: &ReplicaHost, command: Command) -> Level {
     Level(u32::from_be_bytes(applied.reply[..].try_into().expect("a level")))
 }
 
-/// Asks the group's leader to raise the level by one, up to `allowed`.
+/// Asks the group's leader to raise the level by one, up to `max_level`.
 async fn raise_level(homes: &[ReplicaHost], allowed: u32) -> Result<Level, String> {
     loop {
         for home in homes {
@@ -55,7 +55,7 @@ async fn group_raises_its_level_stepwise_and_shelves_record_it() {
     }
     assert_eq!(applied_at(&rig.homes[0], from_level(0)).await, Level(2));
 
-    // The level is in the state, which the next start reads.
+    // The level is stored in the state, so it survives a restart.
     let (replica, home) = rig.leader();
     home.replicator.stop_replica(replica).await;
     let store = home.shelf.replica(replica).expect("it was only stopped");
@@ -89,7 +89,7 @@ async fn level_is_not_raised_while_an_older_version_answers() {
     stop(&rig).await;
 }
 
-/// A node with an older version that was unavailable while its group raised its level receives no data of that level afterwards.
+/// A node with an older release that was unavailable while its group raised its level receives no data of that level afterwards.
 /// `has_log` selects catch-up from the log or from a snapshot.
 async fn check_older_version_gets_no_data(has_log: bool) {
     const PIECES: u8 = 12;

@@ -1,4 +1,4 @@
-//! Nodes come and go.
+//! Tests of nodes that leave and rejoin the cluster.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -77,7 +77,7 @@ async fn returning_node_finds_the_directory_on_an_unknown_node() {
 async fn a_node_proposes_again_after_another_process_has_run_under_its_name() {
     let rig = Rig::new(3).await;
     rig.propose(0).await;
-    // It has no replica, and cannot reach the node whose name it has.
+    // The second process has no replica, and cannot reach the real node whose name it uses.
     let home = rig.homes.iter().find(|home| !home.replicator.leads(GROUP));
     let (node, real) = home
         .map(|home| (home.place.node, &home.replicator))

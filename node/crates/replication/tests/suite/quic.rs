@@ -439,7 +439,7 @@ async fn call_until(
         let number = next.fetch_add(1, Ordering::Relaxed);
         let mut request = vec![b'n'];
         request.extend(number.to_be_bytes());
-        // More than a datagram, so that requests are cut in the middle, too.
+        // Larger than a datagram, so that some requests are also interrupted partway.
         request.resize(20_000, 0);
         // Use a short timeout now and then, so that deadlines expire at every stage of a call.
         let within = Duration::from_millis(if number.is_multiple_of(4) { 1 } else { 5_000 });
@@ -521,7 +521,7 @@ async fn closing_node_finishes_running_requests_and_accepts_no_new_ones() {
         async move { b.close(LONG_TIMEOUT).await }
     });
     eventually("the node closes", || {
-        // Its own calls are refused from the first moment on.
+        // The closing node's outgoing calls are refused immediately.
         let mut call = b.transport.call(node_id(9), Class::Vote, Bytes::new(), LONG_TIMEOUT);
         call.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_ready()
     })
@@ -567,7 +567,7 @@ async fn oldest_connection_is_closed_at_the_per_peer_limit() {
     for _ in 0..=CONNECTIONS_PER_PEER_AND_CLASS {
         connections.push(raw_client(&ca, 1, b"holdfast-vote/2", &b).await);
     }
-    // Another class, and another peer, have a share of their own.
+    // The limit applies separately to each class and each peer.
     let other_class = raw_client(&ca, 1, b"holdfast-bulk/2", &b).await;
     let other_peer = raw_client(&ca, 3, b"holdfast-vote/2", &b).await;
     let closed = connections[0].1.closed().await;
@@ -596,7 +596,7 @@ async fn peer_connects_while_unauthenticated_handshakes_are_exhausted() {
     assert_eq!(c.call(1, Class::Vote, request(b'e', 9)).await, unreachable(1));
     a.add_peer(&b);
     assert_eq!(b.call(1, Class::Vote, request(b'e', 9)).await, Ok(request(b'e', 9)));
-    // The address that it has called from is enough.
+    // The source address of the peer's earlier call is enough to recognize the peer.
     a.peers.remove(node_id(2));
     assert_eq!(b.call(1, Class::Log, request(b'e', 9)).await, Ok(request(b'e', 9)));
 }
@@ -608,7 +608,7 @@ async fn barred_node_is_disconnected_refused_and_notified() {
     b.add_peer(&a);
     let inward = b.spawn(1, Class::Log, request(b's', 7));
     a.wait_for_requests(1).await;
-    // Its address is known only from its own call.
+    // The peer's address is known only from the peer's inbound call.
     let outward = a.spawn(2, Class::Log, request(b's', 7));
     b.wait_for_requests(1).await;
 
@@ -662,7 +662,8 @@ async fn key_revoked_during_the_dial_gets_no_call() {
     let ca = Authority::new();
     let (a, b) = (Node::start(&ca, 1), Node::start(&ca, 2));
     a.add_peer(&b);
-    // The key is accepted only during the handshake. The key change came before the connection was up, and so missed it.
+    // The key is accepted only during the handshake. The key change happened before the connection was established, and so did
+    // not close it.
     let is_accepted = AtomicBool::new(true);
     a.peers.check_keys(move |_| is_accepted.swap(false, Ordering::Relaxed));
     assert_eq!(a.call(2, Class::Log, request(b'e', 1)).await, unreachable(2));

@@ -105,7 +105,7 @@ async fn replica_retired_while_stopped_never_runs_again() {
     rig.write(1).await;
     let (replica, home) = (ReplicaId(REPLICAS.into()), &rig.homes[2]);
     home.replicator.stop_replica(replica).await;
-    // Its own node does not know that it is retired.
+    // The replica's own node does not know that the replica is retired.
     for other in &rig.homes[..2] {
         let given_up = GivenUpReplicas {
             recovered_ms: 0,
@@ -143,7 +143,7 @@ async fn replica_that_lost_acknowledged_data_is_kept_but_does_not_run() {
         "{started:?}"
     );
     assert!(home.replicator.status().is_empty());
-    // It may be the group's best remaining copy.
+    // The replica may be the group's best remaining copy.
     assert_eq!(shelf.replicas().expect("listed")[0].state, ReplicaState::Doubtful);
     for home in &rig.homes {
         home.replicator.stop().await;
@@ -157,7 +157,7 @@ async fn successor_reuses_bodies_left_on_its_shelf() {
     rig.write(PIECES).await;
     rig.purge_logs(PIECES).await;
 
-    // It must not run again, and its data is intact.
+    // The old replica must not run again, but its data is intact.
     let before = rig.wires.bytes.load(Ordering::Relaxed);
     let new = ReplicaId(4);
     rig.replace_replica(ReplicaId(3), new).await;
@@ -196,7 +196,7 @@ async fn piece_lost_on_all_replicas_does_not_block_replication() {
     const PIECES: u8 = 12;
     let rig = Rig::new(REPLICAS).await;
     let (replica, last) = (ReplicaId(REPLICAS.into()), &rig.homes[2]);
-    // Through the log: it was unavailable when the piece was written, and then both other copies were damaged.
+    // Catch-up through the log: the replica was unavailable when the piece was written, and then both other copies were damaged.
     let store = last.shelf.replica(replica).expect("it is there");
     last.replicator.stop_replica(replica).await;
     let mut written = Vec::new();
@@ -216,7 +216,7 @@ async fn piece_lost_on_all_replicas_does_not_block_replication() {
         let read = home.replicator.read_blob(id, WAIT_TIMEOUT).await;
         assert!(matches!(read, Err(ReadError::Damaged(lost)) if lost == id), "{read:?}");
     }
-    // Through a snapshot.
+    // Catch-up through a snapshot.
     rig.purge_logs(PIECES).await;
     let new = ReplicaId(4);
     rig.replace_replica(replica, new).await;
@@ -295,7 +295,7 @@ async fn membership_change_is_done_only_once_committed() {
         matches!(proposed, Err(MemberChangeError::NotAccepted { .. })),
         "{proposed:?}"
     );
-    // The entry is only in its own log.
+    // The entry is only in the leader's log.
     assert_eq!(
         replicator.reconcile_members(GROUP, &wanted, async { true }).await,
         Ok(MemberProgress::InProgress)
@@ -338,7 +338,7 @@ async fn a_leader_that_is_started_again_leads_only_after_an_election() {
     started.await.expect("it runs");
     let leads = |home: &ReplicaHost| home.replicator.leads(GROUP);
     eventually(|| rig.homes.iter().any(leads)).await;
-    // Entries of the term before may be on both other disks, and not on its own.
+    // Entries of the previous term may be on both other disks, but not on the restarted leader's disk.
     let (_, leader) = rig.leader();
     assert!(leader.replicator.status()[0].term > term);
     for home in &rig.homes {

@@ -22,7 +22,8 @@ pub(crate) const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 /// The piece size. Pieces are random bytes, so that they do not compress.
 pub(crate) const PIECE_SIZE: usize = 250_000;
 
-/// A state machine with a row per blob, until a command names that entry. It replies with the level at which it was called.
+/// A state machine that keeps one row per blob, until a later command names the blob's entry. It replies with the level at which
+/// it was called.
 pub(crate) struct Blobs;
 
 impl StateMachine for Blobs {
@@ -108,7 +109,7 @@ impl Transport for TestTransport {
     }
 }
 
-/// A replica's location and the components there.
+/// A replica's location, and the disk, shelf and replicator at that location.
 pub(crate) struct ReplicaHost {
     pub(crate) place: ReplicaPlace,
     pub(crate) disk: MemDisk,
@@ -123,7 +124,7 @@ impl ReplicaHost {
         started.await.expect("it runs");
     }
 
-    /// How many rows of a column are this replica's.
+    /// Counts this replica's rows in a column.
     pub(crate) fn keys_of(&self, replica: ReplicaId, column: Column) -> usize {
         let keys = self.disk.keys(column).into_iter();
         keys.filter(|key| key.starts_with(&replica.0.to_be_bytes())).count()
@@ -242,7 +243,7 @@ impl Rig {
         succeeded.expect("all have the same");
     }
 
-    /// Like `replace_replica`, but if the replicas differ, none is promoted.
+    /// Like `replace_replica`, but if the replicas differ, the new replica is not promoted.
     pub(crate) async fn try_replace_replica(&self, lost: ReplicaId, new: ReplicaId) -> Result<(), MemberChangeError> {
         let home = &self.homes[2];
         home.replicator.stop_replica(lost).await;
@@ -302,7 +303,7 @@ impl Rig {
     }
 }
 
-/// A command with a piece that no other number has.
+/// Builds a command with a piece that is unique to `number`.
 pub(crate) fn with_piece(number: u8) -> Command {
     let mut plain = vec![0; PIECE_SIZE];
     blake3::Hasher::new().update(&[number]).finalize_xof().fill(&mut plain);

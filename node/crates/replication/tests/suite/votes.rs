@@ -26,7 +26,7 @@ fn wanted(rig: &Rig, voters: &[ReplicaId], is_called_off: bool) -> WantedVotes {
     }
 }
 
-/// The voters at the end of a change.
+/// Runs a vote change to completion and returns the resulting voters.
 async fn change(
     rig: &Rig,
     voters: &[ReplicaId],

@@ -17,7 +17,7 @@ use crate::rig::{REPLICA, Rig, TIMEOUT};
 
 /// The offset of the byte that names the compression.
 const COMPRESSION: usize = 13;
-/// Entries with a piece. Each has a blob file of its own.
+/// The indexes of the entries that have a piece. Each piece is in a separate blob file.
 const PIECES: [u64; 2] = [300, 700];
 
 fn record(index: u64) -> Bytes {

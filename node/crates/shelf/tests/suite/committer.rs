@@ -12,7 +12,7 @@ use shelf::{
 
 #[derive(Default)]
 struct GateState {
-    /// Writes of log entries alone.
+    /// Blocks only the writes that contain log entries.
     entries_held: bool,
     syncs_held: bool,
     syncs: usize,
@@ -42,7 +42,7 @@ impl GatedEngine {
         );
     }
 
-    /// Counts only blocked calls: the others return before a test could see them.
+    /// Counts only blocked calls: other calls return before a test could observe them.
     fn pass_gate(&self, held: impl Fn(&GateState) -> bool) {
         if !held(&self.seen.lock().expect("not poisoned")) {
             return;
@@ -232,7 +232,7 @@ fn failing_a_hung_shelf_releases_all_waiters() {
     assert_eq!(runtime.block_on(shelf.failed()).class(), ErrorClass::Stalled);
     assert!(!shelf.close(Duration::from_millis(20)), "its threads still hang");
 
-    // The disk answers after all. The hung call gets its real result, once.
+    // The disk finally responds. The hung call gets its real result, once.
     gated.change(|seen| seen.syncs_held = false);
     assert_eq!(told.recv().expect("told").0, "in the disk");
     store.append(vec![entry(2)], done("later"));

@@ -38,7 +38,7 @@ impl Rig {
         }
     }
 
-    /// Opens; any engine opened before must be gone.
+    /// Opens an engine. Any engine opened earlier must have been dropped.
     fn open(&self) -> Arc<dyn Engine> {
         match self {
             Self::Mem(disk) => {

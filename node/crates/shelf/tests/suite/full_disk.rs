@@ -1,6 +1,6 @@
 //! A disk that fills up in the middle of a flush.
 //!
-//! The test starts this program again, with a small file system of its own as the temporary directory.
+//! The test re-executes its own binary, with a small dedicated file system as the temporary directory.
 
 use std::process::Command;
 use std::sync::mpsc;

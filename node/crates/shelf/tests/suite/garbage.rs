@@ -72,7 +72,8 @@ fn unreadable(shelf: &Shelf) -> Vec<u8> {
     (0..PIECES).filter(|number| !is_right(*number)).collect()
 }
 
-/// Closes the shelf, which has to take writes until then. Returns how many pieces its files hold, deleted ones included.
+/// Closes the shelf, which must still accept writes at that point. Returns how many pieces its files hold, including deleted
+/// pieces.
 fn pieces_on_disk(rig: &Rig, shelf: &Shelf) -> u8 {
     shelf.request_scrub().expect("it takes writes");
     assert!(shelf.close(TIMEOUT));

@@ -17,7 +17,7 @@ use shelf::{
 };
 
 const REPLICA: ReplicaId = ReplicaId(1);
-/// Past any index that a history reaches.
+/// An upper bound on the indexes that a history reaches.
 const INDEXES: u64 = 200;
 
 /// What a reader can see of a replica.
@@ -86,13 +86,13 @@ impl Image {
 enum Step {
     /// Append this many entries.
     Append(u64),
-    /// Cut off this many entries, none of them applied.
+    /// Truncate this many entries, none of which is applied.
     Truncate(u64),
     /// Purge, keeping this many applied entries.
     Purge(u64),
     Vote(u8),
     Apply(u64),
-    /// Install a snapshot this far past what is applied, and purge up to it.
+    /// Install a snapshot this far past the applied index, and purge up to the snapshot.
     Install(u64),
     /// In a simulation: sync.
     Pump,
@@ -110,18 +110,18 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// Runs a history and keeps what a reader should see after each step.
+/// Runs a history and records what a reader should see after each step.
 struct Driver {
     shelf: Shelf,
     store: ReplicaStore,
     image: Image,
-    /// (freeing entry, blob) that no purge has passed.
+    /// The (freeing entry, blob) pairs that have not been purged yet.
     freed: Vec<(u64, u64)>,
-    /// One per step that changes anything.
+    /// One image per step that changes anything.
     images: Vec<Image>,
     /// Number of the last image known to be durable.
     acknowledged: Arc<AtomicUsize>,
-    /// Makes an entry differ from the one that it replaces.
+    /// Makes an entry differ from the entry that it replaces.
     version: u32,
 }
 
@@ -278,8 +278,8 @@ impl Driver {
         staging.put_state(state.clone()).expect("written");
         staging.put_blobs([(LogIndex(upto), blob.clone())]).expect("written");
         let gathered = staging.complete().expect("flushed");
-        // Openraft purges right behind an install, so a state ahead of the log is never left for long; here both wait
-        // in one queue.
+        // Openraft purges immediately after an install, so the state is never ahead of the log for long. Here both operations
+        // wait in the same queue.
         self.image.state = state.into_iter().collect();
         self.image.blobs.retain(|index, _| *index > upto);
         self.image.blobs.insert(upto, blob);
@@ -298,7 +298,7 @@ impl Driver {
             assert!(receiver.recv().expect("told"));
             self.purge(upto);
         } else {
-            // A log that ends before the snapshot: nothing of it may be seen once the state is ahead of it.
+            // If the log ends before the snapshot, none of its entries may be visible once the state is ahead of the log.
             self.store
                 .purge(LogIndex(upto), Bytes::from(format!("marker {upto}")), self.done());
             gathered.install(LogIndex(upto), Box::new(told));
@@ -335,7 +335,7 @@ fn matches_model(shelf: Shelf, history: &[Step]) -> (Shelf, ReplicaStore, Image)
     (driver.shelf, driver.store, driver.image)
 }
 
-/// Failing seeds are kept beside this file.
+/// Failing seeds are saved next to this file.
 fn config(cases: u32) -> ProptestConfig {
     let failure_persistence = Some(Box::new(FileFailurePersistence::WithSource("regressions")) as Box<_>);
     ProptestConfig {

@@ -82,7 +82,7 @@ fn end(store: &ReplicaStore) -> u64 {
     last.map_or(0, |last| last.0 + 1)
 }
 
-/// The writer: appends, votes, applies and purges as fast as it can, and says on standard output what is durable.
+/// The writer: appends, votes, applies and purges as fast as it can, and reports durable writes on standard output.
 fn write_forever(root: &Path) {
     let shelf = open(root, &pool());
     let threads: Vec<_> = (1..=REPLICAS)
@@ -140,7 +140,7 @@ fn report_when_durable(
 ) -> shelf::Completion {
     Box::new(move |result| {
         result.expect("durable");
-        // One write, so that a line is there whole or not at all.
+        // Use a single write, so that a line is printed completely or not at all.
         std::io::stdout()
             .lock()
             .write_all(format!("{what} {id} {value}\n").as_bytes())

@@ -1,4 +1,4 @@
-//! Tests of shelf levels: which programs may open a shelf, and that others leave it unchanged.
+//! Tests of shelf levels: which releases may open a shelf, and that other releases leave it unchanged.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -20,7 +20,7 @@ fn mark(level: u32) -> LevelMark {
     }
 }
 
-/// The identity of the rig's shelf, as programs write it that know this format.
+/// The identity file of the rig's shelf, as written by a release that uses this format.
 fn identity(format: u8) -> Vec<u8> {
     let ids = [1, 2, 3].map(|id| [&[0x50][..], &[id; 16]].concat()).concat();
     let body = [&[0x84, format][..], &ids].concat();
@@ -46,7 +46,7 @@ fn image(dir: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 }
 
 impl Rig {
-    /// The configuration of a program that knows the levels up to `knows`.
+    /// The configuration of a release that supports the levels up to `max_level`.
     fn up_to(&self, knows: u32) -> ShelfConfig {
         ShelfConfig {
             max_level: Level(knows),
@@ -59,9 +59,9 @@ impl Rig {
     }
 }
 
-/// Asserts that no operation of this program changes the shelf. Returns the error text.
+/// Asserts that no operation with this configuration changes the shelf. Returns the error text.
 fn assert_unmodified(rig: &Rig, config: &ShelfConfig) -> String {
-    // A process died while opening the shelf. Only a program that knows the level may clean up.
+    // A process died while opening the shelf. Only a release that supports the level may clean up.
     fs::create_dir(rig.path("shelf/db.before.new")).expect("made");
     fs::write(rig.path("shelf/db.before.new/CURRENT"), "a name").expect("written");
     let dir = fs::File::open(&config.dir).expect("opens");

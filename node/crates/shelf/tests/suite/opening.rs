@@ -128,7 +128,7 @@ fn clean_shutdown_is_trusted_and_a_crash_is_checked_against_the_mark() {
     while fs::metadata(rig.path("state").join("marks")).is_err() {
         std::thread::yield_now();
     }
-    // Dropped without an orderly stop. The lock goes with the last handle, on the committer's thread.
+    // Dropped without a clean shutdown. The lock is released with the last handle, on the committer's thread.
     drop((shelf, store));
     let verdict = loop {
         match rig.open() {
@@ -153,7 +153,7 @@ fn open_shelf_has_no_clean_shutdown_marker() {
     assert!(shelf.close(TIMEOUT) && says_so());
 }
 
-/// Lets a shelf acknowledge entries 0..10, and puts back the database as it was after 0..5.
+/// Lets a shelf acknowledge entries 0..10, and then restores the database to its state after entries 0..5.
 fn rolled_back() -> Rig {
     let rig = Rig::new();
     let (shelf, _) = rig.open_trusted();

@@ -15,7 +15,7 @@ use crate::rig::{REPLICA, Rig, TIMEOUT, copy_dir};
 const ENTRIES: u64 = 20;
 
 impl Rig {
-    /// A shelf that acknowledged entries and whose machine then died: the files are as they were at that moment.
+    /// A shelf that acknowledged entries before its machine crashed. The files are as they were at the crash.
     fn crashed() -> Self {
         let rig = Self::new();
         let (shelf, _) = rig.open_trusted();
@@ -31,7 +31,7 @@ impl Rig {
             );
             receiver.recv().expect("called").expect("durable");
         }
-        // Only a mark that is up to date shows what is missing.
+        // Only an up-to-date high-water mark reveals missing data.
         while !rig.mark_is(shelf.high_water()) {
             std::thread::yield_now();
         }
@@ -51,7 +51,7 @@ impl Rig {
         files.find(has_text).expect("there is one")
     }
 
-    /// The write-ahead log with something in it.
+    /// The write-ahead log that is not empty.
     fn log(&self) -> PathBuf {
         let files = fs::read_dir(self.path("shelf/db")).expect("lists");
         let logs = files
@@ -80,7 +80,7 @@ fn contents(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
     files
 }
 
-/// Where the records of a log of one block begin, and where it ends.
+/// The start offsets of the records in a single-block log, followed by the log's end offset.
 fn record_starts(log: &[u8]) -> Vec<usize> {
     let next = |at: &usize| Some(at + 7 + usize::from(u16::from_le_bytes(*log.get(at + 4..)?.first_chunk()?)));
     std::iter::successors(Some(0), next).collect()
@@ -136,7 +136,7 @@ fn damaged_record_does_not_truncate_acknowledged_writes() {
     assert!(contents(&rig.path("shelf/db")) == before, "nothing was written");
     assert!(examine(&rig.config()).all_passed(), "it says the same twice");
 
-    // The bit flips back: everything is there.
+    // Flipping the bit back restores all data.
     bytes[middle] ^= 1;
     fs::write(&log, &bytes).expect("written");
     assert_eq!(entries(&rig.open_trusted().0), 20);
@@ -148,7 +148,7 @@ fn log_is_truncated_at_zeroed_hole_unless_acknowledged_writes_follow() {
     let log = rig.log();
     let bytes = fs::read(&log).expect("reads");
     let records = record_starts(&bytes);
-    // The last entry but one is in the hole, and the last one begins the next block.
+    // The second-to-last entry is in the hole, and the last entry begins the next block.
     let [.., lost, last, _end] = records[..] else {
         panic!("{records:?}")
     };
@@ -171,7 +171,7 @@ fn log_is_truncated_at_zeroed_hole_unless_acknowledged_writes_follow() {
 fn incomplete_manifest_is_refused_even_without_recorded_lengths() {
     let rig = Rig::crashed();
     let (shelf, _) = rig.open_trusted();
-    // The batch number is then right without any table.
+    // The batch number is then correct even without any table.
     shelf.create_replica(ReplicaId(6), GroupId(1)).expect("created");
     assert!(shelf.close(TIMEOUT));
     fs::remove_file(rig.path("shelf/log-lengths")).expect("removed");
@@ -182,7 +182,7 @@ fn incomplete_manifest_is_refused_even_without_recorded_lengths() {
         let before = contents(&rig.path("shelf/db"));
         match rig.open() {
             Err(error) => assert_eq!(error.class(), ErrorClass::Medium, "{error}"),
-            // At most compactions are missing whose inputs are still there.
+            // The only missing edits are compactions whose inputs still exist.
             Ok(OpenOutcome::Trusted(shelf, _)) => return assert_eq!(entries(&shelf), 20, "cut at {cut}"),
             Ok(OpenOutcome::Doubtful(doubtful)) => panic!("cut at {cut}: {}", doubtful.verdict()),
         }
@@ -261,7 +261,7 @@ fn renewed_shelf_is_empty_and_trusted_and_keeps_its_old_database() {
 
     let again = shelf::renew(&rig.config(), &rig.pool).expect("renewed");
     assert!(again != old && old.is_dir() && again.is_dir());
-    // It crashes immediately, and no other disk has a mark of it.
+    // The renewed shelf crashes immediately, and no other disk has a high-water mark for it.
     fs::remove_file(rig.path("shelf/clean-stop")).expect("removed");
     assert_eq!(rig.open_trusted().0.replicas().expect("listed"), []);
 }
@@ -271,14 +271,14 @@ fn interrupted_renewal_is_completed_by_the_next_open_or_renewal() {
     for by_renewal in [false, true] {
         let rig = Rig::crashed();
         shelf::renew(&rig.config(), &rig.pool).expect("renewed");
-        // As it is between the two renames.
+        // Simulate the state between the two renames.
         fs::rename(rig.path("shelf/db"), rig.path("shelf/db.new")).expect("renamed");
         if by_renewal {
             shelf::renew(&rig.config(), &rig.pool).expect("renewed");
         }
         assert_eq!(rig.open_trusted().0.replicas().expect("listed"), []);
     }
-    // A new database that was never finished is not looked at.
+    // A new database that was never finished is ignored.
     let rig = Rig::crashed();
     fs::create_dir(rig.path("shelf/db.new")).expect("made");
     assert_eq!(entries(&rig.open_trusted().0), 20);
@@ -319,7 +319,7 @@ fn examination_reports_problems_and_leaves_no_files() {
 #[test]
 fn scrub_finds_corruption_in_a_blob_file() {
     let rig = Rig::crashed();
-    // Recovery writes the bodies to a file of their own.
+    // Recovery writes the bodies to a separate blob file.
     assert!(rig.open_trusted().0.close(TIMEOUT));
     let files = fs::read_dir(rig.path("shelf/db")).expect("lists");
     let mut files = files.map(|file| file.expect("listed").path());

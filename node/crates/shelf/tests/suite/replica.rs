@@ -385,7 +385,7 @@ fn an_install_switches_state_and_keeps_the_log_past_it() {
         Some("1".into())
     );
 
-    // Another leader begins with one of its own.
+    // Another leader begins to send a different snapshot.
     let gathered = staging.complete().expect("flushed");
     let refused = |begun: Result<shelf::Staging<'_>, ShelfError>| begun.err().map(|error| error.class());
     assert_eq!(refused(store.stage(b"snapshot 3")), Some(ErrorClass::Refused));
@@ -415,7 +415,7 @@ fn only_staged_blobs_are_reused_for_the_next_snapshot() {
     drop(first);
     let second = store.stage(b"snapshot 2").expect("stages");
     assert_eq!(second.view().expect("opens").get(b"row").expect("reads"), None);
-    // Of the first six this snapshot needs the even ones; what comes later is for another call.
+    // Of the first six blobs this snapshot needs the even ones. Later blobs are handled by another call.
     let wanted = |index: LogIndex, record: &[u8]| index.0.is_multiple_of(2) && *record == blob(index.0);
     let stay = second.retain_blobs(LogIndex(0)..LogIndex(6), wanted).expect("sorted");
     assert!(stay.into_iter().eq([0, 2, 4].map(LogIndex)));
@@ -424,7 +424,7 @@ fn only_staged_blobs_are_reused_for_the_next_snapshot() {
     assert_eq!(there.collect::<Vec<_>>(), [0, 2, 4, 6, 7, 8]);
     drop(view);
 
-    // An unreadable blob is dropped with those after it. They are sent again.
+    // An unreadable blob is dropped together with the blobs after it. The leader sends them again.
     let key = disk.keys(shelf::Column::Blob).remove(1);
     disk.corrupt(shelf::Column::Blob, &key);
     let stay = second

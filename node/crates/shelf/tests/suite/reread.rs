@@ -72,7 +72,7 @@ fn scan_resumes_after_the_last_row_on_a_misread() {
             rows.push(u64::from_be_bytes(key.try_into().expect("eight bytes")));
             ControlFlow::Continue(())
         };
-        // More failures than one position may have, but the scan advances each time.
+        // There are more failures than the retry limit for one position, but the scan advances each time.
         misread(&disk, 8);
         let scanned = if reverse {
             view.scan_reverse(&KeyRange::all(), &mut visit)
@@ -127,7 +127,7 @@ fn unreadable_state_fails_the_shelf_but_an_unreadable_blob_does_not() {
     assert!(view.get(&3_u64.to_be_bytes()).is_err());
     assert_eq!(shelf.failure().map(|error| error.class()), Some(ErrorClass::Medium));
     let outcomes: Vec<_> = shelf.incidents().iter().map(|incident| incident.outcome).collect();
-    // Only the checksum of the blob was wrong, so putting it back read it once more.
+    // Only the blob's checksum was wrong, so restoring the blob read it once more.
     assert_eq!(outcomes, [Reread::WrongEachTime; 3]);
 }
 

@@ -13,7 +13,7 @@ pub(crate) const IDENTITY: ShelfIdentity = ShelfIdentity {
     shelf: ShelfId([3; 16]),
 };
 pub(crate) const REPLICA: ReplicaId = ReplicaId(5);
-/// Long enough for any machine; nothing is measured by it.
+/// Long enough for any machine. No test measures time with it.
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// A temporary directory with the shelf in `shelf` and the state directory in `state`.
@@ -26,13 +26,13 @@ pub(crate) struct Rig {
 impl Drop for Rig {
     fn drop(&mut self) {
         let shelf = fs::File::open(self.path("shelf/holdfast-shelf"));
-        // There may be none.
+        // The shelf may not exist.
         let _ = shelf.and_then(|shelf| shelf.lock());
     }
 }
 
 impl Rig {
-    /// Both directories are empty.
+    /// Creates a rig in which both directories are empty.
     pub(crate) fn empty() -> Self {
         let rig = Self {
             root: tempfile::tempdir().expect("temporary directory"),
@@ -44,7 +44,7 @@ impl Rig {
         rig
     }
 
-    /// With a new shelf.
+    /// Creates a rig with a new shelf.
     pub(crate) fn new() -> Self {
         let rig = Self::empty();
         rig.init().expect("made");
@@ -97,7 +97,7 @@ impl Rig {
     }
 }
 
-/// Copies the files of a directory that has no others below it.
+/// Copies the files of a directory that has no subdirectories.
 pub(crate) fn copy_dir(from: &Path, to: &Path) {
     fs::create_dir(to).expect("made");
     for entry in fs::read_dir(from).expect("lists") {

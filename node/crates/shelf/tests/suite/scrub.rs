@@ -6,7 +6,7 @@ use shelf::piece::{self, PiecePosition};
 use shelf::{Column, DamagedPiece, ErrorClass, LogEntry, MemDisk, ReplicaStore, ScrubReport, ScrubStep, Shelf};
 
 const REPLICAS: [ReplicaId; 2] = [ReplicaId(3), ReplicaId(4)];
-/// Every second entry has a piece, and all of them are more than one page.
+/// Every second entry has a piece, and together the pieces fill more than one scrub page.
 const ENTRIES: u64 = 60;
 
 fn open(disk: &MemDisk) -> Shelf {
@@ -65,7 +65,7 @@ fn damaged_pieces_are_found_one_by_one_and_the_rest_is_read() {
         replica: REPLICAS[replica],
         index: LogIndex(index),
     };
-    // The first, two in a row, the last; the latter of another replica.
+    // Damage the first piece, two consecutive pieces, and the last piece, which belongs to another replica.
     let bad = [piece(0, 1), piece(0, 21), piece(0, 23), piece(1, ENTRIES - 1)];
     let keys = disk.keys(Column::Blob);
     for piece in bad {
@@ -92,7 +92,7 @@ fn damaged_pieces_are_found_one_by_one_and_the_rest_is_read() {
 fn a_piece_of_a_newer_program_is_not_damaged() {
     let disk = written();
     for (at, unknown) in [(0, 2), (1, 3), (2, 1)] {
-        // Its version, its codec, the key that it is encrypted with.
+        // Change the record's version, its codec, or the id of its encryption key.
         disk.alter(Column::Blob, &disk.keys(Column::Blob)[at], |record| {
             record[at] = unknown
         });

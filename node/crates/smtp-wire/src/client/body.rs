@@ -1,7 +1,7 @@
 //! Encodes a streamed message for the wire (RFC 5321 4.5.2).
 //!
 //! Invariants, for any chunking of the input
-//! - CR and LF are sent only as a pair, and the message ends with one.
+//! - CR and LF are sent only as a pair, and the message ends with CR LF.
 //! - For DATA, a dot after any line ending is doubled, so no server can find an end-of-data sequence in the message.
 //! - The UTF-8 header of a message received with SMTPUTF8 is sent only to a server that supports SMTPUTF8.
 
@@ -35,7 +35,7 @@ impl Body {
         }
     }
 
-    /// Takes the next bytes.
+    /// Encodes the next bytes of the message.
     pub(super) fn push(&mut self, mut bytes: &[u8]) -> Result<(), UnmetRequirement> {
         if self.needs_ascii_header
             && let Some(first) = bytes.iter().position(|byte| !byte.is_ascii())

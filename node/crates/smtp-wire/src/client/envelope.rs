@@ -91,7 +91,7 @@ fn events(notify: Notify) -> String {
     }
 }
 
-/// RFC 3461 4.
+/// Encodes text as xtext (RFC 3461 4).
 fn xtext(text: &str) -> String {
     let mut written = String::with_capacity(text.len());
     for byte in text.bytes() {

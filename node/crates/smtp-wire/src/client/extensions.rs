@@ -17,7 +17,7 @@ pub(super) struct Extensions {
     pub(super) utf8: bool,
     pub(super) dsn: bool,
     pub(super) size: bool,
-    /// The largest message, if SIZE names one.
+    /// The maximum message size, if SIZE announces a limit.
     pub(super) bytes_max: Option<NonZeroU64>,
 }
 

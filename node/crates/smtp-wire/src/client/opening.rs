@@ -17,11 +17,11 @@ pub(super) enum Command {
     StartTls,
     AuthLogin,
     User,
-    /// The line that has the password.
+    /// The line that carries the password.
     Password,
     /// `AUTH XOAUTH2` without the token.
     AuthToken,
-    /// The line that has the token.
+    /// The line that carries the token.
     Token,
     /// The empty line that a server expects after it has explained why it rejects a token.
     TokenRefused,
@@ -31,7 +31,7 @@ impl Client {
     /// Call when the TLS handshake is complete. The client starts over with EHLO.
     ///
     /// # Panics
-    /// Unless the step is [`StartTls`](super::Step::StartTls).
+    /// Panics unless the step is [`StartTls`](super::Step::StartTls).
     pub fn tls_started(&mut self) {
         assert!(matches!(self.phase, Phase::Handshake), "no TLS handshake is pending");
         (self.phase, self.config.tls) = (Phase::Opening, Tls::Active);

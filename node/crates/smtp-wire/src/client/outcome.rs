@@ -7,15 +7,16 @@ use super::Reply;
 pub enum Outcome {
     /// The server accepted the message with this reply.
     Taken(Reply),
-    /// The server rejected it, temporarily (4xx) or permanently (5xx).
+    /// The server rejected the message, temporarily (4xx) or permanently (5xx).
     Refused(Reply),
-    /// The transaction had too many recipients. It settled at least one, and this one can be retried in another transaction.
+    /// The transaction had too many recipients. It decided the outcome of at least one recipient, and this recipient can be
+    /// retried in another transaction.
     Left,
     /// The server cannot handle this message.
     Unfit(UnmetRequirement),
-    /// The connection ended first.
+    /// The connection ended before the outcome was known.
     CutOff {
-        /// Why it ended.
+        /// Why the connection ended.
         failure: Failure,
         /// Whether the whole message had been sent. If so, the server may have accepted it.
         is_in_doubt: bool,
@@ -28,7 +29,7 @@ pub enum UnmetRequirement {
     /// SIZE names a limit, in bytes, and the message is larger (RFC 1870 6).
     #[error("the server takes no message of more than {0} bytes")]
     Room(u64),
-    /// A local part is not ASCII (RFC 6531 3.2). Domains are A-labels, and need nothing.
+    /// A local part is not ASCII (RFC 6531 3.2). Domains are A-labels, and need no extension.
     #[error("an address is not ASCII, and the server lacks SMTPUTF8")]
     Utf8Address,
     /// The message came with SMTPUTF8, and its header is not ASCII.

@@ -14,7 +14,7 @@ use crate::limits::{REPLY_KEPT_BYTES_MAX, REPLY_READ_BYTES_MAX};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reply {
     code: u16,
-    /// Its lines without their codes, joined by line feeds.
+    /// The reply's lines without their codes, joined by line feeds.
     text: String,
 }
 
@@ -40,7 +40,7 @@ impl Reply {
     }
 }
 
-/// One line of at most [`REPLY_KEPT_BYTES_MAX`] bytes, as in `550 5.1.1 no such user`.
+/// Formats the reply as one line of at most [`REPLY_STORED_BYTES_MAX`] bytes, as in `550 5.1.1 no such user`.
 impl fmt::Display for Reply {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut words = self.code.to_string();

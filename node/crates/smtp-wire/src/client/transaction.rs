@@ -1,6 +1,7 @@
 //! One message on an open connection: MAIL, RCPT, and DATA or BDAT (RFC 3030), pipelined if the server can (RFC 2920).
 //!
-//! Invariant: only [`Client::end_content`] writes the end of a message, and only the reply to that marks a recipient as accepted.
+//! Invariant: only [`Client::end_content`] writes the end of a message, and only the reply to that end marks a recipient as
+//! accepted.
 
 use std::collections::VecDeque;
 
@@ -27,7 +28,7 @@ pub(super) enum Command {
 pub(super) struct Transaction {
     /// Commands that are not written yet.
     lines: VecDeque<(String, Command)>,
-    /// For each recipient. `None` while it may still get the message.
+    /// The outcome for each recipient. `None` while the recipient may still get the message.
     outcomes: Vec<Option<Outcome>>,
     has_accepted: bool,
     /// Whether the server waits for the message.
@@ -74,7 +75,7 @@ impl Client {
     /// Begins a transaction.
     ///
     /// # Panics
-    /// Unless the client [is ready](Self::is_ready).
+    /// Panics unless the client [is ready](Self::is_ready).
     pub fn begin(&mut self, envelope: &Envelope<'_>) {
         assert!(self.is_ready(), "a transaction needs a connection that is ready");
         let mail = envelope.mail(&self.extensions);
@@ -108,10 +109,10 @@ impl Client {
         }));
     }
 
-    /// Takes the next bytes of the message.
+    /// Encodes the next bytes of the message.
     ///
     /// # Panics
-    /// Unless the step is [`Content`](super::Step::Content).
+    /// Panics unless the step is [`Content`](super::Step::Content).
     pub fn content(&mut self, bytes: &[u8]) {
         let transaction = self.streaming();
         if let Err(lack) = transaction.body.push(bytes) {
@@ -126,7 +127,7 @@ impl Client {
     /// Ends the message. The next output completes it.
     ///
     /// # Panics
-    /// Unless the step is [`Content`](super::Step::Content).
+    /// Panics unless the step is [`Content`](super::Step::Content).
     pub fn end_content(&mut self) {
         self.streaming().body.finish();
         self.write_body(Command::End);

@@ -7,7 +7,7 @@ use super::{BadCommand, Command};
 /// The arguments of the command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct AuthCommand {
-    /// As the client wrote it.
+    /// The mechanism name as the client wrote it.
     pub(crate) mechanism: String,
     pub(crate) initial: Option<Response>,
 }

@@ -16,7 +16,7 @@ pub(super) fn set<T>(parameter: &mut Option<T>, value: Option<T>) -> Result<(), 
     Ok(())
 }
 
-/// `RET`.
+/// Parses the value of `RET`.
 pub(super) fn returned(value: &[u8]) -> Option<Returned> {
     match value.to_ascii_uppercase().as_slice() {
         b"FULL" => Some(Returned::Full),
@@ -25,12 +25,12 @@ pub(super) fn returned(value: &[u8]) -> Option<Returned> {
     }
 }
 
-/// `ENVID`.
+/// Parses the value of `ENVID`.
 pub(super) fn envelope_id(value: &[u8]) -> Option<String> {
     decoded(value).filter(|id| id.is_ascii() && value.len() <= ENVELOPE_ID_BYTES_MAX)
 }
 
-/// `NOTIFY`.
+/// Parses the value of `NOTIFY`.
 pub(super) fn notify(value: &[u8]) -> Option<Notify> {
     let mut notify = Notify::default();
     if value.eq_ignore_ascii_case(b"NEVER") {
@@ -47,8 +47,8 @@ pub(super) fn notify(value: &[u8]) -> Option<Notify> {
     Some(notify)
 }
 
-/// `ORCPT`. A UTF-8 address is converted to the ASCII form that every server accepts (RFC 6533 3), regardless of its declared
-/// type.
+/// Parses the value of `ORCPT`. A UTF-8 address is converted to the ASCII form that every server accepts (RFC 6533 3), regardless
+/// of its declared type.
 pub(super) fn original(value: &[u8]) -> Option<String> {
     let text = decoded(value).filter(|_| value.len() <= ORIGINAL_RECIPIENT_BYTES_MAX)?;
     let (kind, address) = text.split_once(';')?;

@@ -17,7 +17,7 @@ pub enum HelloVerb {
 /// The client's greeting.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hello {
-    /// The command that it used.
+    /// The command that the client used.
     pub verb: HelloVerb,
     /// The client's name: 1 to [`HELLO_BYTES_MAX`] octets of printable ASCII without spaces. Any other octet is replaced by `?`.
     /// There is no further validation, and RFC 5321 4.1.4 forbids rejecting the name. Clients behind NAT cannot know their name,

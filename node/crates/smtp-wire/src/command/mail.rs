@@ -8,10 +8,10 @@ use crate::path::{Path, read_path};
 /// The body type that a client declares (RFC 6152 3). Both types are stored unchanged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum BodyType {
-    /// Nothing over 127.
+    /// No byte above 127.
     #[default]
     SevenBit,
-    /// Any bytes in lines.
+    /// Lines that may contain 8-bit bytes.
     EightBitMime,
 }
 
@@ -52,7 +52,7 @@ pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
                 request.declared_bytes = Some(number(value).ok_or(BadCommand::ParameterValue)?);
             }
             (b"BODY", Some(value)) => request.body = body_type(value)?,
-            // Names who submitted the message at another server. It is not trusted, and is ignored.
+            // The parameter names who submitted the message at another server. It is not trusted, and is ignored.
             (b"AUTH", Some(value)) if !value.is_empty() => {}
             (b"SMTPUTF8", None) => request.is_utf8 = true,
             (b"RET", value) => dsn::set(&mut request.dsn.returned, value.and_then(dsn::returned))?,

@@ -1,8 +1,8 @@
 //! The message of a transaction, by DATA (RFC 5321 4.1.1.4) or in BDAT chunks (RFC 3030).
 //!
 //! A failed message is read and discarded to its end, because only then do client and server agree again on what is a command. A
-//! failed chunk is answered at once, and chunks already in flight after it get the same reply (RFC 3030 2). After the end of the
-//! message, LMTP sends one reply per accepted recipient, even for a failure (RFC 2033 4.2).
+//! failed chunk is answered immediately, and chunks already in flight after it get the same reply (RFC 3030 2). After the end of
+//! the message, LMTP sends one reply per accepted recipient, even for a failure (RFC 2033 4.2).
 
 use bytes::{Buf, Bytes};
 use line_wire::Mode;
@@ -157,7 +157,7 @@ impl Server {
             .is_some_and(|open| open.intake.is_some() || open.failure.is_some())
     }
 
-    /// Takes the next bytes of the message.
+    /// Validates the next bytes of the message and passes them to the session.
     fn take_message(&mut self, bytes: Bytes) {
         let Some(transaction) = &mut self.transaction else {
             return;

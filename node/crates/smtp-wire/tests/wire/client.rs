@@ -1,4 +1,4 @@
-//! The client's side: transcripts in which the test plays the server, and any message sent to our own server.
+//! Tests of the client: transcripts in which the test plays the server, and arbitrary messages sent to our own server.
 //!
 //! Consecutive `S:` lines arrive as one piece. Consecutive `C:` lines are all that the client sends before it has to wait. `TLS`
 //! is a handshake, and `LOST` the end of the connection.

@@ -46,7 +46,7 @@ pub(crate) struct Session {
     pub(crate) has_quit: bool,
     pub(crate) can_store: bool,
     open: Delivered,
-    /// LOGIN, if that is the mechanism.
+    /// The state of the LOGIN exchange, if LOGIN is the mechanism.
     login: Option<LoginExchange>,
 }
 

@@ -90,7 +90,7 @@ fn run(config: &Config, input: &[u8], cuts: &[usize]) -> (Vec<Event>, Vec<u8>) {
 fn answer(server: &mut Server, event: &Event) {
     match event {
         Event::Mail(_) | Event::Rcpt(..) | Event::DataStart | Event::Auth(_) => server.accept().unwrap(),
-        // A negotiation would have to be cut out of the input; refusing keeps what follows comparable.
+        // A TLS negotiation would have to be removed from the input. Refusing STARTTLS keeps the following input comparable.
         Event::StartTls => server.refuse(replies::tls_unavailable()).unwrap(),
         Event::DataEnd(_) => while server.conclude(&replies::delivered("x")).unwrap() > 0 {},
         Event::Hello(_) | Event::Chunk(_) | Event::DataRefused(_) | Event::Reset | Event::Quit | Event::Closed(_) => {}
@@ -135,7 +135,7 @@ proptest! {
             tls: Tls::Absent,
             auth: AuthPolicy::Hidden,
         };
-        // An empty line first, so that the rest is not a header.
+        // Start with an empty line, so that the following lines are not a header.
         let message: String = lines.iter().map(|line| format!("{line}\r\n")).collect();
         let message = format!("\r\n{message}");
         let stuffed: String = lines

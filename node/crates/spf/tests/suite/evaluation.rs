@@ -1,4 +1,4 @@
-//! What terms and macros mean, and the limits of a check.
+//! Tests the meaning of terms and macros, and the limits of a check.
 
 use spf::Sender;
 

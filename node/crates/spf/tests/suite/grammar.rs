@@ -1,4 +1,4 @@
-//! Each rule of the grammar in RFC 7208 section 12, with terms just inside it and just outside.
+//! Tests each rule of the grammar in RFC 7208 section 12, with terms that are just valid and just invalid.
 
 use crate::zone::{ann, check};
 
@@ -6,7 +6,7 @@ fn result(record: &str) -> &'static str {
     check(&format!("bank.test TXT {record}"), ann("192.0.2.1")).0
 }
 
-/// The rule, terms that it allows, and terms that it does not.
+/// Each rule, with terms that it allows and terms that it rejects.
 const RULES: &[(&str, &str, &str)] = &[
     (
         "qualifier",
@@ -78,7 +78,7 @@ const RULES: &[(&str, &str, &str)] = &[
     ),
 ];
 
-/// The term follows the matching one, so it is never evaluated (section 4.6).
+/// The tested term follows the matching term, so it is parsed but never evaluated (section 4.6).
 #[test]
 fn term_is_accepted_exactly_if_it_matches_the_grammar() {
     for (rule, legal, illegal) in RULES {

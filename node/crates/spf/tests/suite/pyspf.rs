@@ -1,7 +1,7 @@
 //! Generated records get the same result from us and from pyspf (Debian's python3-spf). Half of them have a random typo.
 //!
-//! pyspf departs from RFC 7208 in a few places. The zone avoids some, and [`is_known_departure`] names the others. `grammar` and
-//! `evaluation` test the RFC's result for those.
+//! pyspf departs from RFC 7208 in a few places. The zone avoids some of these departures, and [`is_known_departure`] detects the
+//! others. `grammar` and `evaluation` test the RFC's result for those cases.
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -17,7 +17,7 @@ use crate::zone::{ann, check};
 const SEED: u64 = 7_208;
 const CASES: usize = 20_000;
 
-/// Each MX host and each PTR name has an address of both families: pyspf would count a missing one as a void look-up.
+/// Each MX host and each PTR name has an address of both families: pyspf would count a missing address as a void lookup.
 const HOSTS: &str = "\
 192.0.2.1 PTR out.far.test
 192.0.2.130 PTR near.test
@@ -48,7 +48,7 @@ impl Generator {
         Vec::from_iter(words.split(' ')).choose(&mut self.0).unwrap()
     }
 
-    /// `others` are the domains that it may include.
+    /// Generates a term. `includable` lists the domains that the term may include.
     fn term(&mut self, others: &str) -> String {
         let (qualifier, name) = (self.pick("   + - ~ ?"), self.pick(NAMES));
         let (host, prefixes) = (self.pick("a mx A"), self.pick("   /24 /0 /32 //64 //128 /25//120"));
@@ -92,7 +92,7 @@ impl Generator {
 fn is_known_departure(zone: &str) -> bool {
     zone.lines().take(2).any(|line| {
         let terms = Vec::from_iter(line.split(' ').skip(3));
-        // It refuses a repeated unknown modifier.
+        // pyspf refuses a repeated unknown modifier.
         let modifiers = terms.iter().filter_map(|term| Some(term.split_once('=')?.0));
         let unknown = Vec::from_iter(modifiers.filter(|name| !["redirect", "exp"].contains(name)));
         let repeats = (0..unknown.len()).any(|at| unknown[..at].contains(&unknown[at]));

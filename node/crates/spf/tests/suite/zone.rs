@@ -7,7 +7,7 @@ use std::task::{Context, Poll, Waker};
 
 use spf::{Dns, Error, Qualifier, Sender};
 
-/// Lines of name, type and data. The name of a PTR record is its address. For a name of the type `FAIL` the server fails.
+/// Lines of name, type and data. The name of a PTR record is its address. A lookup of a name with the type `FAIL` fails.
 pub(crate) struct Zone<'a> {
     lines: &'a str,
     asked: Mutex<Vec<String>>,

@@ -1,8 +1,8 @@
 //! Reports mail that is held by a sending limit: with an event, and in `holdfast status` while it waits. The status also shows
 //! mail that is held because the cluster was restored.
 //!
-//! Each node watches the groups that it leads. It reads the queue, so a crash after the `250` hides nothing. A new leader emits
-//! the event again.
+//! Each node watches the groups that it leads. The node reads the queue itself, so mail is reported even after a crash that
+//! follows the `250` reply. A new leader emits the event again.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -95,7 +95,7 @@ impl HeldMailMonitor {
             counts.remove(&group);
             return Ok(());
         }
-        // During a flood the count only grows, so skip the scan. A release still shows at once.
+        // During a flood the count only grows, so skip the scan. A release of held mail still shows immediately.
         if before.is_some_and(|before| before.held <= held && before.at.elapsed() < HELD_READ_AGAIN_AFTER) {
             return Ok(());
         }

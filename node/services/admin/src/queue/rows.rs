@@ -97,7 +97,7 @@ impl<'d> RowBuilder<'d> {
     }
 }
 
-/// Forwarded mail is listed under its original sender, not the rewritten one.
+/// Forwarded mail is listed under its original sender, not the rewritten sender.
 fn original_sender(notices_to: &DsnTarget) -> String {
     match notices_to {
         DsnTarget::Trusted(sender) | DsnTarget::Unverified(sender) => sender.to_string(),

@@ -1,4 +1,4 @@
-//! Reads both queues of a group, and its undeliverable mail, page by page. It reads the nearest replica and needs no quorum.
+//! Reads both queues of a group, and its undeliverable mail, page by page. A scan reads the nearest replica and needs no quorum.
 
 use cluster_config::admin::{QueueFilter, QueueRow};
 use delivery::{DeliveryContext, queue_row};
@@ -25,7 +25,7 @@ pub(super) struct Scan<'s> {
 }
 
 enum Cursor {
-    /// After this many local deliveries, with the last of them.
+    /// The number of local deliveries read so far, and the last delivery read.
     Local(usize, Option<Box<QueuedDelivery>>),
     Outbound(Option<OutboundRowId>),
     Undeliverable(Option<OutboundRowId>),
@@ -125,7 +125,7 @@ pub struct Depth {
     pub outbound: u64,
     /// Outbound messages that are held.
     pub held: u64,
-    /// When the oldest of all was queued, in milliseconds since 1970.
+    /// When the oldest queued message was queued, in milliseconds since 1970.
     pub oldest_ms: Option<u64>,
 }
 

@@ -11,7 +11,7 @@ use node_testing::{TestNode, node_with_outbound};
 
 use super::*;
 
-/// A host that may relay sends a message to `u0@DOMAIN` and so on. Returns the group that queues it.
+/// Sends a message from a relay host to `u0@DOMAIN`, `u1@DOMAIN` and so on. Returns the group that queues the message.
 async fn queue(node: &TestNode, domain: &str, recipients: usize) -> u32 {
     let peer = Peer::Ip([10, 1, 2, 3].into());
     let origin = Origin {

@@ -1,6 +1,6 @@
 //! Releases or removes undeliverable mail at an administrator's request.
 //!
-//! Invariant: a recipient whom the filter does not select stays as it is.
+//! Invariant: a recipient that the filter does not select is left unchanged.
 
 use cluster_config::admin::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
 use delivery::DeliveryContext;
@@ -66,7 +66,7 @@ fn release_error(error: ReleaseError) -> ApiError {
 impl UndeliverablePass<'_> {
     async fn run(&mut self, action: QueueAction, filter: &QueueFilter) -> Result<(), StoreError> {
         let mut listing = RowBuilder::new(&self.context.directory, self.queue.group());
-        // A released message that fails at once is appended again. This pass must stop before it.
+        // A released message that fails immediately is appended again. This pass must stop before it reaches such a message.
         let mut left = usize::try_from(self.queue.undeliverable_total().await?.messages).unwrap_or(usize::MAX);
         let mut after = None;
         loop {
@@ -93,7 +93,7 @@ impl UndeliverablePass<'_> {
         }
     }
 
-    /// A message that cannot be released stays, and does not block the others.
+    /// Releases one message. A message that cannot be released stays undeliverable, and does not block the other messages.
     async fn release(&mut self, entry: &UndeliverableEntry, selected: RecipientSelection) {
         let (count, redirect) = (selected.indexes.len(), self.redirect.as_ref());
         let released = match Instant::now() < self.deadline {

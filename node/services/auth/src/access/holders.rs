@@ -17,7 +17,7 @@ pub struct Holder {
     pub address: Address,
     pub protocol: &'static str,
     pub peer: IpAddr,
-    /// When it logged in, in milliseconds since 1970.
+    /// When the session logged in, in milliseconds since 1970.
     pub since_ms: u64,
 }
 
@@ -37,7 +37,7 @@ impl Access {
             .collect()
     }
 
-    /// Ends one session of an account, or all of them. Returns how many it ended.
+    /// Ends one session of an account, or all of its sessions. Returns how many sessions were ended.
     pub fn end(&self, account: AccountId, number: Option<u64>) -> usize {
         let range = (account, number.unwrap_or(0))..=(account, number.unwrap_or(u64::MAX));
         let mut ended = 0;

@@ -21,7 +21,7 @@ pub(super) struct Key {
 }
 
 impl Key {
-    /// `None` for a key of an unknown kind, a secret one, and one for encryption.
+    /// Returns `None` for a key of an unknown kind, a symmetric key, or an encryption key.
     fn parse(value: Value) -> Option<Self> {
         let jwk: Jwk = serde_json::from_value(value).ok()?;
         let public = DecodingKey::from_jwk(&jwk).ok()?;
@@ -53,7 +53,7 @@ struct KeySet {
     keys: Vec<Value>,
 }
 
-/// Fetches the source's current keys. Returns at least one.
+/// Fetches the source's current keys. Returns at least one key.
 pub(super) async fn fetch(config: &OauthConfig) -> anyhow::Result<Vec<Key>> {
     let set: KeySet = match &config.keys {
         KeySource::File(file) => {

@@ -17,7 +17,7 @@ use tokio_rustls::TlsAcceptor;
 use super::*;
 use crate::testing::{Signer, secret};
 
-/// What the issuer serves, and how often it was asked for it. Without keys it is down.
+/// The keys that the issuer serves, and how often they were requested. Without keys the issuer is down.
 #[derive(Default)]
 struct IssuerState {
     keys: Option<Vec<Value>>,
@@ -82,7 +82,7 @@ impl Rig {
         self.served.lock().unwrap().fetches
     }
 
-    /// As if the last fetch were long ago.
+    /// Makes the last fetch appear to have happened long ago.
     fn age_last_fetch(&self) {
         self.issuer.cache.send_modify(|known| known.fetch_started = None);
     }
@@ -217,7 +217,7 @@ async fn a_new_key_is_fetched_at_a_bounded_rate_and_a_withdrawn_one_is_forgotten
     rig.age_last_fetch();
     let outcomes = futures::future::join_all([&unknown, &new, &unknown, &new].map(|signer| rig.check(signer))).await;
     assert!(is_invalid(&outcomes[0]) && outcomes[1].is_ok() && outcomes[2].is_err() && outcomes[3].is_ok());
-    // The issuer may have published it since the last fetch.
+    // The issuer may have published the key since the last fetch.
     assert_eq!(rig.check(&old).await, Err(LoginError::NoIssuerKeys));
     assert_eq!(rig.fetches(), 2);
     rig.age_last_fetch();

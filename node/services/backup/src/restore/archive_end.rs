@@ -1,5 +1,5 @@
-//! Distinguishes a point in time that is not archived yet from one after which nothing changed. The files alone cannot show this,
-//! because an idle group writes none.
+//! Distinguishes a point in time that is not archived yet from a point after which nothing changed. The archive's files cannot
+//! show the difference, because an idle group writes no files.
 
 use cluster_directory::BackupState;
 use mail_model::{GroupId, LogPosition};
@@ -20,7 +20,7 @@ pub struct LiveArchive {
 }
 
 impl LiveArchive {
-    /// Whether a mail group has changed between its archived `state` and the moment.
+    /// Whether a mail group has changed between its archived `state` and `moment_ms`.
     pub(super) async fn lacks_changes(&self, group: GroupId, state: LogPosition, moment_ms: u64) -> bool {
         let archived = self.state.groups.get(&group).and_then(|row| row.archived);
         if archived.is_some_and(|archived| archived.entry > state.entry) {

@@ -1,4 +1,4 @@
-//! Asks the nodes of a group how much free space their shelves have before groups drop deleted mail.
+//! Asks the nodes of a group how much more their shelves can store before groups start to drop deleted mail.
 
 use std::sync::Arc;
 
@@ -71,6 +71,6 @@ impl ClusterGauge {
             self.calls.call(node, &GetNode {}).await?.shelves
         };
         let row = shelves.into_iter().find(|row| row.name == name);
-        row.context("its node does not list it")
+        row.context("the node does not list the shelf")
     }
 }

@@ -35,7 +35,7 @@ pub struct Job {
     pub reader: Reader,
     /// The restore request as it was submitted.
     pub order: RestoreSpec,
-    /// The validated arguments of the order.
+    /// The validated addresses of the accounts that the request names. `None` selects all accounts.
     pub accounts: Option<Vec<Address>>,
     /// The address of the account that receives the mail. `None` restores each account to itself.
     pub to: Option<Address>,
@@ -51,7 +51,7 @@ pub struct Job {
 struct OpenedGroup {
     past: Arc<Past>,
     state: LogPosition,
-    /// The running group has changes from before the moment that are not archived yet.
+    /// Whether the running group has changes from before the requested time that are not archived yet.
     is_behind: bool,
 }
 
@@ -102,7 +102,7 @@ impl Job {
         self.order.at_ms.unwrap_or(u64::MAX)
     }
 
-    /// Whether the order names a point in time and accepts no earlier state.
+    /// Whether the request names a point in time and accepts no earlier state.
     fn is_exact(&self) -> bool {
         self.order.at_ms.is_some() && !self.order.accept_gap
     }
@@ -148,7 +148,7 @@ impl Job {
         describe_end(end_ms, self.live.as_ref())
     }
 
-    /// `state_ms` is the log time of `past_directory`.
+    /// Finds the accounts to restore. `state_ms` is the timestamp of the last log entry applied to `past_directory`.
     async fn sources(&self, past_directory: Directory, state_ms: u64) -> anyhow::Result<Vec<Source>> {
         let is_too_new = |created_ms| state_ms < created_ms && created_ms <= self.moment_ms();
         let Some(addresses) = &self.accounts else {
@@ -165,7 +165,7 @@ impl Job {
         for address in addresses {
             let found = match find(&past_directory, address).await? {
                 Some(found) => Some(found),
-                // The account may have got the address later.
+                // The account may have been given the address after the requested time.
                 None => match find(&self.directory, address).await? {
                     Some((_, current)) if is_too_new(current.created_ms) => {
                         bail!("found no account {address}: {}", self.describe_end(state_ms))
@@ -306,7 +306,7 @@ impl Job {
         Ok(selected?)
     }
 
-    /// Whether a group may have changed between the end of the archive and the moment.
+    /// Whether a group may have changed between the end of the archive and the requested time.
     async fn may_end_early(&self, group: GroupId, opened: &OpenedGroup) -> anyhow::Result<bool> {
         if self.live.is_some() {
             return Ok(opened.is_behind);
@@ -388,10 +388,10 @@ fn describe_gap(group: GroupId, gap: Gap) -> String {
     let before = format_exact_time(gap.after.time_ms);
     let nearest = match gap.until_ms {
         Some(until_ms) => format!(
-            "The nearest moments are --at {before} and --at {}",
+            "The nearest restore points are --at {before} and --at {}",
             format_exact_time(until_ms)
         ),
-        None => format!("The last moment before it is --at {before}"),
+        None => format!("The latest earlier restore point is --at {before}"),
     };
     format!(
         "the archive has a gap in group {group} at that time. {nearest}; --accept-gap takes the state before the gap"

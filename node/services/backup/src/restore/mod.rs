@@ -40,7 +40,7 @@ struct JobProgress(Mutex<ProgressState>);
 
 struct ProgressState {
     activity: String,
-    /// Finished accounts that the tool may not have yet, and how many came before them.
+    /// Finished accounts that the tool may not have received yet. `acknowledged` counts the earlier ones.
     accounts: VecDeque<RestoredAccount>,
     acknowledged: usize,
     outcome: Option<Result<(), String>>,
@@ -62,7 +62,7 @@ impl Restores {
         self.jobs.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns the number of the job, or `None` if too many wait.
+    /// Starts a job and returns its number, or `None` if too many jobs are unfinished.
     pub fn start(self: &Arc<Self>, job: Job) -> Option<u64> {
         let (number, progress) = (rand::random(), Arc::new(JobProgress::new()));
         let mut jobs = self.jobs();
@@ -92,7 +92,7 @@ impl Restores {
         Some(number)
     }
 
-    /// `None` if there is no such job.
+    /// Returns the progress of a job, or `None` if there is no such job.
     pub fn report(&self, call: GetRestore) -> Option<RestoreReport> {
         let progress = self.jobs().get(&call.job)?.clone();
         Some(progress.report(call.known))

@@ -90,7 +90,7 @@ impl<G: SpaceGauge> SpaceGuard<G> {
         }
     }
 
-    /// Estimates the space for `bytes` more in a group. If they seem not to fit, it first waits for an exact measurement.
+    /// Estimates the space needed for `bytes` more in a group. If they seem not to fit, first waits for an exact measurement.
     pub(super) async fn estimate(&mut self, group: GroupId, bytes: u64) -> Estimate {
         let is_fresh = |(of, at, _): &(GroupId, Instant, _)| *of == group && at.elapsed() < RESTORE_SPACE_INTERVAL;
         if !self.latest.as_ref().is_some_and(is_fresh) {
@@ -104,7 +104,8 @@ impl<G: SpaceGauge> SpaceGuard<G> {
         self.tightest(bytes)
     }
 
-    /// Subtracts `bytes` from the shelves of the last estimate. A dry run calls it too, so that its accounts add up.
+    /// Subtracts `bytes` from the budgets of the last measured shelves. A dry run also calls this, so that the sizes of its
+    /// accounts accumulate.
     pub(super) fn subtract(&mut self, bytes: u64) {
         for shelf in self.latest.iter().flat_map(|(.., shelves)| shelves) {
             if let Some(budget) = self.shelves.get_mut(shelf) {

@@ -3,7 +3,7 @@
 //! Invariants
 //! - Only files that are named as days of the log are ever removed, the oldest first.
 //! - Refusals, which anybody can cause, may use only a small share of the space each day.
-//! - A wrong clock costs one file when it jumps, and one for each day that it stays wrong.
+//! - A wrong clock removes one file early when it jumps, and one more for each day that it stays wrong.
 
 use std::path::{Path, PathBuf};
 use std::time::Instant;

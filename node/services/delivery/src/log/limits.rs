@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-/// Records that wait for the disk. Full means that further ones are lost: at some 500 bytes each this is 4 MiB, and at
-/// 2,000 messages a second it bridges four seconds.
+/// Capacity of the queue of records that wait for the disk. When it is full, further records are lost. At about 500 bytes per
+/// record it takes 4 MiB, and at 2,000 messages a second it covers a stall of four seconds.
 pub const RECORDS_QUEUED_MAX: usize = 8_192;
 
 /// Records that are written with one system call.
@@ -12,16 +12,16 @@ pub const RECORDS_PER_WRITE: usize = 256;
 /// How long the writer batches records after it has emptied the queue, so that producers rarely need to wake it.
 pub const GATHER: Duration = Duration::from_millis(20);
 
-/// Longest name or address in a record, in bytes; what is longer is cut.
+/// Longest name or address in a record, in bytes. Longer values are truncated.
 pub const NAME_BYTES_MAX: usize = 600;
-/// Longest Message-ID in a record, in bytes; what is longer is cut. The line that RFC 5322 2.1.1 allows.
+/// Longest Message-ID in a record, in bytes: the line length limit of RFC 5322 2.1.1. Longer values are truncated.
 pub const MESSAGE_ID_BYTES_MAX: usize = 998;
-/// Longest text of a reply in a record, in bytes; what is longer is cut.
+/// Longest reply text in a record, in bytes. Longer texts are truncated.
 pub const TEXT_BYTES_MAX: usize = 1_024;
-/// Most accounts that a record names; those of a larger alias are cut.
+/// Maximum number of accounts in a record. The list of a larger alias is truncated.
 pub const ACCOUNTS_PER_RECORD_MAX: usize = 1_000;
 
-/// Longest line that is read, in bytes; a longer one is damage, and is skipped.
+/// Longest line that is read, in bytes. A longer line is corrupt and is skipped.
 pub const LINE_BYTES_MAX: usize = 128 << 10;
 /// Bytes read at a time.
 pub const READ_BYTES: usize = 64 << 10;
@@ -30,12 +30,12 @@ pub const READ_BYTES: usize = 64 << 10;
 pub const RECORDS_FOUND_MAX: usize = 1_000;
 /// How long one search reads.
 pub const SEARCH_TIME_MAX: Duration = Duration::from_secs(20);
-/// How long a search waits for the names of accounts and mailboxes; then it shows their numbers.
+/// How long a search waits for the names of accounts and mailboxes. After the timeout it shows their ids.
 pub const NAMES_WITHIN: Duration = Duration::from_secs(2);
 
 /// Interval at which the writer expires old days, measures free space, and writes the collapsed refusals.
 pub const TENDED_EVERY: Duration = Duration::from_secs(60);
-/// How long after its start a node removes no file because of its date. Clocks are often wrong at a start.
+/// Delay after start-up before a node removes files for their age. Clocks are often wrong at start-up.
 pub const EXPIRED_FIRST_AFTER: Duration = Duration::from_secs(3_600);
 /// Minimum interval between two removals of files for their age.
 pub const EXPIRED_EVERY: Duration = Duration::from_secs(23 * 3_600);

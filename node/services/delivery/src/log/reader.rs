@@ -27,7 +27,7 @@ pub struct Query {
 pub struct SearchResult {
     /// Newest first.
     pub records: Vec<DeliveryRecord>,
-    /// Whether the whole log was read; not when the limit or the time ran out before, or a file could not be read.
+    /// Whether the whole log was read. False if the search hit its record or time limit, or a file could not be read.
     pub is_complete: bool,
 }
 
@@ -45,7 +45,7 @@ impl Query {
         }
     }
 
-    /// The text as an address, if it is a whole one.
+    /// Parses the query text as a complete address.
     #[must_use]
     pub fn address(&self) -> Option<Address> {
         Address::new(&self.text).ok()
@@ -73,7 +73,7 @@ fn contains(text: &str, part: &str) -> bool {
     part.is_empty() || text.windows(part.len()).any(|window| window.eq_ignore_ascii_case(part))
 }
 
-/// Reads the days below `dir` from the newest line on.
+/// Searches the daily files in `dir`, starting with the newest line.
 pub(super) fn search(dir: &Path, query: &Query) -> io::Result<SearchResult> {
     let deadline = Instant::now() + SEARCH_TIME_MAX;
     let mut found = SearchResult {
@@ -117,7 +117,7 @@ struct LinesFromEnd {
     file: File,
     /// Where `block` begins.
     position: u64,
-    /// What is read and not returned yet.
+    /// Bytes that have been read but not yet returned.
     block: Vec<u8>,
     /// The line at the end of `block` is too long, and its end is dropped.
     is_skipping: bool,

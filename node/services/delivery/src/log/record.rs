@@ -13,7 +13,7 @@ use super::limits::{ACCOUNTS_PER_RECORD_MAX, MESSAGE_ID_BYTES_MAX, NAME_BYTES_MA
 pub struct DeliveryRecord {
     /// When the outcome was decided, in milliseconds since 1970, UTC.
     pub time_ms: u64,
-    /// The id of the mail transaction: what the client's `250` and the Received field name.
+    /// The id of the mail transaction, as shown in the `250` reply and in the Received field.
     pub id: String,
     /// The node that the client was connected to. For queued mail, the node that led the queue's group.
     pub node: String,
@@ -21,7 +21,7 @@ pub struct DeliveryRecord {
     pub protocol: String,
     /// The client's address; `local` over a unix socket.
     pub peer: String,
-    /// Whether under TLS.
+    /// Whether the connection used TLS.
     pub tls: bool,
     /// The client's HELO name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -30,13 +30,13 @@ pub struct DeliveryRecord {
     pub sender: String,
     /// The forward path without brackets, as the client gave it.
     pub recipient: String,
-    /// The accounts that a refused or deferred message was for, if the recipient stands for any.
+    /// The accounts that a refused or deferred message was for, if the recipient resolves to any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub accounts: Vec<u64>,
-    /// The Message-ID without brackets; absent where there is none, or the message never came.
+    /// The Message-ID without brackets. Absent if the message has none or was never received.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message_id: Option<String>,
-    /// Bytes of the message as received; zero where it never came whole.
+    /// The size of the message as received, in bytes. Zero if it was not received completely.
     pub bytes: u64,
     /// The verdict of screening, and what each step has found; absent if the message was not screened.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -50,41 +50,41 @@ pub struct DeliveryRecord {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "outcome", rename_all = "lowercase")]
 pub enum LoggedOutcome {
-    /// Committed: in a mailbox, or in a queue from where it will get there.
+    /// Committed to a mailbox, or to the queue for local delivery.
     Accepted {
         /// The id of the account.
         account: u64,
         /// The id of the mailbox; absent while queued.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         mailbox: Option<u64>,
-        /// The message's UID there; absent while queued.
+        /// The message's UID in the mailbox; absent while queued.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         uid: Option<u32>,
-        /// Its EMAILID; absent while queued.
+        /// The message's EMAILID; absent while queued.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         email: Option<String>,
         /// Whether it waits in a queue.
         #[serde(default)]
         queued: bool,
-        /// The id of the earlier transaction that put it there, where this one brought the same message again.
+        /// If this transaction repeated a message, the id of the earlier transaction that stored it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         first: Option<String>,
     },
     /// Committed to the queue for other sites.
     Queued {
-        /// The address there.
+        /// The remote recipient's address.
         to: String,
-        /// Whether a rate limit holds it.
+        /// Whether a rate limit holds the message.
         held: bool,
-        /// As in [`Self::Accepted`].
+        /// If this transaction repeated a message, the id of the earlier transaction that queued it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         first: Option<String>,
     },
-    /// This node has tried to send it to another site.
+    /// This node has tried to send the message to another site.
     Attempted {
-        /// How that ended.
+        /// The result of the attempt.
         result: AttemptResult,
-        /// Counts the attempts, from 1.
+        /// The number of the attempt, starting at 1.
         attempt: u32,
         /// The enhanced code.
         enhanced: String,
@@ -116,7 +116,7 @@ pub enum LoggedOutcome {
     },
 }
 
-/// How an attempt at a recipient of another site has ended.
+/// The result of an attempt to deliver to a remote recipient.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum AttemptResult {
@@ -124,9 +124,9 @@ pub enum AttemptResult {
     Sent,
     /// Another attempt follows.
     Deferred,
-    /// Another attempt would end the same way.
+    /// The failure is permanent.
     Failed,
-    /// It was the last attempt.
+    /// The last attempt failed, and there are no more retries.
     Expired,
 }
 
@@ -134,7 +134,7 @@ impl AttemptResult {
     /// Every result, in the order of declaration.
     pub const ALL: [Self; 4] = [Self::Sent, Self::Deferred, Self::Failed, Self::Expired];
 
-    /// As the log and the metrics have it.
+    /// The name used in the log and in metrics.
     pub fn name(self) -> &'static str {
         match self {
             Self::Sent => "sent",
@@ -146,7 +146,8 @@ impl AttemptResult {
 }
 
 impl LoggedOutcome {
-    /// In the mailbox of `account`; `first` is the id of the transaction that this one repeats.
+    /// The outcome for a message stored in the mailbox of `account`. `first` is the id of the earlier transaction, if this one
+    /// repeats it.
     #[must_use]
     pub fn placed(account: AccountId, placed: &StoredDelivery, first: Option<String>) -> Self {
         Self::Accepted {

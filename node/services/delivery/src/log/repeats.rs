@@ -13,7 +13,7 @@ use super::record::{DeliveryRecord, LoggedOutcome};
 pub(super) struct Line {
     #[serde(flatten)]
     pub(super) record: DeliveryRecord,
-    /// How many equal refusals before this one have no line.
+    /// How many identical refusals before this one were not written.
     #[serde(skip_serializing_if = "Option::is_none")]
     repeats: Option<NonZeroU64>,
 }

@@ -12,7 +12,7 @@ use super::*;
 /// 2026-11-24, 20:00 UTC.
 const TUESDAY_MS: u64 = 1_795_550_400_000;
 const DAY_MS: u64 = 86_400_000;
-/// Longer than between the tests' dates and whenever they run.
+/// A retention longer than the time between the tests' fixed dates and any date on which they run.
 const LONG_DAYS: u32 = 1_000_000;
 
 fn record(number: u64, recipient: &str) -> DeliveryRecord {

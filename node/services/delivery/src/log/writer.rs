@@ -1,6 +1,7 @@
 //! The thread that writes the log.
 //!
-//! Invariant: a line is written whole with its line feed; after a crash in the middle of one the next begins on a line of its own.
+//! Invariant: every line is written whole with its line feed. After a crash in the middle of a line, the next record starts on a
+//! new line.
 
 use std::fs::{DirBuilder, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -48,7 +49,7 @@ impl Writer {
         })
     }
 
-    /// Works until the last handle is gone and everything is written.
+    /// Runs until the last handle is dropped and all records are written.
     pub(super) fn run(mut self, commands: &Receiver<WriterCommand>) {
         let mut lines = Vec::new();
         let mut flushes = Vec::new();
@@ -170,7 +171,7 @@ fn day_at(time_ms: u64) -> Date {
     time.unwrap_or(Timestamp::MAX).to_zoned_datetime(TimeZone::UTC).date()
 }
 
-/// Counts records that are in no file.
+/// Counts records that could not be written.
 pub(super) fn count_lost(records: u64) {
     metrics::counter!("holdfast_delivery_log_lost_total").increment(records);
 }

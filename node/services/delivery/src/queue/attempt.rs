@@ -13,7 +13,7 @@ use super::{QueueWorker, Settled, Undeliverable};
 
 /// Deliveries that leave the queue.
 pub(super) type Done<'q> = Vec<(&'q QueuedDelivery, Settled)>;
-/// Deliveries that stay, each with the group where its account is now.
+/// Deliveries that stay queued, each with the current group of its account.
 type DeferredDeliveries<'q> = Vec<(&'q QueuedDelivery, GroupId)>;
 
 /// Why attempts are made.
@@ -25,7 +25,7 @@ pub(super) enum AttemptTrigger {
     Manual,
 }
 
-/// The attempts at one page of a queue.
+/// The delivery attempts for one page of a queue.
 pub(super) struct Attempts<'w, 'q> {
     worker: &'w QueueWorker,
     queue: &'w GroupQueue,
@@ -36,7 +36,7 @@ pub(super) struct Attempts<'w, 'q> {
 }
 
 impl<'w, 'q> Attempts<'w, 'q> {
-    /// Groups in `unreachable` are skipped, and groups that turn out to be unreachable are added to it.
+    /// Skips the groups in `unreachable`, and adds groups that turn out to be unreachable to that set.
     pub(super) fn new(
         worker: &'w QueueWorker,
         queue: &'w GroupQueue,
@@ -115,7 +115,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
         };
         let row = delivery.row();
         let (group, why) = match error.rejection() {
-            // The group does not say what became of the account; the directory does.
+            // The group cannot tell whether the account was removed or moved, so ask the directory.
             Some(Rejection::NoSuchAccount) => match self.worker.directory.account(row.account, Read::Fresh).await {
                 Ok(Some(account)) => (account.group, Undeliverable::Expired),
                 Ok(None) => return self.give_up(delivery, Undeliverable::NoSuchAccount).await,
@@ -161,7 +161,8 @@ impl<'w, 'q> Attempts<'w, 'q> {
         self.complete(delivery, Settled::Undeliverable(why)).await;
     }
 
-    /// A delivery stays queued until its DSN is sent. Retrying one that is already in its mailbox stores no duplicate.
+    /// Sends the DSN and marks the delivery as settled. The delivery stays queued until its DSN is sent. Retrying a delivery that
+    /// is already in its mailbox stores no duplicate.
     async fn complete(&mut self, delivery: &'q QueuedDelivery, outcome: Settled) {
         match Box::pin(self.worker.notify(self.queue, delivery, outcome)).await {
             Ok(()) => self.done.push((delivery, outcome)),
@@ -174,8 +175,8 @@ impl<'w, 'q> Attempts<'w, 'q> {
     }
 }
 
-/// Whether an attempt made now is the last. The first attempt after the queue was left unprocessed for a long time never is: all
-/// groups may have been down as long, and may be about to return.
+/// Whether an attempt made now is the last. The first attempt after the queue was left unprocessed for a long time is never the
+/// last, because all groups may have been down for just as long and may be about to return.
 fn is_last_attempt(row: &QueuedRow, trigger: AttemptTrigger) -> bool {
     let AttemptTrigger::Due { now_ms } = trigger else {
         return false;

@@ -1,9 +1,9 @@
-//! An administrator retries or removes queued deliveries. Any node does that, with the steps of the queue's worker.
+//! Retries or removes queued deliveries for an administrator. Any node can do this, using the steps of the queue worker.
 //!
 //! Invariants
-//! - A delivery is removed only after the notice about it is committed (DESIGN M13).
-//! - A retry that fails leaves the delivery and its schedule as they were.
-//! - The leader's worker may make an attempt at the same time. The message is then placed once, even if it is being removed.
+//! - A delivery is removed only after its DSN is committed (DESIGN M13).
+//! - A retry that fails leaves the delivery and its schedule unchanged.
+//! - The leader's worker may make an attempt at the same time. The message is then stored once, even if it is being removed.
 
 use std::collections::BTreeSet;
 
@@ -23,9 +23,9 @@ struct Change<'w> {
     queue: GroupQueue,
     filter: &'w QueueFilter,
     deadline: Instant,
-    /// Groups that took no delivery. The pass waits for each only once.
+    /// Groups that were unreachable. The pass waits for each group only once.
     unreachable: BTreeSet<GroupId>,
-    /// Senders whose DSN failed. The pass waits for each only once.
+    /// Senders whose DSN failed. The pass waits for each sender only once.
     failed_senders: BTreeSet<String>,
     changed: QueueChanged,
 }
@@ -74,7 +74,7 @@ impl QueueWorker {
             changed: QueueChanged::default(),
         };
         change.queue.catch_up().await?;
-        // From here on, a message or a notice may be placed before an error.
+        // From here on, a message or a DSN may be stored before an error occurs.
         match change.run(action).await {
             Ok(()) => Ok(change.changed),
             Err(error) => Err(StoreError::Uncertain(error.to_string())),
@@ -99,7 +99,7 @@ impl Change<'_> {
                 }
             }
         }
-        // The leader's worker may have delivered some meanwhile, so the queue says what is left.
+        // The leader's worker may have delivered some messages meanwhile, so reread the queue to count the remaining deliveries.
         self.queue.catch_up().await?;
         let mut after = None;
         while let Some(page) = self.next_page(&mut after).await? {
@@ -112,7 +112,7 @@ impl Change<'_> {
         Ok(())
     }
 
-    /// What the filter selects of the page behind `after`; `None` at the end of the queue.
+    /// Returns the deliveries that the filter selects in the page after `after`, or `None` at the end of the queue.
     async fn next_page(&self, after: &mut Option<QueuedDelivery>) -> Result<Option<Vec<QueuedDelivery>>, StoreError> {
         let mut page = self.queue.page(after.as_ref()).await?;
         *after = page.last().cloned();

@@ -11,7 +11,7 @@ use crate::NotifyError;
 use crate::notifier::DsnRecipients;
 use crate::success::SUCCESS;
 
-/// The enhanced status code (RFC 3463), and the reason in words.
+/// Returns the enhanced status code (RFC 3463) and the reason text.
 pub(super) fn status(why: Undeliverable) -> (StatusCode, &'static str) {
     match why {
         Undeliverable::NoSuchAccount => (StatusCode(5, 1, 1), "the account has been removed"),
@@ -38,7 +38,7 @@ impl QueueWorker {
             Settled::Placed(_) => (DsnAction::Delivered, SUCCESS, String::new()),
             Settled::Undeliverable(why) => {
                 let (status, reason) = status(why);
-                // An alias has several accounts.
+                // Name the account, because an alias can have several.
                 (DsnAction::Failed, status, format!("{reason} (account {})", row.account))
             }
         };

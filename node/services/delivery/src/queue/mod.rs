@@ -38,20 +38,20 @@ const PROTOCOL: &str = "queue";
 enum Undeliverable {
     /// The directory says that the account is removed.
     NoSuchAccount,
-    /// Its group could not be reached for [`QUEUED_MS`](mailstore::limits::QUEUED_MS).
+    /// The account's group could not be reached for [`QUEUED_MS`](mailstore::limits::QUEUED_MS).
     Expired,
-    /// The account was over quota for that long.
+    /// The account was over quota for [`QUEUED_MS`](mailstore::limits::QUEUED_MS).
     Full,
-    /// An administrator removed it.
+    /// An administrator removed the delivery.
     Removed,
 }
 
 /// How a delivery leaves the queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Settled {
-    /// It is in the mailbox.
+    /// The message is in the mailbox.
     Placed(StoredDelivery),
-    /// It is given up. Its sender gets a bounce, unless the message was itself a DSN.
+    /// The delivery is given up. The sender gets a bounce, unless the message was itself a DSN.
     Undeliverable(Undeliverable),
 }
 
@@ -146,7 +146,7 @@ impl QueueWorker {
         Ok(())
     }
 
-    /// Writes deliveries into the delivery log, and takes them out of the queue.
+    /// Logs deliveries in the delivery log, and removes them from the queue.
     async fn settle(&self, queue: &mut GroupQueue, done: &[(&QueuedDelivery, Settled)]) -> Result<(), StoreError> {
         for (delivery, how) in done {
             self.record(delivery, *how);

@@ -148,7 +148,7 @@ impl World {
         self.worker.run_round(self.now_ms()).await;
     }
 
-    /// Works on until nothing waits.
+    /// Runs the worker until all queues are empty.
     async fn drain_queues(&self) {
         for _ in 0..4 {
             self.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MAX));
@@ -166,7 +166,7 @@ impl World {
         }
     }
 
-    /// What the delivery log has of a recipient.
+    /// The outcomes that the delivery log has for a recipient.
     async fn logged(&self, recipient: &str) -> Vec<LoggedOutcome> {
         let found = self.delivery_log.search(Query::new(recipient, 100)).await.unwrap();
         found.records.into_iter().map(|record| record.outcome).collect()
@@ -248,7 +248,7 @@ async fn m13_mail_for_an_unavailable_group_is_queued_and_arrives_unchanged() {
         assert_eq!(waiting.len(), 1);
         let row = waiting[0].row();
         assert_eq!((row.sender.as_str(), row.account, row.group), (CARL, BOB, TWO));
-        // Not before its time, and then once.
+        // The message is not delivered before it is due, and is then delivered once.
         world.work().await;
         assert_eq!(world.count(1).await, 0);
         world.advance_clock(Duration::from_millis(QUEUE_RETRY_MS_MIN));
@@ -291,14 +291,14 @@ async fn m13_nothing_is_queued_without_a_commit_or_after_a_refusal() {
                 .is_err_and(|error| error.class() == ErrorClass::Temporary)
         }));
     }
-    // One is not there: the client is told so and keeps the message for all of them.
+    // One account does not exist, so the client gets a refusal and keeps the message for all recipients.
     world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let body = world.cluster.body(&[ONE, TWO, THREE], &message(2)).await;
     let mut recipients = world.recipients();
     recipients[0].account = AccountId(99);
     let delivered = store.deliver(body, &transaction(world.now_ms()), &recipients).await;
     assert!(delivered.results[0].is_err() && delivered.results[1].is_err() && delivered.results[2].is_ok());
-    // And LMTP has an answer for each.
+    // LMTP returns a separate reply for each recipient.
     world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
     let body = world.cluster.body(&[ONE, TWO, THREE], &message(3)).await;
     let mut lmtp = transaction(world.now_ms());
@@ -372,7 +372,7 @@ async fn the_queue_takes_a_message_once_and_shares_its_body() {
 async fn m13_large_message_is_queued_even_if_other_recipients_have_it() {
     let world = World::new(&[(ANN, ONE), (BOB, TWO)]).await;
     for _ in 0..2 {
-        // Its piece, and the delivery; our reply is lost both times.
+        // Fail both the piece upload and the delivery. Our reply to the client is lost both times.
         world.cluster.groups.plan(TWO, [Some(Fault::NotDone)]);
         let delivered = world.send(world.cluster.mailstore(), &noise(600_000)).await;
         assert!(matches!(delivered.results[0], Ok(Accepted::Placed(_))));
@@ -492,7 +492,8 @@ async fn m13_undeliverable_mail_bounces_once_and_a_dsn_never_bounces() {
 async fn m13_account_counts_as_removed_only_if_the_directory_confirms_it() {
     let (world, bob) = with_names().await;
     let postmaster = &world.accounts[0];
-    // It is in another group than the queue believes: that group has no such account, and the directory knows better.
+    // The account is in a different group than the queue has recorded. That group has no such account, but the directory has the
+    // right group.
     assert_ne!(postmaster.group(), TWO);
     enqueue(&world, CARL, postmaster.id());
     world.drain_queues().await;
@@ -528,7 +529,8 @@ async fn m13_queued_delivery_bounces_after_five_days() {
         delivery.sender = Some("postmaster@a.org".to_owned());
         let delivered = store.deliver(body, &delivery, &[to(CAT, other), bob.clone()]).await;
         assert!(is_queued(&delivered.results[1]));
-        // Nothing runs for all that time. Then there are two more attempts, since the group may be about to return as well.
+        // The worker does not run for five days. It then makes two more attempts, because the group may be about to return as
+        // well.
         world.advance_clock(Duration::from_millis(QUEUED_MS));
         for _ in 0..2 {
             if !is_back {
@@ -641,7 +643,7 @@ enum Step {
     Work,
     /// The closers run a round.
     Close,
-    /// Both at once.
+    /// The queue worker and the closers run concurrently.
     WorkAndClose,
     Pass {
         seconds: u64,
@@ -665,7 +667,7 @@ fn steps() -> impl Strategy<Value = Vec<(Step, [Vec<Option<Fault>>; 3])>> {
 struct Client {
     nodes: Vec<Mailstore>,
     closers: Vec<DeliveryCloser>,
-    /// Per message: how often it was meant to be sent, and whether the client waits for our reply.
+    /// For each message: how often the client intended to send it, and whether the client still waits for our reply.
     meant: [(u64, bool); 2],
 }
 

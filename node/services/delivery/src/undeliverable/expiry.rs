@@ -1,9 +1,9 @@
 //! The worker that counts the undeliverable mail of the groups that this node leads, and removes what the policy no longer keeps.
 //!
 //! Invariants
-//! - Only a fresh read of the policy removes mail, and log time decides its age.
-//! - Above the size limit, the groups with the most mail lose some. Within a group, the forwarding targets with the most mail
-//!   lose their oldest. So a flood to one address does not remove the mail of another.
+//! - Mail is removed only after a fresh read of the policy, and its age is measured by the timestamps of the group's log.
+//! - Above the size limit, mail is removed from the groups with the most mail. Within a group, the oldest mail of the forwarding
+//!   targets with the most mail is removed. So a flood to one address does not remove the mail of another address.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -93,14 +93,14 @@ impl UndeliverableExpiry {
     }
 }
 
-/// Applies the policy in the groups that this node leads. Returns how many messages went for the size limit.
+/// Applies the policy in the groups that this node leads. Returns how many messages were removed because of the size limit.
 pub async fn expire(context: &DeliveryContext, now_ms: u64) -> u64 {
     let Ok(policy) = context.directory.policy(Read::Fresh).await else {
         return 0;
     };
     let (retention, groups) = (Retention::of(&policy), context.store.outbound_groups());
     let queues = Vec::from_iter(groups.into_iter().map(|group| context.store.outbound(group)));
-    // A group that does not answer counts as empty, so the others keep more for a while.
+    // A group that does not answer counts as empty, so the other groups may retain more mail for a while.
     let sizes = join_all(queues.iter().map(size)).await;
     let sizes = Vec::from_iter(sizes.into_iter().map(Result::unwrap_or_default));
     let bytes_max = retention.bytes.map_or(u64::MAX, |bytes| share(sizes.clone(), bytes));
@@ -129,7 +129,7 @@ async fn size(queue: &OutboundQueue) -> Result<u64, StoreError> {
     Ok(queue.undeliverable_total().await?.bytes)
 }
 
-/// The most that one group or target may keep, so that those of these sizes keep `bytes` together.
+/// Returns the largest per-group or per-target cap that keeps the total of `sizes` within `bytes`.
 fn share(mut sizes: Vec<u64>, mut bytes: u64) -> u64 {
     sizes.sort_unstable();
     for (left, size) in (1..=sizes.len() as u64).rev().zip(sizes) {
@@ -215,7 +215,8 @@ async fn sizes_by_target(queue: &OutboundQueue, bytes_max: u64) -> Result<HashMa
     Ok(sizes)
 }
 
-/// The address whose share a message counts for. The originator would not do: at a catch-all the sender chooses it.
+/// The target address to which a message's size is charged. The originator is unsuitable, because with a catch-all the sender can
+/// choose it.
 fn target(message: &Undeliverable) -> Option<String> {
     message.recipients.first().map(|to| to.mailbox.to_string())
 }

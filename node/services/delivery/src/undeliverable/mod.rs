@@ -1,5 +1,5 @@
-//! Forwarded mail that could be neither delivered nor bounced (DESIGN M16). `outbound` keeps it, `expiry` removes it by
-//! the policy, and `release` sends it on for an administrator.
+//! Forwarded mail that could be neither delivered nor bounced (DESIGN M16). `outbound` retains such mail, `expiry` removes it
+//! according to the policy, and `release` resends it for an administrator.
 
 mod expiry;
 mod release;
@@ -21,12 +21,12 @@ use node_base::clock::now_ms;
 use crate::DeliveryContext;
 use crate::log::{DeliveryRecord, LoggedOutcome};
 
-/// What the policy says about such mail.
+/// The retention policy for undeliverable mail.
 #[derive(Clone, Copy, Debug)]
 pub struct Retention {
     /// How long undeliverable mail is kept.
     pub days: u32,
-    /// For all groups together; `None` is no limit.
+    /// The size limit for all groups together. `None` means no limit.
     pub bytes: Option<u64>,
 }
 
@@ -46,7 +46,8 @@ impl Retention {
     }
 }
 
-/// Removes recipients of messages that are at least `kept_ms` old, with `why` in the delivery log. Returns how many went.
+/// Removes the selected recipients of messages that are at least `min_age_ms` old, and logs `reason` in the delivery log. Returns
+/// how many were removed.
 pub async fn remove(
     context: &DeliveryContext,
     queue: &OutboundQueue,

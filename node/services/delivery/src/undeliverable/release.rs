@@ -1,4 +1,4 @@
-//! Sends an undeliverable message on, to its own recipients or to another address.
+//! Resends an undeliverable message, to its own recipients or to another address.
 //!
 //! Invariants
 //! - The message is removed only after all new recipients have it, or have it queued. Repeating a release creates no duplicates.
@@ -71,7 +71,7 @@ impl Recipients {
         Ok(Self { accounts, remote })
     }
 
-    /// Whether a mailbox here is among them.
+    /// Whether the recipients include a local account.
     pub fn has_account(&self) -> bool {
         !self.accounts.is_empty()
     }

@@ -19,7 +19,7 @@ use crate::octets::{Octets, slice};
 
 const ENCODINGS: [&[u8]; 5] = [b"7bit", b"8bit", b"binary", b"base64", b"quoted-printable"];
 
-/// The part that an item wants decoded.
+/// The section that an item requests in decoded form.
 pub(super) fn section_of(item: &FetchItem) -> Option<&Section> {
     match item {
         FetchItem::Section(item) if item.form == SectionForm::Binary => Some(&item.section),

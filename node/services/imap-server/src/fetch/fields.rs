@@ -33,7 +33,7 @@ pub(super) fn field_cache(view: &MailboxView, items: &[FetchItem], downgrades: b
     let mut choice = vec![u8::from(negated), u8::from(downgrades)];
     for name in names {
         choice.extend_from_slice(name.as_str().as_bytes());
-        // No name has a colon.
+        // A colon is a safe separator, because no field name contains one.
         choice.push(b':');
     }
     Some(view.account().field_list(view.mailbox(), &choice))
@@ -46,7 +46,7 @@ fn needs_without_sections(items: &[FetchItem]) -> RequiredData {
 }
 
 impl FetchWriter<'_> {
-    /// Answers runs of messages from `list`. On a cache miss, reads the bodies and fills `list`.
+    /// Answers consecutive messages from the cache `list`. On a cache miss, reads the bodies and fills `list`.
     pub(super) async fn write_fields(&mut self, mut positions: &[usize], list: &FieldList) -> Result<(), Failure> {
         let needs = needs_without_sections(self.items);
         let view = &self.selected.view;

@@ -3,8 +3,8 @@
 //! Invariants
 //! - The response for an unreadable message is discarded. If part of it was already sent, it is completed without the unreadable
 //!   items.
-//! - The connection is closed only if a read fails inside a literal, after it succeeded just before. There is no other way to
-//!   signal a truncated literal.
+//! - The connection is closed only if a read fails inside a literal although the same read succeeded just before. There is no
+//!   other way to signal a truncated literal.
 
 use bytes::BytesMut;
 use imap_wire::command::{FetchItem, SectionForm, SectionText};
@@ -24,7 +24,7 @@ use crate::octets::Octets;
 use crate::selected::Selected;
 use crate::selection::seq_at;
 
-/// The data to read for a message. The view has the rest.
+/// The data that must be read from the store for a message. The view provides all other items.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct RequiredData {
     /// Date, size and modseq.
@@ -42,7 +42,7 @@ pub(super) struct RequiredData {
 }
 
 impl RequiredData {
-    /// What `items` need.
+    /// Returns the data that `items` need.
     pub(super) fn of(items: &[FetchItem]) -> Self {
         let any = |is: fn(&FetchItem) -> bool| items.iter().any(is);
         Self {

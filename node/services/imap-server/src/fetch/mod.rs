@@ -160,7 +160,7 @@ struct FetchWriter<'a> {
     /// The cache for the only section, if that is a list of header fields.
     field_list: Option<&'a FieldList>,
     checkpoints: &'a mut Checkpoints,
-    /// The client expects ASCII in headers.
+    /// Whether to send downgraded messages, because the client expects ASCII in headers.
     downgrades: bool,
     sent: FetchOutcome,
 }
@@ -361,7 +361,7 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// The next messages; empty when there is none left.
+    /// Returns the next messages, or an empty list at the end.
     async fn next(&mut self) -> Result<Vec<Message>, Failure> {
         if self.batches.is_empty() && !self.pages.is_done() {
             self.batches = batches(

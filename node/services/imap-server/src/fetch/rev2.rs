@@ -1,7 +1,7 @@
 //! The structure of a message as IMAP4rev2 shows it (RFC 9051, sections 6.4.5.1 and 7.5.2).
 //!
-//! The stored structure is that of IMAP4rev1, in which message/global has no parts. So a FETCH that looks into such a part reads
-//! the message again. No other FETCH does.
+//! The stored structure is that of IMAP4rev1, in which message/global has no parts. So a FETCH that looks into such a part parses
+//! the message again. Other FETCH commands use the stored structure.
 
 use imap_wire::command::{FetchItem, Section, SectionText};
 use mail_message::{Structure, StructureReader, StructureRow};

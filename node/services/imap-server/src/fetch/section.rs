@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A literal has exactly the announced number of octets.
-//! - All of them have been read once before the length is written.
+//! - All octets of a literal have been read once before its length is written.
 
 use std::ops::Range;
 
@@ -20,7 +20,7 @@ use crate::octets::{Chunks, Octets, slice};
 /// Why a section was not written.
 #[derive(Debug)]
 pub(super) enum SectionError {
-    /// The client is gone.
+    /// The client has disconnected.
     Gone(Disconnected),
     /// A read failed before the literal's length was written.
     BeforeLiteral(StoreError),
@@ -34,7 +34,7 @@ impl From<Disconnected> for SectionError {
     }
 }
 
-/// Writes one section: its literal, or NIL where the message has no such part. Chosen header fields also go to `list`.
+/// Writes one section: its literal, or NIL if the message has no such part. Selected header fields are also cached in `list`.
 pub(super) async fn write(
     channel: &mut Channel,
     reply: &mut FetchReply,
@@ -155,7 +155,7 @@ impl Filtered {
     }
 }
 
-/// Filters a large header once more, and sends `part` of what comes through.
+/// Filters a large header a second time, and sends the range `part` of the output.
 async fn send_filtered(
     channel: &mut Channel,
     octets: &Octets,
@@ -182,7 +182,7 @@ async fn send_filtered(
     }
 }
 
-/// Sends the part of `passed` that lies in `part`. `passed` begins at offset `at`.
+/// Sends the bytes of `bytes` that lie in the range `part`, and advances `offset`. `bytes` begins at `offset`.
 pub(super) async fn send_part(
     channel: &mut Channel,
     passed: &[u8],

@@ -1,9 +1,10 @@
 //! NOTIFY (RFC 5465): a client subscribes to events, which are also sent between commands.
 //!
 //! Invariants
-//! - A NOTIFY that fails leaves the previous one in force. One that succeeds loses no event that both ask for.
-//! - A command that changes the selected mailbox reports all changes there, whatever NOTIFY has asked for, because sequence
-//!   numbers depend on it.
+//! - A NOTIFY that fails leaves the previous one in force. A NOTIFY that succeeds loses no event that both the old and the new
+//!   request ask for.
+//! - A command that changes the selected mailbox reports all changes to that mailbox, whatever NOTIFY has asked for, because
+//!   sequence numbers depend on them.
 //! - Events of other mailboxes are sent between commands, and in NOOP, IDLE and NOTIFY. So a client never mistakes them for the
 //!   response to a LIST, STATUS or GETMETADATA.
 
@@ -37,7 +38,7 @@ impl Session {
         let mut watched = None;
         if request.wants_others() {
             let watch = self.account()?.watch(request.wants_metadata()).await?;
-            // The new watch has begun before the old one ends.
+            // The new watch starts before the old one ends, so no event is lost.
             self.report_watched(Freshness::Latest).await?;
             if request.status {
                 self.report_initial_status(&request, &watch).await?;
@@ -80,8 +81,8 @@ impl Session {
         has_grown && !self.new_message_items().is_empty()
     }
 
-    /// Sends the items of each new message that is not in `own` (section 5.2). No item sets `\Seen`, since the user has not read
-    /// it.
+    /// Sends the items of each new message that is not in `added_uids` (section 5.2). No item sets `\Seen`, because the user has
+    /// not read the message.
     pub(super) async fn fetch_new(&mut self, own: &[Uid]) -> Result<(), Failure> {
         let selected = self.selected()?;
         let (entries, uid_next) = (selected.view.entries(), selected.view.uid_next());
@@ -113,7 +114,7 @@ impl Session {
         }
         let sent = self.send_fetch_responses(&items, &positions).await;
         if matches!(sent, Err(Failure::No(..))) {
-            // BINARY cannot decode some part, and never will. The client gets the reason when it asks.
+            // BINARY can never decode one of the parts. The client gets the reason when it fetches that part itself.
             self.send_fetch_responses(&[FetchItem::Uid], &positions).await?;
         } else {
             sent?;

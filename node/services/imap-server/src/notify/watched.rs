@@ -69,7 +69,7 @@ impl Session {
         Own::of(command).zip(watch.idle_modseq())
     }
 
-    /// Records that the command has made that change.
+    /// Records that the command has made the change that [`Self::expected_change`] returned.
     pub(in super::super) fn record_own_change(&mut self, own: (Own, ModSeq)) {
         if let Some(watched) = self.notify_state.as_mut().and_then(|it| it.watched.as_mut()) {
             watched.own_change = Some(own);
@@ -177,7 +177,7 @@ impl Session {
                     write_name(&to, Some(from.as_str()));
                 }
             }
-            // A group for subscribed names covers the name before or after the change.
+            // An event group for subscribed names applies if the name is subscribed before or after the change.
             Change::Subscription(name) if request.events_of(&name, is_inbox(list, &name), true).subscriptions => {
                 write_name(&name, None);
             }
@@ -213,7 +213,7 @@ fn events_of(request: &Notify, list: &MailboxList, name: &MailboxName) -> Events
     request.events_of(name, is_inbox(list, name), is_subscribed)
 }
 
-/// Whether mail is delivered there (section 6.3).
+/// Whether mail is delivered to this mailbox (section 6.3).
 fn is_inbox(list: &MailboxList, name: &MailboxName) -> bool {
     name.is_inbox() || list.listing(name.as_str()).uses.contains(&SpecialUse::Junk)
 }
@@ -230,7 +230,7 @@ fn changed_items(
         before.map_or((0, 1, 0), |before| (before.messages, before.uid_next, before.unseen));
     let reports_counts = events.messages && (messages, uid_next) != (now.messages, now.uid_next);
     let reports_unseen = events.flags && unseen != now.unseen;
-    // Another mailbox may have had the name.
+    // Report UIDVALIDITY for a new mailbox, because another mailbox may have had the same name.
     let reports_validity = (events.flags && (is_tracked || before.is_none())) || (reports_counts && before.is_none());
     let items = [
         (StatusItem::Messages, reports_counts),

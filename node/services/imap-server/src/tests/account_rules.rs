@@ -1,4 +1,4 @@
-//! What a client sees from level 3 on: special uses, and changes to many messages that fail in the middle.
+//! What a client sees from level 3 on: special uses, and changes to many messages that fail partway.
 
 use mail_model::{Level, MailboxId};
 use mailstore::testing::Fault;

@@ -141,7 +141,7 @@ async fn multiappend_fails_if_the_mailbox_is_deleted_meanwhile() {
 #[tokio::test]
 async fn keyword_limit_in_a_later_message_rejects_all_messages() {
     let (node, mut client) = node_and_client().await;
-    // 10 messages with 100 keywords each fill the mailbox's registry; one of the next is one too many.
+    // 10 messages with 100 keywords each fill the mailbox's keyword registry, so the next message exceeds the limit.
     let mut command = "a APPEND INBOX".to_owned();
     for message in 0..11 {
         let keywords: Vec<String> = (0..100).map(|at| format!("k{}", message * 100 + at)).collect();

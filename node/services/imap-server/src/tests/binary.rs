@@ -64,7 +64,7 @@ async fn later_chunk_does_not_reread_the_start_of_its_part() {
     let message = format!("Content-Transfer-Encoding: base64\r\n\r\n{}", STANDARD.encode(&octets));
     client.append("INBOX", message.as_bytes()).await;
     let account = account(&faulty.node).await;
-    // Forwards, and then back to the middle. From the fourth chunk on, the first piece cannot be read.
+    // Fetch the chunks in order, and then the middle chunk again. From the fourth chunk on, the first piece cannot be read.
     for chunk in (0..12).chain([6]) {
         if chunk == 3 {
             faulty.damage(&account, Uid::MIN, 0).await;

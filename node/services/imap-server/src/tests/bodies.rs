@@ -1,4 +1,4 @@
-//! Octets of messages: what was appended is fetched, byte for byte, whatever it is and however it is asked for.
+//! Message bytes: FETCH returns exactly what was appended, for any content and any form of request.
 
 use std::path::{Path, PathBuf};
 
@@ -40,7 +40,7 @@ fn odd_messages() -> Vec<Vec<u8>> {
     odd.push(format!("Subject: long line\r\n\r\n{}", "y".repeat(300_000)).into_bytes());
     let fields: String = (0..3_000).map(|number| format!("X-{number}: {number}\r\n")).collect();
     odd.push(format!("{fields}\r\nbody\r\n").into_bytes());
-    // One octet around the length of a piece.
+    // Lengths within one octet of the piece size.
     for len in [(256 << 10) - 1, 256 << 10, (256 << 10) + 1] {
         let mut message = b"Subject: piece\r\n\r\n".to_vec();
         message.extend((message.len()..len).map(|at| b"abcdefgh\r\n"[at % 10]));
@@ -177,7 +177,7 @@ async fn deliver(node: &TestNode, prefix: &str, message: &str) {
 #[tokio::test]
 async fn header_fields_and_their_complement_make_the_header() {
     let (_node, mut client) = node_and_client().await;
-    // More of each than is buffered between counting and sending.
+    // Both the selected and the remaining fields exceed what is buffered between counting and sending.
     let fields: String = (0..12_000)
         .map(|number| format!("X-{}: {number}\r\n", number % 2))
         .collect();

@@ -38,7 +38,7 @@ async fn fetch_all(client: &mut Client, items: &str) -> String {
     client.escaped_answer(&format!("FETCH 1:* ({items})")).await
 }
 
-/// A second section makes the node read the bodies and cache nothing.
+/// Fetches `items` uncached: a second section makes the node read the bodies and cache nothing.
 async fn from_bodies(client: &mut Client, items: &str) -> String {
     let answer = fetch_all(client, &format!("{items} BODY.PEEK[99.99]")).await;
     assert!(answer.contains("tag OK"), "{answer}");

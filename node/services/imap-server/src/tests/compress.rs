@@ -29,7 +29,7 @@ impl Compressed {
         }
     }
 
-    /// Sends `octets`, and returns what comes up to `end`.
+    /// Sends `octets`, and returns the response up to `end`.
     async fn exchange(&mut self, octets: &[u8], end: &str) -> Vec<u8> {
         self.encoder
             .write_all(octets)
@@ -64,7 +64,7 @@ async fn rfc4978_3_messages_pass_in_both_directions() {
             "appended",
         )
         .await;
-    // Each answer has a compressor of its own, or none.
+    // Each response uses its own compressor, or none.
     for _ in 0..2 {
         let answer = client.exchange(b"b FETCH 1 BODY.PEEK[]\r\n", "b OK that is all").await;
         assert!(

@@ -36,7 +36,7 @@ impl Fixture {
         }
     }
 
-    /// The first client runs some commands, and then both follow a transcript.
+    /// The first client runs `setup_commands`, and then both clients follow a transcript.
     pub(super) async fn run(&mut self, before: &[&str], script: &str) {
         for command in before {
             self.one.command(command).await;

@@ -2,7 +2,7 @@
 
 use super::harness::node_and_client;
 
-/// Runs a transcript on UIDs 2 to 6. They are from the year 2001, but for the last one, which is new. 2, 3 and 5 are `\Seen`.
+/// Runs a transcript on UIDs 2 to 6. UID 6 is new, and the others are from the year 2001. UIDs 2, 3 and 5 are `\Seen`.
 async fn transcript(script: &str) {
     let (_node, mut client) = node_and_client().await;
     for _ in 0..5 {

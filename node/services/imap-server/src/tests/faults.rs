@@ -103,7 +103,7 @@ async fn p6_uncertain_upload_never_becomes_a_message() {
 #[tokio::test]
 async fn p6_multiappend_is_atomic_under_uncertain_outcomes() {
     let (faulty, mut client) = faulty_node_and_client().await;
-    // The upload of the first one is uncertain, but it certainly has not become a message.
+    // The upload of the first message is uncertain, but it certainly has not become a message.
     faulty.groups.set_all(Fault::LostAnswer);
     client
         .run("C: a APPEND INBOX {5}\nS: + go on\nC: 12345 {5}\nS: + go on\nC: 12345\nS: a NO [UNAVAILABLE] …")
@@ -256,7 +256,7 @@ async fn damaged_message_is_not_reported_expunged_and_blocks_no_other() {
 #[tokio::test]
 async fn a_literal_that_cannot_be_finished_ends_the_session() {
     let (faulty, mut client) = faulty_node_and_client().await;
-    // All five pieces pass the check before the literal, and are gone when they are read again.
+    // All five pieces pass the check before the literal, and are missing when they are read again.
     faulty.groups.set_all(Fault::BlobsGone { after: 5 });
     client
         .run("C: a FETCH 2 BODY.PEEK[]\nS: * 2 FETCH (BODY[] {1048590}")
@@ -299,7 +299,7 @@ async fn copy_by_number_rejects_expunged_message_before_feed_reports_it() {
     let (groups, group) = (cluster.groups.inner(), account.group());
     let expunge = groups.replica(group, |replica| replica.log.last().cloned());
     client.command(r"STORE 1 +FLAGS (\Deleted)").await;
-    // What is applied straight to the replica reaches no feed.
+    // An entry that is applied directly to the replica does not reach any feed.
     groups.replica(group, |replica| replica.apply_entries(expunge));
     let answer = client.answer("COPY 1:2 Archive").await;
     assert!(

@@ -1,11 +1,11 @@
 //! Runs transcripts against sessions.
 //!
-//! - `C: text` sends a line; `S: text` expects the next line, in which `…` stands for anything.
+//! - `C: text` sends a line. `S: text` expects the next line, in which `…` matches anything.
 //! - `2C:` and `2S:` are the second client, `3C:` and `3S:` the third.
-//! - `C+ text|message` sends `text` with the message as a non-synchronizing literal; `C= text` sends octets without an
-//!   end of line. In both `\r`, `\n` and `\0` are written so.
+//! - `C+ text|message` sends `text` with the message as a non-synchronizing literal. `C= text` sends octets without a line
+//!   ending. Both accept the escapes `\r`, `\n` and `\0`.
 //! - `S! closed` expects that the session has ended.
-//! - `S# number` skips so many lines.
+//! - `S# number` skips that many lines.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -25,36 +25,36 @@ use tokio::time::timeout;
 use super::super::serve;
 use crate::ImapContext;
 
-/// Bytes that a stream holds between the two ends.
+/// The buffer size of the in-memory stream between client and session.
 const STREAM_BYTES: usize = 8 << 10;
 /// Timeout for one line.
 const LINE_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// One end of a session.
+/// The client end of a session.
 pub(crate) struct Client {
     reader: BufReader<ReadHalf<Box<dyn Stream>>>,
     writer: WriteHalf<Box<dyn Stream>>,
 }
 
 impl Client {
-    /// A client on this machine.
+    /// Connects a client from the local machine.
     pub(super) fn connect(services: &TestServices) -> Self {
         Self::connect_from(services, [127, 0, 0, 1].into())
     }
 
-    /// A client from anywhere.
+    /// Connects a client from the given address.
     pub(super) fn connect_from(services: &TestServices, from: IpAddr) -> Self {
         Self::connect_with(services, |theirs| Connection::plain(theirs, Peer::Ip(from), None))
     }
 
-    /// A client on a connection of any kind.
+    /// Connects a client over the connection that `connect` builds.
     pub(super) fn connect_with(services: &TestServices, connect: impl FnOnce(DuplexStream) -> Connection) -> Self {
         let (ours, theirs) = tokio::io::duplex(STREAM_BYTES);
         tokio::spawn(serve(connect(theirs), context(services)));
         Self::over(Box::new(ours))
     }
 
-    /// A client at its end of a stream.
+    /// Creates a client on the client end of a stream.
     pub(super) fn over(stream: Box<dyn Stream>) -> Self {
         let (reader, writer) = tokio::io::split(stream);
         let reader = BufReader::new(reader);
@@ -95,7 +95,7 @@ impl Client {
         self.writer.write_all(octets).await
     }
 
-    /// The next line without its end; `None` when the session has ended.
+    /// Reads the next line, without its line ending. `None` when the session has ended.
     pub(super) async fn line(&mut self) -> Option<String> {
         self.line_with_timeout(LINE_TIMEOUT).await
     }
@@ -109,7 +109,7 @@ impl Client {
         Some(String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(line)).into_owned())
     }
 
-    /// The next octets.
+    /// Reads the next `len` octets.
     pub(super) async fn octets(&mut self, len: usize) -> Vec<u8> {
         let mut octets = vec![0; len];
         let read = timeout(LINE_TIMEOUT, self.reader.read_exact(&mut octets)).await;
@@ -117,7 +117,7 @@ impl Client {
         octets
     }
 
-    /// Sends a command and returns all lines of its answer; the last one is the tagged one. Must be OK.
+    /// Sends a command and returns all lines of its response, ending with the tagged line. Panics unless the status is OK.
     pub(super) async fn command(&mut self, command: &str) -> Vec<String> {
         let lines = self.answer(command).await;
         let last = lines.last().expect("an answer");
@@ -263,7 +263,7 @@ pub(crate) async fn account(node: &TestNode) -> Account {
     services.store.account(user.account, user.group)
 }
 
-/// A client whose account is in a mail group at the highest level. The nodes have to outlive it.
+/// Returns a client whose account is in a mail group at the highest level. The returned nodes must outlive the client.
 pub(super) async fn at_the_highest_level() -> ((TestNode, OtherNode), Cluster, Account, Client) {
     let node = node_with_accounts(1).await;
     let known = account(&node).await;

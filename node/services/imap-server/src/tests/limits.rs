@@ -86,13 +86,13 @@ async fn a_client_that_does_not_read_holds_up_nobody() {
     let mut lazy = Client::selected(&node.services).await;
     let message = format!("Subject: 1\r\n\r\n{}", "x".repeat(200_000));
     lazy.append("INBOX", message.as_bytes()).await;
-    // More than the stream holds: the session waits within the literal.
+    // The response exceeds the stream's buffer, so the session blocks inside the literal.
     lazy.send(b"a FETCH 1 BODY.PEEK[]\r\nb FETCH 1 BODY.PEEK[]\r\n").await;
     let mut other = Client::selected(&node.services).await;
     other.command("STORE 1 +FLAGS (\\Seen)").await;
     assert_eq!(other.fetch_literal(1, "BODY.PEEK[]").await.len(), message.len());
     other.command("LOGOUT").await;
-    // Once it reads, it gets everything.
+    // Once the stalled client reads, it gets the whole response.
     for tag in ["a", "b"] {
         assert_eq!(lazy.line().await.as_deref(), Some("* 1 FETCH (BODY[] {200014}"));
         assert_eq!(lazy.octets(message.len()).await, message.as_bytes());
@@ -117,7 +117,7 @@ async fn a_client_that_never_reads_is_given_up() {
     tokio::time::pause();
     tokio::time::sleep(2 * super::super::limits::WRITE_WITHIN).await;
     tokio::time::resume();
-    // What the stream held, and no more.
+    // The client gets only the bytes that the stream had buffered.
     let mut left = 0;
     while let Some(line) = lazy.line().await {
         left += line.len() + 2;
@@ -165,7 +165,7 @@ async fn a_client_that_reads_an_octet_a_second_is_given_up() {
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
     tokio::time::resume();
-    // What the stream held, and no more.
+    // The client gets only the bytes that the stream had buffered.
     let mut left = 0;
     while let Some(line) = slow.line().await {
         left += line.len() + 2;

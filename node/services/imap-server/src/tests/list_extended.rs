@@ -2,7 +2,7 @@
 
 use super::harness::node_and_client;
 
-/// Runs a transcript beside the mailboxes `x`, `x/a` and `x/b`. `x/a` and `x/gone/c` are subscribed.
+/// Runs a transcript on an account with the mailboxes `x`, `x/a` and `x/b`. `x/a` and `x/gone/c` are subscribed.
 async fn transcript(script: &str) {
     let (_node, mut client) = node_and_client().await;
     for command in [

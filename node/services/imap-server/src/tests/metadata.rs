@@ -5,7 +5,7 @@ use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
 
 use super::condstore::Fixture;
 
-/// Runs a transcript, and then the check of the store.
+/// Runs a transcript, and then the store's consistency check.
 async fn run(before: &[&str], script: &str) {
     let mut scene = Fixture::new().await;
     scene.run(before, script).await;

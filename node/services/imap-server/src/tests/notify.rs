@@ -1,4 +1,4 @@
-//! NOTIFY (RFC 5465). The first client listens, and the second one changes things at another node.
+//! NOTIFY (RFC 5465). The first client listens, and the second client makes changes at another node.
 
 use mail_model::{Level, MailboxId, SpecialUse};
 use mailstore::front::{Change, Freshness};
@@ -19,7 +19,8 @@ impl Fixture {
         scene
     }
 
-    /// The second client runs a command. The first one gets these lines unsolicited, and a NOOP finds no more.
+    /// Runs a command on the second client. Asserts that the first client gets these lines unsolicited, and that a NOOP returns
+    /// no more.
     async fn assert_notified(&mut self, command: &str, lines: &[&str]) {
         self.two.command(command).await;
         self.assert_only_lines(lines).await;
@@ -103,7 +104,7 @@ async fn rfc5465_5_2_new_messages_come_with_their_items_and_stay_unseen() {
     assert_eq!(scene.two.command("SEARCH SEEN").await[0], "* SEARCH");
     scene.assert_notified(r"STORE 2 FLAGS \Deleted", &[]).await;
     scene.assert_notified("EXPUNGE", &["* 2 EXPUNGE"]).await;
-    // Not those of the client itself.
+    // Messages that the client adds itself get no items.
     for own in [append("INBOX").as_str(), "UID COPY 1 INBOX"] {
         assert_eq!(scene.one.command(own).await.len(), 2, "{own}");
     }
@@ -322,7 +323,7 @@ async fn changes_are_reported_even_if_their_events_are_lost() {
     scene
         .assert_notified(&append("Sent"), &["* STATUS INBOX (MESSAGES 5 UIDNEXT 6)"])
         .await;
-    // The session takes no events while a message comes, so its feed overflows.
+    // The session reads no events while it receives a message, so its feed overflows.
     scene.run(&[], "C: a APPEND Sent {1}\nS: + …").await;
     let account = &scene.account;
     for number in 0..FEED_EVENTS_MAX {

@@ -19,7 +19,7 @@ impl Fixture {
         scene
     }
 
-    /// The message updates that SELECT sends to a client whose QRESYNC state is `known`.
+    /// The message updates that SELECT sends to a client whose QRESYNC state is `client_state`.
     async fn resync(&mut self, known: &str) -> Vec<String> {
         let inbox = self.account.mailbox(MailboxId(1), Freshness::Latest).await.unwrap();
         let select = format!("SELECT INBOX (QRESYNC ({} {known}))", inbox.info.uid_validity);

@@ -1,4 +1,4 @@
-//! Folders that a restore has put beside the others (incident i14).
+//! Folders that a restore has created next to the existing folders (incident i14).
 
 use mail_model::GroupId;
 use mailstore::front::{RestoreFilter, RestoreMode, RestoreSpace};

@@ -82,7 +82,7 @@ async fn rfc9051_2_3_2_recent_is_neither_shown_nor_claimed() {
 
 #[tokio::test]
 async fn rfc9051_5_1_and_6_3_9_7_names_are_utf8_and_other_spellings_get_oldname() {
-    // U+0308 puts two dots on the letter before it.
+    // U+0308 is the combining diaeresis.
     let script = "C: a CREATE \"Bu\u{308}ro\"
         S: * LIST (\\HasNoChildren) \"/\" \"Büro\" (\"OLDNAME\" (\"Bu\u{308}ro\"))
         S: a OK …

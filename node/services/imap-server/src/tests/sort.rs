@@ -4,7 +4,7 @@ use node_testing::TestNode;
 
 use super::harness::{Client, node_and_client};
 
-/// Each message with the day of its INTERNALDATE. The last one has no header that counts.
+/// Each message with the day of its INTERNALDATE. The last message has no header field that SORT uses.
 const MESSAGES: [(u8, &str); 4] = [
     (
         4,

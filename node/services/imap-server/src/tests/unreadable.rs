@@ -10,13 +10,13 @@ use super::harness::{Client, account};
 const WARNING: &str = "* NO [CORRUPTION] the message with UID 1 is damaged and cannot be read";
 const FIRST_PART_BYTES: usize = 100_000;
 
-/// Six pieces. Part 1 lies in the first, and part 2 reaches into the last.
+/// A message of six pieces. Part 1 lies in the first piece, and part 2 extends into the last.
 fn large() -> String {
     let (first, second) = ("a".repeat(FIRST_PART_BYTES), "b".repeat(5 * PIECE_BYTES));
     format!("Content-Type: multipart/mixed; boundary=x\r\n\r\n--x\r\n\r\n{first}\r\n--x\r\n\r\n{second}\r\n--x--\r\n")
 }
 
-/// The large message with one damaged piece, and a small one behind it.
+/// Returns a node whose INBOX has the large message with one damaged piece, followed by a small message.
 async fn with_damage_in(piece: usize) -> (FaultyNode, Client) {
     let faulty = faulty_node(1).await;
     let mut client = Client::selected(&faulty.services).await;

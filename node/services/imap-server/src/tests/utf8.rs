@@ -40,7 +40,7 @@ pub(super) async fn deliver(node: &TestNode, from: &str, message: &str) {
     assert!(client.ask(&format!("{message}.")).await.starts_with("250 "));
 }
 
-/// A whole message, whose size is the announced one.
+/// Fetches a whole message, and asserts that its size is the announced one.
 async fn whole(client: &mut Client, uid: u32) -> String {
     client.command("NOOP").await;
     let message = client.fetch_literal(uid, "BODY.PEEK[]").await;
@@ -116,7 +116,7 @@ async fn only_mail_declared_utf8_at_the_required_level_is_downgraded() {
 async fn sizes_parts_and_ranges_fit_the_form_that_a_client_gets() {
     let (node, mut old) = node_and_client().await;
     raise_level(&node).await;
-    // The second header reaches from one piece of the body into the next.
+    // The second header spans two pieces of the body.
     let mut message =
         "From: Jörg <jörg@a.example>\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\n".to_owned();
     message += &"x".repeat((256 << 10) - message.len() - 20);

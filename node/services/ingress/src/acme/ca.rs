@@ -23,7 +23,7 @@ const PROBLEM_PREFIX: &str = "urn:ietf:params:acme:error:";
 pub(super) enum Progress {
     /// The CA is validating the challenges or signing.
     Pending,
-    /// It has issued this chain, in PEM.
+    /// The CA has issued this chain, in PEM.
     Issued(String),
     /// The order is invalid.
     Refused(OrderError),
@@ -101,8 +101,8 @@ pub(super) async fn place_order(
     Ok((url, challenges))
 }
 
-/// Whether an order may work without naming the certificate that it replaces. The CA may lack RFC 9773 or a part of it, the
-/// certificate may be of a former account, or another order may have replaced it.
+/// Whether a failed order may succeed without the `replaces` field. The CA may not fully support RFC 9773, the old certificate
+/// may belong to a former account, or another order may have replaced that certificate already.
 fn rejects_replaces_field(error: &Error) -> bool {
     match error {
         Error::Unsupported(_) => true,

@@ -1,10 +1,10 @@
-//! This node's ACME certificates, and their cache file in the state directory. The file lets a node serve them from its first
-//! connection, even if it cannot read the directory.
+//! This node's ACME certificates, and their cache file in the state directory. The file lets a node serve the certificates from
+//! its first connection, even if it cannot read the cluster directory.
 //!
 //! Invariants
-//! - A name never reverts to an earlier certificate, and loses its certificate only after expiry. A lagging replica or a
+//! - A name never reverts to an earlier certificate, and loses its certificate only after expiry. A lagging replica or a cluster
 //!   directory that has lost data therefore removes nothing.
-//! - Only the owner can read the file. Its keys are unencrypted, as is the node's own key, which unwraps them.
+//! - Only the owner can read the file. The private keys in it are unencrypted, like the node's own key, which unwraps them.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -28,14 +28,14 @@ pub(super) struct CertificateCache(BTreeMap<String, Entry>);
 struct Entry {
     issued_ms: u64,
     end_ms: u64,
-    /// PEM.
+    /// The certificate chain, in PEM.
     chain: String,
-    /// PKCS #8 in base 64.
+    /// The private key, as PKCS #8 in base64.
     key: String,
 }
 
 impl CertificateCache {
-    /// An unreadable file counts as empty, because the directory has the same data. Blocks.
+    /// Reads the cache file. An unreadable file counts as empty, because the cluster directory has the same data. Blocks.
     pub(super) fn read(dir: &Path) -> Self {
         let path = dir.join(FILE);
         match fs::read(&path).and_then(|text| Ok(serde_json::from_slice(&text)?)) {
@@ -48,12 +48,12 @@ impl CertificateCache {
         Self::default()
     }
 
-    /// Blocks.
+    /// Writes the cache file. Blocks.
     pub(super) fn write(&self, dir: &Path) -> anyhow::Result<()> {
         write_private(dir, FILE, &serde_json::to_string_pretty(self)?)
     }
 
-    /// Merges newer certificates from the directory into these.
+    /// Returns a copy of the cache with the newer certificates from the cluster directory merged in.
     pub(super) fn merged(&self, records: &BTreeMap<Domain, NameRecord>, wrappers: &WrappingKeys, now_ms: u64) -> Self {
         let mut entries = self.0.clone();
         entries.retain(|_, entry| now_ms < entry.end_ms);

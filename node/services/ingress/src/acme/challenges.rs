@@ -34,7 +34,7 @@ impl Acme {
         self.texts.subscribe()
     }
 
-    /// From now on this node answers the challenges in `known`, and no others.
+    /// Makes this node answer the challenges in `state`, and no others.
     pub(super) fn publish(&self, known: Arc<AcmeState>) {
         self.state.send_replace(Some(known));
         let record = |challenge| match challenge {

@@ -36,7 +36,7 @@ pub struct CertificateFollower {
 enum CacheFileState {
     Yes,
     No,
-    /// The last attempt failed, and that is logged.
+    /// The last write failed, and the failure has been logged.
     Failed,
 }
 
@@ -99,7 +99,7 @@ impl CertificateFollower {
         Ok(())
     }
 
-    /// Reads the secret last, so that it has the wrapper of every key.
+    /// Reads the ACME state. Reads the secret last, so that it contains the wrapping key of every private key.
     async fn read_state(&self, before: Option<&AcmeState>) -> anyhow::Result<AcmeState> {
         let orders = self.directory.orders(Read::Local).await?;
         let names = match before.filter(|old| old.names.changes == orders.name_changes) {

@@ -16,7 +16,7 @@ pub(super) const OVERDUE_AFTER: Duration = Duration::from_secs(3_600);
 pub(super) const RENEWAL_INFO_INTERVAL: Duration = Duration::from_hours(6);
 /// Minimum interval between two such requests, and before the first. A CA can thus cause at most one renewal per interval.
 pub(super) const RENEWAL_INFO_INTERVAL_MIN: Duration = Duration::from_hours(1);
-/// Maximum interval between them.
+/// Maximum interval between two such requests.
 pub(super) const RENEWAL_INFO_INTERVAL_MAX: Duration = Duration::from_hours(24);
 
 /// Backoff for a name after its first failed order.
@@ -25,7 +25,7 @@ pub(super) const ORDER_RETRY_MIN: Duration = Duration::from_secs(60);
 pub(super) const ORDER_RETRY_FACTOR: u32 = 4;
 /// Maximum backoff.
 pub(super) const ORDER_RETRY_MAX: Duration = Duration::from_secs(86_400);
-/// While the CA cannot be reached, a name waits at most the remaining life of its certificate divided by this.
+/// While the CA cannot be reached, a name's backoff is at most the remaining lifetime of its certificate divided by this number.
 pub(super) const OUTAGE_RETRIES_MIN: u64 = 10;
 /// Maximum `Retry-After` that is honoured. A CA's rate limits span at most a week.
 pub(super) const RETRY_AFTER_MAX: Duration = Duration::from_secs(7 * 86_400);
@@ -42,26 +42,28 @@ pub(super) const ORDER_POLL_MIN: Duration = Duration::from_millis(500);
 pub(super) const ORDER_POLL_MAX: Duration = Duration::from_secs(30);
 /// Consecutive errors after which an order that the CA has accepted is abandoned.
 pub(super) const ORDER_ERRORS_MAX: u32 = 5;
-/// The pause after each of them.
+/// The delay after each such error.
 pub(super) const ORDER_ERROR_PAUSE: Duration = Duration::from_secs(5);
 
 /// Timeout for one request to the CA, including its response.
 pub(super) const CA_ANSWERS_WITHIN: Duration = Duration::from_secs(30);
-/// Bytes of one response of the CA.
+/// Maximum size of one response of the CA, in bytes.
 pub(super) const CA_ANSWER_BYTES_MAX: usize = 256 << 10;
 /// Maximum stored length of a failure reason, in bytes.
 pub(super) const ORDER_REASON_BYTES_MAX: usize = 400;
 
-/// Domains for which `autoconfig` and `autodiscover` get certificates: the first ones in the alphabet.
+/// Maximum number of domains for which `autoconfig` and `autodiscover` get certificates. The first domains in alphabetical order
+/// get them.
 pub(super) const CERTIFIED_DOMAINS_MAX: usize = 500;
 /// Timeout for resolving one name.
 pub(super) const NAME_RESOLVED_WITHIN: Duration = Duration::from_secs(5);
-/// Interval at which the cluster rechecks whether such a name resolves to it.
+/// Interval at which the cluster rechecks whether an optional name resolves to the cluster.
 pub(super) const NAMES_RESOLVED_EVERY: Duration = Duration::from_secs(600);
 /// Names with problems that a node reports to `holdfast status`.
 pub(super) const TROUBLED_NAMES_MAX: usize = 20;
 
-// Let's Encrypt allows five failed checks of a name in an hour: the fifth order comes later than that.
+// Let's Encrypt allows five failed validations of a name per hour, so the fifth order must come more than an hour after the
+// first.
 const _: () = assert!(
     ORDER_RETRY_MIN.as_secs() * (1 + ORDER_RETRY_FACTOR + ORDER_RETRY_FACTOR.pow(2) + ORDER_RETRY_FACTOR.pow(3)) as u64
         > 3_600

@@ -9,7 +9,7 @@
 //! - An order is recorded in the directory before it is sent to the CA.
 //! - A private key leaves a node only wrapped.
 //!
-//! Must not know: which certificate a client gets, which `certificate` decides.
+//! Must not know: which certificate a client gets. The `certificate` module decides that.
 
 mod ca;
 mod cache;
@@ -41,7 +41,7 @@ pub use self::report::{problem_rows, rows};
 pub struct Acme {
     /// `None` until the first read.
     state: watch::Sender<Option<Arc<AcmeState>>>,
-    /// The TXT records of its challenges, as name and text.
+    /// The TXT records of the current challenges, as name and text.
     texts: watch::Sender<Vec<(Domain, String)>>,
 }
 
@@ -49,7 +49,7 @@ pub struct Acme {
 struct AcmeState {
     orders: Orders,
     names: Arc<CertificateRecords>,
-    /// `None` until the secret is sealed to this node.
+    /// `None` until the cluster secret has been encrypted for this node.
     wrappers: Option<WrappingKeys>,
 }
 

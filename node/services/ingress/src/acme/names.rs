@@ -16,7 +16,8 @@ use tokio::time::timeout;
 use super::limits::{CERTIFIED_DOMAINS_MAX, NAME_RESOLVED_WITHIN};
 use super::plan::Bundle;
 
-/// The names of the service share one certificate, since a client without SNI gets that of the first. Each domain has its own.
+/// Groups the names into certificates. The service names share one certificate, because a client without SNI gets the certificate
+/// of the first name. Each domain has a separate certificate.
 pub(super) async fn bundles(
     config: &ClusterConfig,
     directory: &Directory,

@@ -101,7 +101,7 @@ struct Round<'a> {
 }
 
 impl<'a> Round<'a> {
-    /// `None` until the secret is sealed to this node.
+    /// Returns `None` until the cluster secret has been encrypted for this node.
     fn new(orderer: &'a Orderer, known: &'a AcmeState) -> Option<Self> {
         Some(Self {
             local: &orderer.local,
@@ -181,7 +181,8 @@ impl<'a> Round<'a> {
         }: &mut OrdererCache,
     ) -> anyhow::Result<Duration> {
         if !self.wrappers.is_wrapped_by_current(&order.key) || (order.url.is_some() && self.account().is_none()) {
-            // A node was removed, or the cluster file names another CA. No name is to blame, so the next order follows at once.
+            // A node was removed, or the cluster file names another CA. No name caused the failure, so the next order follows at
+            // once.
             let dropped = OrderStep::Failed {
                 failures: BTreeMap::new(),
                 paused_until_ms: 0,
@@ -210,12 +211,12 @@ impl<'a> Round<'a> {
             Err(order_error) => order_error,
         };
         talk.errors += 1;
-        // The CA may have issued the certificate, and counts it against its limits.
+        // Retry the same order, because the CA may have issued the certificate already and counts it against its rate limits.
         if order.url.is_some() && !order_error.is_final && talk.errors < ORDER_ERRORS_MAX {
             sleep(ORDER_ERROR_PAUSE).await;
             return Ok(Duration::ZERO);
         }
-        // An order that the CA has accepted counts against its rate limits, so the next one must not come early.
+        // An order that the CA has accepted counts against its rate limits, so the next order must not skip the backoff.
         order_error.is_outage &= order.url.is_none();
         let failed = self.planner(advice).failure_step(&order.names, &order_error);
         self.record(order, failed, advice).await
@@ -303,7 +304,7 @@ impl<'a> Round<'a> {
         let binding = self.config.binding.clone();
         let read = move || binding.map(|it| it.key().map(|key| ExternalAccountKey::new(it.key_id, &key)));
         let binding = spawn_blocking(read).await?.transpose()?;
-        // The CA caches the authorizations of the former account. A removed node could use it to get certificates.
+        // The CA caches the authorizations of the former account, so a removed node could use that account to get certificates.
         if let Some(former) = self
             .state
             .orders

@@ -30,7 +30,7 @@ pub(super) struct Bundle {
 /// What to do while there is no order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Next {
-    /// Nothing.
+    /// No action is due.
     Idle,
     /// Check whether this name resolves to the cluster.
     Resolve(Domain),
@@ -101,7 +101,7 @@ impl Planner<'_> {
             }
         }
         let first = *names.iter().find(|name| self.is_due(name))?;
-        // A CA may refuse an order without saying for which name. Then only separate orders show it.
+        // A CA may refuse an order without saying which name caused it. Only separate orders can then identify that name.
         let is_suspect = |name| self.failures(name) >= ORDERED_APART_AFTER;
         names.retain(|name| *name == first || self.failures(name) == 0 || !(is_suspect(first) || is_suspect(*name)));
         Some(Next::Order(names.into_iter().cloned().collect()))
@@ -142,8 +142,8 @@ impl Planner<'_> {
         }
     }
 
-    /// The certificate that an order of these names replaces (RFC 9773 section 5). After a failure it names none, in case that was
-    /// the reason.
+    /// The certificate that an order of these names replaces (RFC 9773 section 5). Returns `None` after a failure, in case the
+    /// `replaces` field caused the failure.
     pub(super) fn replaced_certificate(&self, names: &[Domain]) -> Option<&Certificate> {
         let old = names.iter().find_map(|name| self.certificate(name))?;
         (old.authority == self.authority && names.iter().all(|name| self.failures(name) == 0)).then_some(old)
@@ -186,7 +186,8 @@ impl Planner<'_> {
     }
 }
 
-/// Whether the CA might ask one of these nodes for a challenge that it does not have yet. `age` counts from the order's last step.
+/// Whether the CA might request a challenge from one of these nodes before that node has it. `age` counts from the order's last
+/// step.
 pub(super) fn waits_for_nodes(order: &Order, age: Duration, mut nodes: impl Iterator<Item = NodeId>) -> bool {
     !order.challenges.is_empty() && age < CHALLENGES_HELD_WITHIN && nodes.any(|node| !order.holders.contains(&node))
 }
@@ -305,7 +306,8 @@ mod tests {
             }
         }
 
-        /// Lets time pass with a CA that refuses every order with `b`. Returns the minutes of refusals and of certificates.
+        /// Advances time with a CA that refuses every order containing `b`. Returns the minutes at which refusals and
+        /// certificates occurred.
         fn run(&mut self, minutes: u64, error: &OrderError) -> (Vec<u64>, Vec<u64>) {
             let (mut refusals, mut certificates) = (Vec::new(), Vec::new());
             for minute in 0..minutes {

@@ -158,7 +158,7 @@ mod tests {
 
     const CA: &str = "https://ca.test/directory";
     const HOUR_MS: u64 = 3_600_000;
-    /// Of the issuer's key `01 02 03`, and a serial number whose first bit is set.
+    /// The renewal info URL for the issuer key `01 02 03` and a serial number whose first bit is set.
     const INFO: &str = "https://ca.test/info/AQID.AIdlQyE";
 
     fn certificate() -> Certificate {

@@ -13,8 +13,8 @@ pub const FAILOVER_WITHIN: Duration = Duration::from_secs(40);
 pub const DNS_QUERY_BYTES_MAX: usize = 1_232;
 /// Largest answer over UDP, in bytes. It crosses any IPv6 link without fragmentation.
 pub const DNS_DATAGRAM_BYTES_MAX: u16 = 1_232;
-/// UDP rate limit per address, in bytes per second. A site gets 4 times as much, a provider 16 times. Above the limit, answers
-/// are truncated ("use TCP"), so spoofing the source gains nothing.
+/// UDP rate limit per address, in bytes per second. A site's network gets 4 times as much, and a provider's network 16 times.
+/// Above the limit, answers are truncated ("use TCP"), so spoofing the source gains nothing.
 pub const DNS_BYTES_PER_SECOND: u64 = 16 << 10;
 /// Connections to the listener `dns` that are open at once.
 pub const DNS_CONNECTIONS_MAX: usize = 256;
@@ -25,7 +25,7 @@ pub const DNS_CONNECTION_WITHIN: Duration = Duration::from_secs(10);
 
 /// How long the holder of the floating addresses may be silent before it loses them.
 pub const HOLDER_SILENT_AFTER: Duration = Duration::from_secs(2);
-/// How long the next holder then waits. The kernel drops an address up to two seconds late.
+/// How long the next holder waits after that timeout. The kernel drops an address up to two seconds late.
 pub const OVERLAP_ENDS_AFTER: Duration = Duration::from_secs(10);
 /// How long a drained or unhealthy node waits for others to claim unheld floating addresses.
 pub const RELUCTANT_FOR: Duration = Duration::from_secs(3);
@@ -33,9 +33,9 @@ pub const RELUCTANT_FOR: Duration = Duration::from_secs(3);
 pub const UNFIT_FOR: Duration = Duration::from_secs(30);
 /// How many times a new holder announces the addresses and prompts the previous holder's clients, since frames may be lost.
 pub const FIRST_ANNOUNCEMENTS: u64 = 5;
-/// It repeats the announcement after this many renewals.
+/// The holder repeats the announcement after this many renewals.
 pub const RENEWALS_PER_ANNOUNCEMENT: u64 = 30;
-/// How often the holder lists its connections for one of the other nodes, which ask in turn.
+/// Interval at which the holder lists its connections for another node. The other nodes take turns requesting the list.
 pub const LISTED_EVERY: Duration = Duration::from_secs(1);
 /// Timeout for a stopping node to hand over the floating addresses.
 pub const TURN_END_WITHIN: Duration = Duration::from_secs(1);

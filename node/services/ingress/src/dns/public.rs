@@ -35,8 +35,8 @@ pub fn public_nodes(topology: &Topology, health: &Health) -> Vec<PublicNode> {
     nodes
 }
 
-/// Keeps this node's public addresses and ports up to date in the directory. Its host may get another address, and a recovered
-/// directory may have lost them.
+/// Keeps this node's public addresses and ports up to date in the directory. The node's host name may resolve to a new address,
+/// and a recovered directory may have lost the addresses.
 pub struct Publisher(pub Arc<NodeContext>, pub Directory);
 
 impl Worker for Publisher {

@@ -90,7 +90,7 @@ impl Fixture {
         answer::reply(origin, zone.as_ref().filter(|_| self.has_contact), &self.texts, bytes)
     }
 
-    /// What arrives over UDP.
+    /// Sends a query, and returns the reply as it would arrive over UDP.
     fn send(&self, query: &Message) -> Message {
         let (reply, bytes_max) = self.reply(&query.to_vec().unwrap()).unwrap();
         Message::from_vec(&answer::encode(&reply, bytes_max).unwrap()).unwrap()

@@ -29,11 +29,11 @@ use super::{NameServer, answer};
 /// A UDP port.
 pub struct DnsUdpSocket(UdpSocket);
 
-/// A query that came in.
+/// A received query.
 struct ReceivedQuery {
     bytes: usize,
     from: Option<SockaddrStorage>,
-    /// The local address that received it.
+    /// The local address that received the query.
     to: Option<ControlMessageOwned>,
 }
 

@@ -28,7 +28,7 @@ pub(super) struct ZoneInputs<'a> {
     /// Each DKIM selector with its record.
     pub(super) dkim: &'a [(String, String)],
     pub(super) exits: &'a OutboundRoutes,
-    /// Grows with each change of the directory.
+    /// The serial number. It increases with each change of the directory.
     pub(super) serial: u64,
     /// Days since 1970, in UTC.
     pub(super) day: u64,
@@ -41,7 +41,7 @@ pub(super) struct Zone {
     records: HashMap<Name, Vec<RData>>,
 }
 
-/// `None` if it is too long for the DNS.
+/// Parses a DNS name. Returns `None` if it is too long for the DNS.
 pub(super) fn name(text: &str) -> Option<Name> {
     Name::from_labels(text.split('.').map(str::as_bytes)).ok()
 }
@@ -108,7 +108,7 @@ impl Zone {
         Some(())
     }
 
-    /// Adds the records of a mail domain. The site's own domains point at those of the origin.
+    /// Adds the records of a mail domain. The site's other domains point at the records of the origin.
     fn add_domain(&mut self, inputs: &ZoneInputs<'_>, domain: &Domain) -> Option<()> {
         let exchanger = name(&dns::mx_name(inputs.origin))?;
         if self.records(&exchanger).is_some() {
@@ -144,8 +144,8 @@ impl Zone {
         Some(())
     }
 
-    /// Adds the addresses of HELO names, and SPF. A mail domain gets none if mail may leave from the unknown addresses of a
-    /// smarthost. DMARC comes from the zone above.
+    /// Adds the addresses of HELO names, and SPF records. A mail domain gets no SPF record if mail may leave from the unknown
+    /// addresses of a smarthost. DMARC comes from the parent zone.
     fn add_senders(&mut self, inputs: &ZoneInputs<'_>) {
         let senders = &inputs.exits.senders;
         let addresses = senders.iter().map(|sender| (&sender.helo, RData::from(sender.public)));

@@ -22,7 +22,8 @@ pub fn connections(addresses: &[IpAddr]) -> io::Result<Vec<FloatingConnection>> 
     Ok(found)
 }
 
-/// A line has a number, the local end, the remote end, the state, and more.
+/// Parses a line of an established connection. A line has a number, the local endpoint, the remote endpoint, the state, and
+/// further fields.
 fn established(line: &str) -> Option<FloatingConnection> {
     let mut fields = line.split_ascii_whitespace().skip(1);
     let (server, client) = (parse_endpoint(fields.next()?)?, parse_endpoint(fields.next()?)?);

@@ -22,7 +22,7 @@ pub(super) enum ProbeFlags {
     SynAck = 0x12,
 }
 
-/// The frame that says that `address` is at `mac`.
+/// Builds the frame that announces that `address` is at `mac`.
 pub(super) fn announcement(address: IpAddr, mac: Mac) -> Vec<u8> {
     match address {
         IpAddr::V4(address) => arp(address, mac),
@@ -44,7 +44,7 @@ fn advertisement(address: Ipv6Addr, mac: Mac) -> Vec<u8> {
     let length = 32;
     let sum = checksum(&[&source[..], &destination, &[0, length, 0, ICMP_V6], &message].concat());
     message[2..4].copy_from_slice(&sum.to_be_bytes());
-    // Neighbours accept it only with a hop limit of 255.
+    // Neighbours accept the advertisement only with a hop limit of 255.
     let head = [0x60, 0, 0, 0, 0, length, ICMP_V6, 255];
     let (multicast, kind) = ([0x33, 0x33, 0, 0, 0, 1], [0x86, 0xdd]);
     [&multicast[..], &mac, &kind, &head, &source, &destination, &message].concat()

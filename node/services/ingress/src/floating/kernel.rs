@@ -25,7 +25,7 @@ use super::frames::{ProbeFlags, announcement, segment};
 /// The netlink and packet sockets for floating addresses.
 pub struct Kernel {
     netlink: Handle,
-    /// Only sends.
+    /// The packet socket, which is used only for sending.
     frames: OwnedFd,
 }
 
@@ -63,7 +63,7 @@ impl Kernel {
         let place = |address: &IpAddr| {
             let neighbour = all.iter().find(|own| is_in_network(*address, own));
             let own = neighbour.with_context(|| format!("no interface is in the network of {address}"))?;
-            // An address of IPv4 may have a label, as in eth0:1.
+            // An IPv4 address may have a label, as in eth0:1.
             let name = own.interface_name.split(':').next().unwrap_or_default();
             let is_own = own.address.and_then(ip) == Some(*address);
             ensure!(
@@ -83,7 +83,7 @@ impl Kernel {
         addresses.iter().map(place).collect()
     }
 
-    /// Adds an address, or renews it. The kernel drops it at `until`.
+    /// Adds or renews an address. The kernel drops the address at `expires_at`.
     pub(super) async fn add(&self, place: &InterfaceBinding, until: Instant) -> anyhow::Result<()> {
         let mut lifetime = CacheInfo::default();
         lifetime.ifa_valid = until.saturating_duration_since(Instant::now()).as_secs().try_into()?;
@@ -166,7 +166,8 @@ fn ip(address: SockaddrStorage) -> Option<IpAddr> {
     v4.or_else(|| address.as_sockaddr_in6().map(|v6| v6.ip().into()))
 }
 
-/// An address without a network, as a floating one is, has no neighbours.
+/// Whether `address` is in the network of `interface`. An interface address without a subnet, such as a floating address, has no
+/// neighbours.
 fn is_in_network(address: IpAddr, own: &InterfaceAddress) -> bool {
     match (address, own.address.and_then(ip), own.netmask.and_then(ip)) {
         (IpAddr::V4(address), Some(IpAddr::V4(own)), Some(IpAddr::V4(mask))) => {

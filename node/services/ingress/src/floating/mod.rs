@@ -1,13 +1,13 @@
-//! Floating addresses: one node holds them on its network interface, and they fail over to another node when it is gone. A turn
-//! is one node's term as holder; `docs/developer/directory.md` has its states.
+//! Floating addresses: one node holds them on its network interface, and they fail over to another node when the holder is gone.
+//! A term is one node's period as holder. `docs/developer/directory.md` has the states of a term.
 //!
 //! Invariants
-//! - No two machines have the addresses at once. A node gives them a lifetime that ends [`CONTACT_LASTS`] after it last asked a
-//!   quorum who the holder is. The kernel thus drops them if the node is partitioned, hangs or is killed, and the next holder
-//!   waits longer than that. No clocks are compared.
-//! - A holder keeps them as long as it can, even while drained, because every move breaks connections.
+//! - No two machines have the addresses at once. A node gives the addresses a lifetime that ends [`CONTACT_TTL`] after it last
+//!   asked a quorum who the holder is. The kernel thus drops them if the node is partitioned, hangs or is killed, and the next
+//!   holder waits longer than that lifetime. No clocks are compared.
+//! - A holder keeps the addresses as long as it can, even while drained, because every move breaks connections.
 //!
-//! [`CONTACT_LASTS`]: membership::contact::limits::CONTACT_LASTS
+//! [`CONTACT_TTL`]: membership::contact::limits::CONTACT_TTL
 
 mod connections;
 mod frames;
@@ -54,7 +54,7 @@ struct State {
     bindings: Vec<InterfaceBinding>,
     /// The lease's expiry, and the number of consecutive renewals.
     lease: Option<(Instant, u64)>,
-    /// Why this node last could not hold them.
+    /// The last error that kept this node from holding the addresses.
     last_error: Option<String>,
     refused_at: Option<Instant>,
 }
@@ -77,7 +77,7 @@ impl Floating {
         })
     }
 
-    /// Drops the addresses and ends this node's turn, so that the next holder need not wait. The worker has to be aborted first.
+    /// Drops the addresses and ends this node's term, so that the next holder need not wait. The worker must be aborted first.
     pub async fn leave(&self) {
         let leave = async {
             let state = &mut *self.state.lock().await;
@@ -87,7 +87,7 @@ impl Floating {
                 .await;
             Some(())
         };
-        // If this fails, the others take over as after a crash.
+        // If this fails, the other nodes take over as after a crash.
         let _ = timeout(TURN_END_WITHIN, leave).await;
     }
 
@@ -151,7 +151,7 @@ impl Floating {
                 (true, false) => Fitness::LastResort,
                 (true, true) => Fitness::Preferred,
             },
-            // Only the leader decides. Otherwise two nodes that cannot reach each other would take the turn from each other
+            // Only the leader decides. Otherwise two nodes that cannot reach each other would take the addresses from each other
             // forever.
             is_holder_silent: self.local.replicator.leads(GroupId::SYSTEM) && turn.holder.is_some_and(is_gone),
         }
@@ -189,7 +189,7 @@ impl Floating {
         }
     }
 
-    /// Returns whether this machine certainly has none of them any more.
+    /// Removes the addresses. Returns whether this machine certainly has none of them any more.
     async fn drop_addresses(&self, state: &mut State) -> bool {
         state.lease = None;
         while let Some(place) = state.bindings.last() {

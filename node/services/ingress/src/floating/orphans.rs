@@ -26,7 +26,7 @@ use crate::dns::limits::{FIRST_ANNOUNCEMENTS, LISTED_EVERY};
 pub(super) struct OrphanedConnections {
     local: Arc<NodeContext>,
     calls: NodeCalls,
-    /// The last list of a holder.
+    /// The connection list last received from a holder.
     connections: Mutex<Arc<[FloatingConnection]>>,
 }
 

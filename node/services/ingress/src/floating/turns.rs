@@ -1,6 +1,6 @@
 //! Decides what a node does about the floating addresses. Pure: maps its observations and the time to a step.
 //!
-//! Invariant: a turn begins with `may_overlap` unless every earlier holder is known to have dropped the addresses.
+//! Invariant: a term begins with `may_overlap` unless every earlier holder is known to have dropped the addresses.
 
 use cluster_directory::FloatingTerm;
 use mail_model::NodeId;
@@ -26,19 +26,19 @@ pub(super) struct Observation {
     pub(super) is_holder_silent: bool,
 }
 
-/// The node's next action. Except for `Hold`, it first drops the addresses.
+/// The node's next action. Except for `Hold`, the node first drops the addresses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Step {
     Wait,
     Hold,
-    /// It proposes the next turn.
+    /// Propose the next term.
     Pass(FloatingTerm),
 }
 
 /// One node's state for these decisions.
 pub(super) struct TurnTracker {
     node: NodeId,
-    /// The last turn, and when this node first saw it. The turn began before that.
+    /// The last term, and when this node first saw it. The term began before that time.
     last_seen: Option<(FloatingTerm, Instant)>,
     silent_since: Option<Instant>,
     /// When this process started, if its node was already the holder.
@@ -72,10 +72,10 @@ impl TurnTracker {
         }
     }
 
-    /// The turn that follows when this node has dropped the addresses; `None` if it is not their holder.
+    /// Returns the term that follows when this node has dropped the addresses, or `None` if this node is not the holder.
     pub(super) fn leave(&mut self, turn: FloatingTerm, now: Instant) -> Option<FloatingTerm> {
         let since = self.observe(turn, now);
-        // A process that was killed a moment ago may have left them on this machine.
+        // A process that was killed a moment ago may have left the addresses on this machine.
         let is_unsure = may_overlap(turn, since, now)
             || self
                 .started_as_holder_at
@@ -83,7 +83,7 @@ impl TurnTracker {
         (turn.holder == Some(self.node)).then(|| next_turn(turn, None, is_unsure))
     }
 
-    /// Records a turn, and returns when this node first saw it.
+    /// Records a term, and returns when this node first saw it.
     fn observe(&mut self, turn: FloatingTerm, now: Instant) -> Instant {
         match self.last_seen {
             Some((seen, since)) if seen == turn => return since,

@@ -1,4 +1,4 @@
-//! The one message of OAUTHBEARER (RFC 7628 section 3.1), and that of its forerunner XOAUTH2.
+//! The single client message of OAUTHBEARER (RFC 7628 section 3.1), and of its predecessor XOAUTH2.
 //!
 //! Must not know: whether a token is valid.
 
@@ -10,9 +10,9 @@ const SEPARATOR: char = '\u{1}';
 
 /// The parsed message.
 pub(super) struct Bearer {
-    /// Whom the client wants to log in as; may be empty.
+    /// The user that the client wants to log in as. May be empty.
     pub(super) name: String,
-    /// Empty if the client only asks where to get one (RFC 7628 section 4.3).
+    /// Empty if the client only asks where to get a token (RFC 7628 section 4.3).
     pub(super) token: Secret,
 }
 

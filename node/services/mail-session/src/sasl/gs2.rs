@@ -2,28 +2,28 @@
 
 use mail_model::{SASL_TEXT_BYTES_MAX, SaslError};
 
-/// What a client says of channel binding.
+/// The client's channel binding flag.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Binding {
-    /// `n`: it cannot bind.
+    /// `n`: the client does not support channel binding.
     Unsupported,
-    /// `y`: it could, and thinks that the server cannot.
+    /// `y`: the client supports channel binding, but believes that the server does not.
     NotOffered,
-    /// `p`: it binds by this type.
+    /// `p`: the client uses this type of channel binding.
     Used(String),
 }
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Header {
-    /// As it came.
+    /// The header as received.
     pub(super) text: String,
     pub(super) binding: Binding,
-    /// Whom the client wants to act as; may be empty.
+    /// The user that the client wants to act as. May be empty.
     pub(super) authzid: String,
 }
 
 impl Header {
-    /// The header of a message, and the rest.
+    /// Parses the header of a message, and returns it with the remaining text.
     pub(super) fn read(message: &str) -> Result<(Self, &str), SaslError> {
         let (flag, rest) = message.split_once(',').ok_or(SaslError::Form)?;
         let (authzid, rest) = rest.split_once(',').ok_or(SaslError::Form)?;

@@ -1,6 +1,6 @@
 //! The messages of SCRAM (RFC 5802 section 7).
 //!
-//! Must not know: keys, and whether a proof is right.
+//! Must not know: keys, and whether a proof is valid.
 
 use auth::limits::SCRAM_MESSAGE_BYTES_MAX;
 use auth::{Salt, ScramProof};
@@ -13,18 +13,18 @@ use super::gs2::{self, Header};
 /// `client-first-message`.
 pub(super) struct ClientFirst {
     pub(super) header: Header,
-    /// Who logs in.
+    /// The user name.
     pub(super) name: String,
     nonce: String,
     /// The message without its header.
     bare: String,
 }
 
-/// `server-first-message`, with all that the client's next message has to agree with.
+/// `server-first-message`, with the values that the client's next message must match.
 pub(super) struct ServerFirst {
     pub(super) client: ClientFirst,
     pub(super) message: String,
-    /// Both nonces.
+    /// The client's nonce followed by the server's nonce.
     nonce: String,
     salt: Salt,
     /// The header and the channel's binding, in base64.
@@ -34,7 +34,7 @@ pub(super) struct ServerFirst {
 impl ClientFirst {
     pub(super) fn read(response: &[u8]) -> Result<Self, SaslError> {
         let (header, bare) = Header::read(text(response)?)?;
-        // A mandatory extension would stand before the name. Optional ones follow the nonce, and are ignored.
+        // A mandatory extension would precede the name. Optional extensions follow the nonce, and are ignored.
         let [name, nonce] = attributes(bare, ["n=", "r="])?;
         if name.is_empty() {
             return Err(SaslError::Empty);

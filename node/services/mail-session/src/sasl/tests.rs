@@ -9,7 +9,7 @@ use node_testing::{PASSWORD, node_with_scram};
 use super::*;
 use crate::SessionContext;
 
-/// Those of "pencil" with the salt of RFC 7677 section 3.
+/// The keys of the password "pencil" with the salt of RFC 7677 section 3.
 const KEYS_OF_THE_RFC: &str = "4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:\
                                wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=";
 

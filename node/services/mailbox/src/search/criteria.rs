@@ -18,9 +18,9 @@ pub(super) struct Criteria {
     needs_rows: bool,
     /// Strings that are looked for in the message.
     pub(super) strings: Vec<(SearchScope, String)>,
-    /// Fields of its header, with the texts looked for in them.
+    /// Header fields, each with the text that is looked for in it.
     pub(super) fields: Vec<(String, TextMatch)>,
-    /// How many of these are read only if the envelope is inconclusive.
+    /// How many of `fields` are read only if the envelope is inconclusive.
     address_fields: usize,
 }
 
@@ -33,15 +33,15 @@ pub(super) enum Predicate {
     Not(Box<Predicate>),
     Has(SystemFlags),
     Recent,
-    /// By its number in the mailbox.
+    /// The message has the keyword with this number in the mailbox.
     Keyword(usize),
     Uid(Arc<NumberRanges>),
     /// In days since 1970, like `Sent` and `Saved`.
     Received(Range<i64>),
     Sent(Range<i64>),
-    /// At this second since 1970, or before.
+    /// The message was received at or before this Unix time.
     ReceivedBy(i64),
-    /// The modseq of its row is at least this.
+    /// The modseq of the message's row is at least this value.
     ModSeq(ModSeq),
     Saved(Range<i64>),
     EmailId(String),
@@ -49,11 +49,11 @@ pub(super) enum Predicate {
     Larger(u64),
     Smaller(u64),
     Subject(TextMatch),
-    /// Includes its index in [`Criteria::fields`], which is used if the envelope has only part of the list.
+    /// The number is the index in [`Criteria::fields`], which is used if the envelope has only part of the address list.
     Address(AddressField, TextMatch, usize),
-    /// By its number in [`Criteria::fields`].
+    /// The header field at this index in [`Criteria::fields`] matches.
     Field(usize),
-    /// By its number in [`Criteria::strings`].
+    /// The string at this index in [`Criteria::strings`] is found.
     Text(usize),
 }
 
@@ -75,7 +75,7 @@ impl Criteria {
         self.needs_rows
     }
 
-    /// Whether the message matches. `None` if the facts are not yet sufficient.
+    /// Whether the message matches. `None` if the data read so far is not sufficient.
     pub(super) fn evaluate(&self, facts: &MessageData<'_>) -> Option<bool> {
         facts.evaluate(&self.root)
     }

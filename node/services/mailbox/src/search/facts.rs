@@ -61,7 +61,7 @@ impl<'a> MessageData<'a> {
         Self { strings, ..self }
     }
 
-    /// Evaluates `test`. Returns `None` if the result is not known yet.
+    /// Evaluates `predicate`. Returns `None` if the result is not known yet.
     pub(super) fn evaluate(&self, test: &Predicate) -> Option<bool> {
         match test {
             Predicate::All => Some(true),
@@ -124,7 +124,7 @@ fn in_subject(structure: &Structure, text: &TextMatch) -> bool {
     subject.is_some_and(|subject| text.clone().push(&decode_text(subject)))
 }
 
-/// `None` where addresses may have been left out of the envelope.
+/// Whether an address in the field contains the text. `None` if none does and the envelope may omit addresses.
 fn in_addresses(structure: &Structure, field: AddressField, text: &TextMatch) -> Option<bool> {
     let Some(envelope) = structure.envelope() else {
         return Some(false);

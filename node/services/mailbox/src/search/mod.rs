@@ -64,7 +64,7 @@ struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// What the view knows about a message.
+    /// The data that the view has about a message.
     fn facts(&self, position: usize) -> Option<MessageData<'a>> {
         let entry = self.view.entries().get(position)?;
         Some(MessageData::of_view(entry, self.view.is_recent(entry.uid)))

@@ -1,4 +1,4 @@
-//! The last pass: one reading of a message, for all strings at once.
+//! The last pass, which reads a message once and looks for all strings at the same time.
 
 use mail_message::{Field, FieldReader, Structure, TextSearch};
 use mailstore::Account;

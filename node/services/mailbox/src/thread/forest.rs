@@ -9,18 +9,18 @@ use std::collections::HashMap;
 use mail_model::ThreadToken;
 use mailstore::ThreadKey;
 
-/// What threads need of a message.
+/// The data that threading needs about a message.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Mail {
-    /// When it was sent, in seconds since 1970.
+    /// When the message was sent, in seconds since 1970.
     pub(super) date: i64,
-    /// Its INTERNALDATE.
+    /// The message's INTERNALDATE.
     pub(super) received: i64,
-    /// Its position in the view, which breaks ties between equal dates.
+    /// The message's position in the view, which breaks ties between equal dates.
     pub(super) position: u32,
     /// The hash of its base subject, unless that is empty.
     pub(super) subject: Option<ThreadKey>,
-    /// The subject has the mark of a reply or a forward.
+    /// Whether the subject marks a reply or a forward.
     pub(super) is_reply: bool,
 }
 
@@ -147,7 +147,7 @@ impl Forest {
     /// The threads as THREAD writes them, with positions in place of numbers.
     pub(super) fn tokens(&self) -> Vec<ThreadToken> {
         let mut tokens = Vec::new();
-        // For each parenthesis that is open, the branches that are still to come in it.
+        // For each open parenthesis, the branches that remain to be written in it.
         let mut open = vec![self.roots.iter()];
         while let Some(branches) = open.last_mut() {
             let Some(mut node) = branches.next().copied() else {

@@ -1,6 +1,6 @@
 //! Links replies to their parents: step 1 of REFERENCES (RFC 5256, section 3), and the first half of step 3.
 //!
-//! Invariant: parents make no loop.
+//! Invariant: parent links form no loop.
 
 use std::collections::HashMap;
 
@@ -14,15 +14,15 @@ use crate::limits::{THREAD_MISSING_MAX, THREAD_STEPS_MAX};
 pub(super) struct Links {
     nodes: Vec<Node>,
     by_id: HashMap<ThreadKey, usize>,
-    /// Nodes without a message.
+    /// The number of nodes without a message.
     missing: usize,
-    /// Steps that were taken to look for loops.
+    /// The number of steps spent on loop detection.
     steps: usize,
 }
 
 #[derive(Default)]
 struct Node {
-    /// `None` as long as only references name it.
+    /// `None` as long as the message is known only from references.
     mail: Option<Mail>,
     parent: Option<usize>,
     has_had_children: bool,
@@ -95,7 +95,8 @@ impl Links {
         true
     }
 
-    /// Each node with the index of its parent. A missing message is a parent only at the top of a thread, and has none itself.
+    /// Returns each node with the index of its parent. A missing message is a parent only at the top of a thread, and has no
+    /// parent itself.
     pub(super) fn into_parents(mut self) -> Vec<(Option<Mail>, Option<usize>)> {
         let all = 0..self.nodes.len();
         let parent_of = |node: usize| {

@@ -1,5 +1,5 @@
-//! The file that stores a renewed key, in the state directory. It has PEM sections: the current key, the former one while a
-//! secret is sealed to it, and the certificate lineage, newest first.
+//! The file that stores a renewed key, in the state directory. It has PEM sections: the current key, the former key while a
+//! secret is still sealed to it, and the certificate lineage, newest first.
 //!
 //! Invariant: the file is replaced atomically and durably, and only its owner can read it.
 
@@ -20,7 +20,7 @@ use super::own::Keys;
 pub(super) const FILE: &str = "renewed.key";
 const MODE: u32 = 0o600;
 
-/// `None` if the node has never renewed its key. Blocks.
+/// Reads the key file. Returns `None` if the node has never renewed its key. Blocks.
 pub(super) fn read(dir: &Path) -> anyhow::Result<Option<Keys>> {
     let text = match fs::read(dir.join(FILE)) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),

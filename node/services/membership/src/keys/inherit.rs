@@ -1,4 +1,4 @@
-//! Hands the secret for certificates and DKIM from a former cluster to the one that is restored from its backup.
+//! Transfers the secret for certificates and DKIM from a former cluster to the cluster that is restored from its backup.
 
 use anyhow::Context;
 use cluster_config::restored::NewClusterKeys;

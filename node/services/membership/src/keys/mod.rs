@@ -5,9 +5,9 @@
 //!
 //! Invariants
 //! - A key is durable before any peer or the directory sees it.
-//! - Below [`mail_model::Level::NODE_KEYS`] nothing here writes a file, or asks the directory.
+//! - Below [`mail_model::Level::NODE_KEYS`], this module neither writes a file nor queries the directory.
 //!
-//! Must not know: how a handshake is verified, which `cluster_config::keys` decides.
+//! Must not know: how a handshake is verified. `cluster_config::keys` decides that.
 
 mod file;
 mod inherit;

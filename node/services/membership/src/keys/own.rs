@@ -28,7 +28,7 @@ use super::{file, reissue_instructions};
 pub struct Keys {
     certified: Arc<CertifiedKey>,
     key: PrivateKeyDer<'static>,
-    /// The key before, while a secret may still be sealed to it.
+    /// The previous key, while a secret may still be sealed to it.
     former: Option<PrivateKeyDer<'static>>,
 }
 
@@ -50,21 +50,21 @@ impl Keys {
         })
     }
 
-    /// Newest first.
+    /// The certificate chain, newest first.
     pub fn chain(&self) -> &[CertificateDer<'static>] {
         &self.certified.cert
     }
 
     pub(crate) fn lineage(&self) -> Lineage<'_> {
-        Lineage::of(self.chain()).expect("it was read when these keys were made")
+        Lineage::of(self.chain()).expect("the chain was validated when these keys were created")
     }
 
-    /// The present key, and then the former one.
+    /// The current private key, and then the former one.
     pub fn private(&self) -> impl Iterator<Item = &PrivateKeyDer<'static>> {
         [&self.key].into_iter().chain(&self.former)
     }
 
-    /// The encryption keys that belong to these, in the same order.
+    /// The decryption keys that are derived from the private keys, in the same order.
     pub(crate) fn openers(&self) -> anyhow::Result<Vec<DecryptionKey>> {
         self.private().map(DecryptionKey::of).collect()
     }
@@ -81,7 +81,7 @@ impl Keys {
         (entry.node, key)
     }
 
-    /// A new key, signed by the present one.
+    /// Generates a new key, signed by the current one.
     pub fn renewed(&self, now_s: u64) -> anyhow::Result<Self> {
         let entry = self.lineage().entry();
         let mut params = CertificateParams::new([tls::node_name(entry.node)])?;

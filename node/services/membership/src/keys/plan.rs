@@ -18,7 +18,7 @@ use crate::machines::key_entry;
 /// The next step for the key of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum KeyStep {
-    /// Nothing.
+    /// No action is due.
     Wait,
     /// Register the key in the directory.
     Register,
@@ -32,9 +32,9 @@ pub(crate) enum KeyStep {
     Exhausted,
 }
 
-/// `former` is the encryption key that the node still has from before its last renewal. `known` is its entry in the inventory,
-/// which is later than that of the directory if the directory has continued from an old replica. `keyrings` has one for each
-/// secret, the latest read first.
+/// Decides the next step for this node's key. `former` is the encryption key that the node still has from before its last
+/// renewal. `inventory_entry` is the node's entry in the inventory, which is newer than the directory's entry if the directory
+/// was recovered from an old replica. `keyrings` has one keyring per secret, the most recently read first.
 pub(crate) fn key_step(
     own: &Lineage<'_>,
     former: Option<[u8; 32]>,
@@ -55,7 +55,7 @@ pub(crate) fn key_step(
     match former {
         Some(former) if envelopes.any(|envelope| envelope.key == former) => KeyStep::Wait,
         Some(_) => KeyStep::DeleteFormer,
-        // A key from the future comes from a wrong clock, and must not last until then.
+        // A creation time in the future comes from a wrong clock, and must not postpone the renewal until that time.
         None if now_s.abs_diff(own.key_created_s()) < KEY_RENEWED_AFTER.as_secs() => KeyStep::Wait,
         None if present.renewals >= KEY_RENEWALS_MAX => KeyStep::Exhausted,
         None => KeyStep::Renew,
@@ -89,16 +89,16 @@ pub(crate) struct SecretContext<'a> {
     /// Whether anything is lost when a node replaces the secret without having opened it.
     pub(crate) is_irreplaceable: bool,
     pub(crate) dead: &'a BTreeSet<NodeId>,
-    /// For how long some node has lacked an envelope, or had one that it must not have.
+    /// How long some node has lacked an envelope, or has had an envelope that it must not have.
     pub(crate) unsealed_for: Duration,
-    /// For how much of that time no node has joined, left or registered a key.
+    /// For how much of `unsealed_for` no node has joined, left or registered a key.
     pub(crate) stable_for: Duration,
 }
 
 /// The next step for a secret.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SecretStep {
-    /// Nothing.
+    /// No action is due.
     Idle,
     /// Create the secret, or write the next version if one is due.
     Maintain,
@@ -133,7 +133,8 @@ pub(crate) fn secret_step(keyring: &Keyring, to: &Recipients, context: SecretCon
     };
     let may_open = |envelope: &&Envelope| {
         let node = envelope.node;
-        // A renewal keeps the former key; a new admission has none. A node that runs and can open it would have taken over.
+        // A renewal keeps the former key, but a new admission has no former key. A running node that can open the secret would
+        // have taken over by now.
         let has_renewed = keyring.keys.get(&node).is_some_and(|key| key.renewals > 0);
         let may_have_former = has_renewed && (dead.contains(&node) || context.stable_for < SECRET_LOST_AFTER);
         node != own && to.get(&node).is_some_and(|key| *key == envelope.key || may_have_former)

@@ -2,7 +2,7 @@
 //!
 //! A sealed secret is the encapsulated key, followed by the cipher text.
 //!
-//! Invariant: it opens only in its cluster, and only under its name.
+//! Invariant: a sealed secret opens only in its cluster, and only under its name.
 
 use std::collections::BTreeMap;
 
@@ -18,10 +18,10 @@ use rustls::pki_types::PrivateKeyDer;
 /// The key derivation context for a node's encryption key.
 const CONTEXT: &str = "holdfast 2026-12 encryption key of a node";
 
-/// The public encryption key of each node that is to get a secret.
+/// The public encryption key of each node that receives a secret.
 pub(crate) type Recipients = BTreeMap<NodeId, [u8; 32]>;
 
-/// An encryption key of this node. It is derived from the key for handshakes, so one write renews both.
+/// An encryption key of this node. It is derived from the TLS key, so one write renews both.
 pub(crate) struct DecryptionKey {
     pub(crate) public: [u8; 32],
     private: HpkePrivateKey,
@@ -40,9 +40,9 @@ impl DecryptionKey {
 
 /// Seals and opens one secret.
 pub(crate) struct Sealer {
-    /// Cluster and name, which HPKE binds the secret to.
+    /// The HPKE `info`: the cluster id and the secret's name, to which the secret is bound.
     pub(crate) info: Vec<u8>,
-    /// The public key of the CA, if the recovery key is to open the secret.
+    /// The public key of the CA, if the recovery key should be able to open the secret.
     authority: Option<Vec<u8>>,
 }
 
@@ -59,7 +59,7 @@ impl Sealer {
         Self { info, authority }
     }
 
-    /// Seals `content` to nodes, and to the key of the CA if the recovery key is to open it.
+    /// Seals `content` to the recipients, and to the key of the CA if the recovery key should be able to open it.
     pub(crate) fn seal(
         &self,
         content: &[u8],
@@ -87,7 +87,7 @@ impl Sealer {
         })
     }
 
-    /// The content, if this key of a CA (PKCS #8) opens it.
+    /// Decrypts the secret with the private key of a CA (PKCS #8). Returns `None` if that key does not open it.
     pub(crate) fn recover(&self, secret: &SealedSecret, authority: &[u8]) -> Option<Vec<u8>> {
         let private = PrivateKey::from_private_key_der(&ECDH_P256, authority).ok()?;
         let point = private.compute_public_key().ok()?;
@@ -98,7 +98,7 @@ impl Sealer {
         opened.ok()
     }
 
-    /// The content, if one of these keys opens it.
+    /// Decrypts the secret. Returns `None` if none of these keys opens it.
     pub(crate) fn open(&self, secret: &SealedSecret, openers: &[DecryptionKey]) -> Option<Vec<u8>> {
         openers.iter().find_map(|opener| {
             let envelope = secret.envelopes.iter().find(|envelope| envelope.key == opener.public)?;

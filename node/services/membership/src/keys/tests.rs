@@ -299,7 +299,7 @@ fn renewed_key_is_used_once_durable_and_superseded_by_new_certificate() {
 fn renewal_resumes_from_any_step() {
     let ca = Ca::new();
     let (node, seal) = (ca.admit(1, 1), ca.seal(CLUSTER));
-    // Each step is that of a node that has just started.
+    // Each step is computed by a node that has just restarted.
     let step = |keyring: &Keyring, now_s| node.copy().step(keyring, None, now_s);
     let made_s = node.1.keys().lineage().key_created_s();
     assert_eq!(step(&Keyring::default(), made_s + MONTH_S), KeyStep::Register);
@@ -415,11 +415,11 @@ fn a_restored_node_waits_for_the_last_node_that_can_open_the_secret() {
     assert_eq!(steps(&ca.admit(2, 2), &[], Duration::ZERO), [Replace, Idle]);
     assert_eq!(secret_steps(&ca, &secret, &[&restored], &[], Duration::ZERO), [Replace]);
 
-    // Only its former key opens the secret now.
+    // Only the holder's former key opens the secret now.
     holder.renew(1);
     assert_eq!(steps(&holder, &[2], Duration::MAX), [waits()]);
     assert_eq!(steps(&holder, &[], SECRET_SEAL_TIMEOUT), [waits(), Maintain]);
-    // As when the directory has gone back to a secret for keys that nobody has any more.
+    // Simulates a directory that has reverted to a secret sealed to keys that no node has any more.
     holder.renew(1);
     assert_eq!(steps(&holder, &[], SECRET_LOST_AFTER), [Replace, Idle]);
 }

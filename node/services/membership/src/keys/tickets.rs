@@ -1,11 +1,11 @@
 //! TLS session tickets that every node can decrypt, so that a mail client can resume its session at any node.
 //!
-//! The secret is the present key, followed by the one before if there is one. A ticket is a random nonce and the cipher text
+//! The secret is the current key, followed by the previous key if there is one. A ticket is a random nonce and the ciphertext
 //! (AES-256-GCM).
 //!
 //! Invariants
 //! - Each key is random, and reveals nothing about an earlier one.
-//! - A node uses no secret that is older than two periods. It then falls back to a local key.
+//! - A node uses no secret that is older than two rotation periods. It then falls back to a local key.
 
 use std::fmt;
 use std::sync::{Arc, PoisonError, RwLock};
@@ -19,12 +19,13 @@ use crate::limits::TICKET_KEY_RENEWED_AFTER;
 
 const KEY_LEN: usize = 32;
 
-/// How many whole periods lie between a time and now. A wrong clock may have put it into the future.
+/// The number of whole rotation periods between `created_ms` and now. A wrong clock may have put `created_ms` in the future.
 fn periods(made_ms: u64, now_ms: u64) -> u64 {
     made_ms.abs_diff(now_ms) / 1_000 / TICKET_KEY_RENEWED_AFTER.as_secs()
 }
 
-/// The next content of the secret and when it was made, if the secret has to change. `old` is what this node could open.
+/// Returns the next content of the secret and its creation time, if the secret has to change. `old` is the secret that this node
+/// could open.
 ///
 /// New keys cost each client only one full handshake, so the cluster does not wait for a node that could open the old ones.
 pub(crate) fn next_secret(
@@ -45,25 +46,25 @@ pub(crate) fn next_secret(
 /// Encrypts and decrypts session tickets with the shared keys, or else with a local key.
 pub struct Tickets {
     local: Arc<dyn ProducesTickets>,
-    /// The keys of the secret, and when it was made.
+    /// The keys of the shared secret, and the secret's creation time.
     shared: RwLock<(Vec<RandomizedNonceKey>, u64)>,
 }
 
 impl Tickets {
-    /// Uses `local` until it gets a secret.
+    /// Creates a ticketer that uses `local` until a shared secret is set.
     pub fn new(local: Arc<dyn ProducesTickets>) -> Arc<Self> {
         let shared = RwLock::default();
         Arc::new(Self { local, shared })
     }
 
-    /// Uses this secret from now on, and no earlier one. It may be empty.
+    /// Replaces the shared secret. An empty secret is allowed.
     pub fn set(&self, secret: &[u8], made_ms: u64) {
         let keys = secret.chunks(KEY_LEN);
         let keys = keys.filter_map(|key| RandomizedNonceKey::new(&AES_256_GCM, key).ok());
         *self.shared.write().unwrap_or_else(PoisonError::into_inner) = (keys.collect(), made_ms);
     }
 
-    /// Applies `work` to each shared key, and returns the first success.
+    /// Applies `operation` to each shared key, and returns the first success.
     fn with_shared(&self, work: impl Fn(&RandomizedNonceKey) -> Option<Vec<u8>>) -> Option<Vec<u8>> {
         let (keys, made_ms) = &*self.shared.read().unwrap_or_else(PoisonError::into_inner);
         keys.iter().filter(|_| periods(*made_ms, now_ms()) < 2).find_map(work)

@@ -4,8 +4,8 @@
 //! cipher text (AES-256-GCM).
 //!
 //! Invariants
-//! - Only the current key wraps. No removed node has seen it.
-//! - Former keys still unwrap, so certificates stay in use until they are replaced.
+//! - Only the current key is used for wrapping. No removed node has seen that key.
+//! - Former keys can still unwrap, so certificates stay in use until they are replaced.
 
 use anyhow::Context;
 use aws_lc_rs::aead::{AES_256_GCM, Aad, NONCE_LEN, Nonce, RandomizedNonceKey};
@@ -22,7 +22,8 @@ const KEY_ID_LEN: usize = 8;
 /// The key derivation context for the id of a wrapping key.
 const CONTEXT: &str = "holdfast 2026-12 mark of a key that wraps keys";
 
-/// The next content of the secret and when it was made, if the secret has to change. `old` is what this node could open.
+/// Returns the next content of the secret and its creation time, if the secret has to change. `old` is the secret that this node
+/// could open.
 pub(crate) fn next_secret(
     old: Option<(SealStatus, &[u8], u64)>,
     now_ms: u64,
@@ -45,7 +46,7 @@ pub(crate) fn next_secret(
 pub struct WrappingKeys(Vec<u8>);
 
 impl WrappingKeys {
-    /// `None` if the secret is not sealed to this node yet.
+    /// Decrypts the wrapping keys. Returns `None` if the secret is not sealed to this node yet.
     pub fn open(secret: &SealedSecret, cluster: ClusterId, own: &OwnKey) -> Option<Self> {
         // Only sealing needs the key of the CA.
         let seal = Sealer::new(cluster, SecretName::CertificateKeys, Vec::new());
@@ -61,7 +62,7 @@ impl WrappingKeys {
         Ok([key_id(wrapper).as_slice(), nonce.as_ref(), &text].concat())
     }
 
-    /// The private key, if one of these keys has wrapped it.
+    /// Decrypts a private key. Returns `None` if none of these keys wrapped it.
     pub fn unwrap_key(&self, wrapped: &[u8]) -> Option<Vec<u8>> {
         let (marked, rest) = wrapped.split_first_chunk::<KEY_ID_LEN>()?;
         let (nonce, text) = rest.split_first_chunk::<NONCE_LEN>()?;

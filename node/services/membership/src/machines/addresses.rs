@@ -55,7 +55,7 @@ impl PeerAddresses {
             .iter()
             .all(|founder| founder.id != node.id)
         {
-            // The file may mean an earlier machine of this name.
+            // The cluster file may refer to an earlier machine with this name, so try the directory's address first.
             hosts.reverse();
         }
         let mut found = Vec::new();

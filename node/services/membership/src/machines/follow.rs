@@ -1,6 +1,7 @@
 //! Follows the inventory: saves it, opens and closes the shelves of this node, and warns where the cluster file differs.
 //!
-//! Invariant: a shelf is used only after the saved inventory names it. Else the next start would not find its replicas.
+//! Invariant: a shelf is used only after the saved inventory lists it. Otherwise the next start would not find the shelf's
+//! replicas.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -27,7 +28,7 @@ pub struct InventoryFollower {
     pub file: PathBuf,
 }
 
-/// For each shelf: the revision of the inventory and the opening of the shelf that the last copy was for, and its writer.
+/// For each shelf: the inventory revision and shelf epoch of the last inventory copy, and the task that writes that copy.
 type Copies = BTreeMap<ShelfId, (((u64, u64), u64), JoinHandle<()>)>;
 
 /// Why a pass opened no shelf.
@@ -39,7 +40,7 @@ enum ApplyError {
     File(anyhow::Error),
 }
 
-/// The cluster file as it is now.
+/// Reads the current cluster file.
 pub async fn read_file(file: &Path) -> anyhow::Result<ClusterConfig> {
     let file = file.to_owned();
     Ok(spawn_blocking(move || ClusterConfig::load(&file)).await??)
@@ -73,7 +74,7 @@ impl Worker for InventoryFollower {
 }
 
 impl InventoryFollower {
-    /// Returns the warnings.
+    /// Saves the inventory, and opens and closes shelves to match it. Returns the warnings.
     async fn apply_inventory(&self) -> Result<Vec<String>, ApplyError> {
         let Self {
             machines,

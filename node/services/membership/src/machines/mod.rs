@@ -35,7 +35,7 @@ pub use self::rows::{added_shelf, address, key_entry};
 /// This node's view of the nodes, shelves and keys of the cluster.
 pub struct Machines {
     id: NodeId,
-    /// This node's table in the cluster file, at the start.
+    /// This node's table in the cluster file, as it was at startup.
     own: NodeConfig,
     max_known_level: Level,
     bootstrap_inventory: Inventory,
@@ -46,7 +46,7 @@ pub struct Machines {
     level: watch::Sender<Level>,
     /// The keys of the inventory, for TLS.
     keys: KnownKeys,
-    /// Why the inventory is not saved, or a shelf of it is not opened.
+    /// Why the inventory is not saved, or why a shelf that it lists is not opened.
     pub problem: watch::Sender<Option<String>>,
     /// Maps node and shelf ids to names.
     pub names: Arc<Names>,
@@ -71,8 +71,8 @@ fn check_keys(inventory: &Inventory, keys: &KnownKeys, peers: &PeerTable) {
     peers.check_keys(move |chain| keys.accepts(chain));
 }
 
-/// Puts this node and its shelves back where `next` lacks them: the directory may have continued from an old replica. Each goes
-/// before any other of its name, so that the name still finds it.
+/// Puts this node and its shelves back into `next` if they are missing, because the directory may have been recovered from an old
+/// replica. Each entry is inserted before any other entry with its name, so that a lookup by name still finds it.
 fn restore_own_entry(next: &mut Inventory, own: &NodeEntry, removed: &[RemovedShelf]) {
     if next.has_removed(own.id) {
         return;
@@ -135,7 +135,7 @@ impl Machines {
 
     /// Waits until a level is in force in the system group. Cancel safe.
     pub async fn wait_for_level(&self, level: Level) {
-        // This value holds the sender.
+        // The wait cannot fail, because `self` holds the sender.
         let _ = self.level.subscribe().wait_for(|now| *now >= level).await;
     }
 
@@ -192,11 +192,12 @@ impl Machines {
         spawn_blocking(write).await?
     }
 
-    /// Waits until this node learns that it is removed or its key is refused. Names the peer if only a peer says so. Cancel safe.
+    /// Waits until this node learns that it is removed or that its key is refused. Returns the peer's name and refusal if only a
+    /// peer reports this. Cancel safe.
     pub async fn wait_until_removed(&self, is_silent: impl Fn(NodeId) -> bool) -> Option<(String, Refusal)> {
         let mut inventory = self.inventory.subscribe();
         tokio::select! {
-            // This is not saved: the next start asks again.
+            // A peer's refusal is not saved, so the next start asks the peers again.
             (peer, why) = self.wait_until_barred(is_silent) => return Some((self.names.node(peer), why)),
             _ = inventory.wait_for(|inventory| inventory.has_removed(self.id)) => {}
         }

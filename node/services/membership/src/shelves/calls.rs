@@ -14,7 +14,8 @@ pub(super) enum CallLatency {
     Normal,
     /// Another call has become slow.
     Slow(InFlight),
-    /// Another call has become slow. So many were slow recently that the shelf should not lead, though none took long.
+    /// Another call has become slow. So many calls were slow recently that the shelf should not lead, although no single call was
+    /// too slow.
     OftenSlow(InFlight),
     /// The call is so slow that the shelf should not lead.
     TooSlow(InFlight),
@@ -28,9 +29,9 @@ pub(super) enum CallLatency {
 #[derive(Debug)]
 pub(super) struct CallMonitor {
     last_checked: Instant,
-    /// How old the oldest call was then.
+    /// The age of the oldest call at the last check.
     age: Duration,
-    /// When the last calls were found to be slow.
+    /// The times at which the most recent slow calls were detected.
     slow: VecDeque<Instant>,
 }
 
@@ -43,7 +44,7 @@ impl CallMonitor {
         }
     }
 
-    /// Runs one check. Call it every [`WATCH_EVERY`].
+    /// Runs one check. Call it every [`CALL_CHECK_INTERVAL`].
     pub(super) fn check(&mut self, oldest: Option<InFlight>, now: Instant) -> CallLatency {
         // If this process was suspended, the age of a call says nothing about the disk.
         let was_stopped = now.saturating_duration_since(self.last_checked) > 4 * WATCH_EVERY;
@@ -118,7 +119,7 @@ mod tests {
     #[test]
     fn many_slightly_slow_calls_make_the_shelf_unfit() {
         let start = Instant::now();
-        // Each call takes so many milliseconds, and the next one begins at once.
+        // Each call takes `call_ms`, and the next call begins after `pause_ms`.
         let unfit_after = |call_ms: u64, pause_ms: u64| {
             let mut calls = CallMonitor::new(start);
             (0..400u64).map(|look| look * 250).find(|ms| {

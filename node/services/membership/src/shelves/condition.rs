@@ -20,7 +20,7 @@ pub(super) struct ShelfConditions {
 struct ShelfCondition {
     state: State,
     room: FreeSpaceClass,
-    /// An administrator wants it empty.
+    /// Whether an administrator has asked to drain the shelf.
     is_drained: bool,
 }
 

@@ -49,7 +49,7 @@ impl FaultHistory {
         self.earlier_mismatches = earlier.split_off(earlier.len().saturating_sub(TRIALS_MAX));
     }
 
-    /// Returns the history of a healthy shelf: its misreads of the last day.
+    /// Returns the history of a healthy shelf, which consists of the misreads of the last day.
     pub(super) fn recent_misreads(shelf: &Shelf) -> Self {
         let mut case = Self::since(SystemTime::now() - MISREADS_SHOWN_FOR);
         case.set_misread(shelf.incidents());
@@ -68,7 +68,7 @@ impl FaultHistory {
     pub(super) fn record(&mut self, trial: RecoveryEvent) -> Judgement {
         if let RecoveryEvent::Failed(error) = &trial {
             let mismatch = Mismatch::from_error(error);
-            // Restore all earlier mismatches: differing ones indicate a link fault.
+            // The mismatch has recurred. Restore all earlier mismatches, because differing ones indicate a link fault.
             if self
                 .earlier_mismatches
                 .iter()
@@ -86,7 +86,7 @@ impl FaultHistory {
         judge(&self.incidents, &self.trials)
     }
 
-    /// Records the misreads of the most recent open.
+    /// Records the misreads seen since the shelf was last opened.
     pub(super) fn set_misread(&mut self, mut incidents: Vec<Incident>) {
         incidents.retain(|incident| self.since.is_none_or(|since| incident.at > since));
         self.incidents = incidents;
@@ -97,7 +97,7 @@ impl FaultHistory {
         !self.trials.is_empty()
     }
 
-    /// What is or was wrong; `None` when no error was seen.
+    /// Returns the verdict on the current or most recent fault, or `None` if no error was seen.
     pub(super) fn verdict(&self) -> Option<Verdict> {
         let is_fine = |trial: &RecoveryEvent| matches!(trial, RecoveryEvent::Opened(found) if found.is_trusted());
         let of_misreads = || (!self.incidents.is_empty()).then(|| judge(&self.incidents, &[]).verdict);

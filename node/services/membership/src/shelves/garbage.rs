@@ -1,4 +1,4 @@
-//! Runs the garbage collection of a shelf, and replaces the damaged pieces that it meets.
+//! Runs the garbage collection of a shelf, and repairs the damaged pieces that the collector finds.
 
 use std::sync::Arc;
 

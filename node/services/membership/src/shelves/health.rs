@@ -6,7 +6,7 @@
 //!   [`Event::Released`], or a state in which nothing was open.
 //! - After a fault, a shelf leads no group until its probation expires or an administrator ends it. The probation grows with each
 //!   relapse.
-//! - Only the transitions in [`State::may_become`] occur.
+//! - Only the transitions in [`State::can_transition_to`] occur.
 //! - A damaged shelf is reinitialized only after the cluster's directory has retired its replicas. That happens at most once a
 //!   day, unless an administrator requests it.
 //!
@@ -22,26 +22,26 @@ use crate::limits::{
 /// The health state of a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum State {
-    /// It is being opened for the first time.
+    /// The shelf is being opened for the first time.
     Starting,
-    /// In use; it may lead.
+    /// The shelf is in use, and its replicas may lead.
     Healthy,
-    /// In use; it misread, was slow, or has just come back.
+    /// The shelf is in use, but it misread, was slow, or has just recovered.
     Suspect,
-    /// It has failed and is being examined.
+    /// The shelf has failed and is being examined.
     Failed,
-    /// I/O calls to it have not returned.
+    /// I/O calls to the shelf have not returned.
     Stalled,
-    /// It is unreachable, or repeated reads return different data.
+    /// The shelf is unreachable, or repeated reads return different data.
     LinkDown,
-    /// It has too little free space to operate.
+    /// The shelf has too little free space to operate.
     Full,
-    /// Its data is corrupt.
+    /// The shelf's data is corrupt.
     Damaged,
 }
 
 impl State {
-    /// Whether its replicas run.
+    /// Whether the shelf's replicas run in this state.
     pub fn is_in_use(self) -> bool {
         matches!(self, Self::Healthy | Self::Suspect)
     }
@@ -64,9 +64,9 @@ impl State {
 /// Why an examined shelf is not in use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Finding {
-    /// It cannot be reached, read or written, or two reads differ.
+    /// The shelf cannot be reached, read or written, or two reads differ.
     Unreachable,
-    /// Its file system has no free space.
+    /// The shelf's file system has no free space.
     NoSpace,
     /// Every read returns corrupt data.
     Damage,
@@ -100,7 +100,7 @@ pub(super) enum Event {
     RetireRefused,
     /// An administrator requests an immediate examination.
     ExamineRequested,
-    /// An administrator ends its probation.
+    /// An administrator ends the shelf's probation.
     Trusted,
     /// Time passes.
     Tick,
@@ -114,7 +114,7 @@ pub(super) enum Action {
     /// Examine the shelf, and open it if it is sound or if [`Health::may_reinitialize`]. Ends with [`Event::Opened`] or
     /// [`Event::NotOpened`].
     Examine,
-    /// Ask the directory to retire its replicas. Ends with [`Event::GivenUp`] or [`Event::RetireRefused`].
+    /// Ask the directory to retire the shelf's replicas. Ends with [`Event::ReplicasRetired`] or [`Event::RetireRefused`].
     GiveUp,
 }
 
@@ -132,14 +132,14 @@ pub(super) struct Health {
     probation: Duration,
     /// The length of a first probation.
     probation_min: Duration,
-    /// When it last became suspect.
+    /// When the shelf last became suspect.
     last_suspected: Option<Instant>,
     /// When to retry a shelf that is not in use, and the next backoff delay. The delay for a flapping link grows until the shelf
     /// completes a probation.
     retry: (Instant, Duration),
-    /// Its replicas are retired, and it is not reinitialized yet.
+    /// Whether the shelf's replicas are retired while the shelf is not yet reinitialized.
     is_given_up: bool,
-    /// When it was last reinitialized.
+    /// When the shelf was last reinitialized.
     last_reinitialized: Option<Instant>,
 }
 
@@ -170,7 +170,7 @@ impl Health {
         self.state
     }
 
-    /// Whether it is being examined or opened.
+    /// Whether the shelf is being examined or opened.
     pub(crate) fn is_opening(&self) -> bool {
         self.current_action == Some(Action::Examine)
     }
@@ -258,7 +258,7 @@ impl Health {
         self.enter(State::Healthy);
     }
 
-    /// Starts the next step toward reinitializing a damaged shelf. One that was reinitialized recently is left to an
+    /// Starts the next step toward reinitializing a damaged shelf. A shelf that was reinitialized recently is left to an
     /// administrator.
     fn give_up(&mut self, now: Instant) -> Option<Action> {
         let was_renewed = self
@@ -314,7 +314,7 @@ impl Health {
         Some(action)
     }
 
-    /// The one place where the state changes.
+    /// Changes the state. No other function does.
     fn enter(&mut self, next: State) {
         if self.state == next {
             return;
@@ -347,7 +347,7 @@ mod tests {
         health
     }
 
-    /// Fails and comes back at once.
+    /// Simulates a failure followed by an immediate recovery.
     fn relapse(health: &mut Health, now: Instant) {
         assert_eq!(health.step(Event::Failed { hangs: false }, now), Some(Action::Release));
         assert_eq!(health.step(Event::Released, now), Some(Action::Examine));

@@ -83,7 +83,7 @@ pub(super) fn scrub_event(name: &str, report: &ScrubReport) -> (EventKind, Strin
     match (report.damaged, report.damaged.saturating_sub(report.repaired)) {
         (0, _) => (EventKind::ShelfScrubbed, format!("{read}, and nothing is damaged")),
         (damaged, 0) => {
-            let text = format!("{read}, and {damaged} damaged pieces of bodies were replaced by good copies");
+            let text = format!("{read}, and {damaged} damaged pieces of message bodies were repaired");
             (EventKind::ShelfMended, text)
         }
         (damaged, left) => {
@@ -95,7 +95,7 @@ pub(super) fn scrub_event(name: &str, report: &ScrubReport) -> (EventKind, Strin
     }
 }
 
-/// The event for pieces that were replaced outside of a scrub.
+/// Returns the event for pieces that were repaired outside of a scrub.
 pub(super) fn repair_event(name: &str, pieces: u64) -> (EventKind, String) {
     let text = match pieces {
         1 => format!("a damaged piece of a body on shelf {name} was replaced by a good copy"),

@@ -99,7 +99,7 @@ pub struct ShelfHandle {
     commands: mpsc::Sender<SupervisorCommand>,
     scrubs: Arc<ScrubState>,
     conditions: Arc<ShelfConditions>,
-    /// Has one permit, for the replacement that is under way.
+    /// Has a single permit, which the replacement in progress holds.
     replacing: Semaphore,
 }
 
@@ -144,11 +144,11 @@ fn spawn_supervisor(spec: ShelfSpec, common: &Common, standing: &Arc<ShelfCondit
     }
 }
 
-/// Waits until every shelf has left the starting state, for at most `within`.
+/// Waits until every shelf has left the starting state, for at most `max_wait`.
 pub async fn await_first_open(shelves: &Shelves, within: Duration) {
     let waits = shelves.iter().map(|shelf| async move {
         let mut status = shelf.status.clone();
-        // A supervisor ends with the process only.
+        // A supervisor exits only when the process does.
         let _ = status.wait_for(|status| status.state != State::Starting).await;
     });
     if timeout(within, join_all(waits)).await.is_err() {
@@ -198,18 +198,18 @@ impl ShelfHandle {
         }
     }
 
-    /// Whether its replicas run.
+    /// Whether the shelf's replicas run.
     pub fn is_in_use(&self) -> bool {
         self.status.borrow().state.is_in_use()
     }
 
-    /// Whether it was examined and is not in use.
+    /// Whether the shelf was examined and is not in use.
     pub fn is_out_of_use(&self) -> bool {
         let state = self.status.borrow().state;
         !state.is_in_use() && state != State::Starting
     }
 
-    /// The shelf, while it is in use.
+    /// Returns the open shelf if it is in use.
     pub fn in_use(&self) -> Option<Shelf> {
         let status = self.status.borrow();
         status.opened.clone().filter(|_| status.state.is_in_use())
@@ -230,12 +230,12 @@ impl ShelfHandle {
         self.send_command(SupervisorCommand::Examine).await;
     }
 
-    /// Ends its probation, if it is suspect.
+    /// Ends the shelf's probation, if the shelf is suspect.
     pub async fn trust(&self) {
         self.send_command(SupervisorCommand::Trust).await;
     }
 
-    /// Writes a small file beside its database. Blocks.
+    /// Writes a small file next to the shelf's database. Blocks.
     pub(crate) fn write_copy(&self, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
         shelf::store_copy(&self.config, name, bytes)
     }

@@ -1,4 +1,5 @@
-//! Finds signs that the disk of a new shelf is not mounted, so that no shelf is made on the disk below an empty mount point.
+//! Detects signs that the disk of a new shelf is not mounted, so that the shelf is not created on the file system that holds the
+//! empty mount point.
 //!
 //! A file in the node's state directory records where the disk of each shelf was mounted. It is only a hint: it is not synced,
 //! and a node runs without it. This module never accesses the disk of another shelf, which may hang.
@@ -32,23 +33,23 @@ fn recorded_mount_point(config: &ShelfConfig, shelf: &str) -> Option<PathBuf> {
     Some(OsString::from_vec(noted).into())
 }
 
-/// Returns a reason if the disk of a shelf appears not to be mounted. `others` names shelves of this node. Blocks.
+/// Returns a warning if the disk of a shelf appears not to be mounted. `other_shelves` names shelves of this node. Blocks.
 pub(super) fn unmounted_warning(config: &ShelfConfig, others: &[String]) -> Option<String> {
     let [fstab, mounts] = ["/etc/fstab", "/proc/self/mounts"].map(|file| fs::read(file).unwrap_or_default());
     ShelfLocation::of(config, others, &fstab, &mounts)?.unmounted_warning()
 }
 
-/// Where a new shelf would be.
+/// The file system on which a new shelf would be created.
 #[derive(Default)]
 struct ShelfLocation {
     /// The mount point of the file system that would hold the shelf.
     mount_point: PathBuf,
-    /// The mount point of its old disk.
+    /// The mount point of the shelf's previous disk.
     old_mount_point: Option<PathBuf>,
-    /// A mount point on its path that is listed in fstab but not mounted.
+    /// A mount point on the shelf's path that is listed in fstab but not mounted.
     unmounted: Option<PathBuf>,
     is_in_memory: bool,
-    /// What else the node keeps on that file system.
+    /// The other shelves and the state directory, as far as they are on the same file system.
     neighbours: Vec<String>,
 }
 
@@ -65,7 +66,8 @@ impl ShelfLocation {
         let neighbours = shelves.chain([state]).filter(|(_, at)| at.as_ref() == Some(&now));
         Some(Self {
             old_mount_point: recorded_mount_point(config, &config.name),
-            // A bind mount may be of the file system that it is mounted on. Only the kernel's table shows it then.
+            // A bind mount may have the same device as its parent directory. In that case only the kernel's mount table reveals
+            // it.
             unmounted: listed.find(|point| is_below(point, &now) && !mounts.contains_key(point)),
             is_in_memory: matches!(mounts.get(&now).copied(), Some(b"tmpfs" | b"ramfs")),
             neighbours: neighbours.map(|(name, _)| name).collect(),
@@ -99,7 +101,7 @@ fn is_below(path: &Path, top: &Path) -> bool {
     path != top && path.starts_with(top)
 }
 
-/// The type of file system at each mount point, from a file in the format of fstab(5).
+/// Parses a file in the format of fstab(5) into the file system type of each mount point.
 fn mount_table(file: &[u8]) -> BTreeMap<PathBuf, &[u8]> {
     let entries = file.split(|byte| *byte == b'\n').filter_map(|line| {
         let mut fields = line.split(u8::is_ascii_whitespace).filter(|field| !field.is_empty());
@@ -109,7 +111,7 @@ fn mount_table(file: &[u8]) -> BTreeMap<PathBuf, &[u8]> {
     entries.collect()
 }
 
-/// fstab writes a space as `\040`.
+/// Decodes the octal escapes of an fstab field, such as `\040` for a space.
 fn unescaped(mut field: &[u8]) -> PathBuf {
     let mut path = Vec::new();
     while let [first, rest @ ..] = field {
@@ -123,14 +125,14 @@ fn unescaped(mut field: &[u8]) -> PathBuf {
     OsString::from_vec(path).into()
 }
 
-/// The path without symbolic links. Its end need not exist.
+/// Resolves the symbolic links in `path`. The trailing components need not exist.
 fn resolved(path: &Path) -> PathBuf {
     let mut starts = path.ancestors();
     let real = starts.find_map(|start| Some(start.canonicalize().ok()?.join(path.strip_prefix(start).ok()?)));
     real.unwrap_or_else(|| path.to_owned()).components().collect()
 }
 
-/// The top directory of the file system that has `dir`, or would have it.
+/// Returns the mount point of the file system that contains `dir`, or would contain `dir` if it existed.
 fn mount_point(dir: &Path) -> io::Result<PathBuf> {
     let real = dir.ancestors().find_map(|path| path.canonicalize().ok());
     let real = real.ok_or(io::ErrorKind::NotFound)?;

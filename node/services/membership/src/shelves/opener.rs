@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A directory without the right identity is not modified: an empty mount point stays empty (incident i07), unless an
-//!   administrator has requested a new shelf there. A shelf that only a newer program can read is not modified either.
+//!   administrator has requested a new shelf there. A shelf that only a newer release can read is not modified either.
 //! - Replicas start before the shelf is announced as available.
 //! - A shelf that has lost acknowledged writes is used, but none of its existing replicas runs.
 
@@ -45,7 +45,7 @@ impl OpenFailure {
 }
 
 impl From<JoinError> for OpenFailure {
-    /// A panic is our own bug, and no reason to retire the replicas of a shelf.
+    /// A panic is a bug in Holdfast, and no reason to retire the replicas of a shelf.
     fn from(error: JoinError) -> Self {
         Self::new(Finding::Unreachable, error)
     }
@@ -71,7 +71,7 @@ impl From<Judgement> for OpenFailure {
 /// A shelf in use.
 pub(super) struct InUse {
     pub(super) shelf: Shelf,
-    /// The possible data loss that makes its replicas doubtful.
+    /// Describes the possible data loss that makes the shelf's replicas doubtful.
     pub(super) doubt: Option<String>,
 }
 
@@ -163,8 +163,9 @@ impl ShelfOpener {
         Ok(in_use)
     }
 
-    /// Runs the replicas of a shelf. One that cannot run is reported and left out. Returns a description of the loss if other
-    /// nodes have seen writes that the shelf lacks: its own marks may be a second behind.
+    /// Starts the replicas of a shelf. A replica that cannot run is logged and skipped. Returns a description of the loss if
+    /// other nodes have seen writes that the shelf lacks. This check is needed because the shelf's own high-water marks may lag
+    /// by a second.
     async fn start_replicas(&self, shelf: &Shelf) -> Result<Option<String>, OpenFailure> {
         let place = ReplicaPlace {
             node: self.node,
@@ -213,7 +214,8 @@ impl ShelfOpener {
     }
 }
 
-/// Refuses another shelf of this node, such as a removed one of the same name. Opening reports all other faults of an identity.
+/// Fails if the directory holds a different shelf of this node, such as a removed shelf of the same name. All other identity
+/// errors are reported when the shelf is opened.
 fn ensure_expected_shelf(config: &ShelfConfig, id: ShelfId) -> Result<(), ShelfError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
     match read_identity(&label, &config.dir) {
@@ -264,7 +266,7 @@ fn open_if_intact(
 }
 
 /// Whether the directory may hold a shelf of this node. An examination writes a file, so it must skip a bare mount point and a
-/// shelf of a newer program. Opening reports those faults.
+/// shelf written by a newer release. Opening the shelf reports those faults.
 fn is_ours(config: &ShelfConfig) -> bool {
     let label = ShelfLabel::new(&config.name, config.epoch);
     let found = read_identity(&label, &config.dir).and_then(|found| Ok((found, read_level(&label, &config.dir)?)));

@@ -1,6 +1,7 @@
 //! Reports damaged pieces that were repaired outside of a scrub: for a reader, for another replica, or by garbage collection.
 //!
-//! Invariant: the first piece is reported at once. Later ones are aggregated, so that a failing disk cannot flood the journal.
+//! Invariant: the first repair is reported at once. Later repairs are aggregated, so that a failing disk cannot flood the
+//! journal.
 
 use tokio::sync::watch;
 use tokio::time::sleep;

@@ -8,14 +8,15 @@ use tokio::task::spawn_blocking;
 
 use super::{ShelfHandle, mount};
 
-/// A directory that was found fit for a new shelf. Nothing is written yet.
+/// A directory that has passed the checks for a new shelf. Nothing is written yet.
 pub struct Replacement<'a> {
     shelf: &'a ShelfHandle,
     _permit: SemaphorePermit<'a>,
 }
 
 impl ShelfHandle {
-    /// Checks its directory, after any other replacement has ended. `None` if a new shelf is being made there already.
+    /// Waits for any other replacement to end, then checks the shelf's directory. Returns `None` if a new shelf is already being
+    /// created in that directory.
     ///
     /// # Errors
     /// When the directory is not empty or not writable, or no disk seems to be mounted and that risk is not accepted.
@@ -34,14 +35,15 @@ impl ShelfHandle {
 }
 
 impl Replacement<'_> {
-    /// Marks the shelf's directory for a new shelf. The supervisor creates it at its next examination.
+    /// Marks the directory for a new shelf. The supervisor creates the new shelf during its next examination.
     pub async fn reserve(self) -> anyhow::Result<()> {
         let (label, dir) = (ShelfLabel::new(&self.shelf.name, 0), self.shelf.config.dir.clone());
         Ok(spawn_blocking(move || shelf::reserve(&label, &dir)).await??)
     }
 }
 
-/// Whether a new shelf may be made in this directory. It should not share a file system with the shelves named in `others`.
+/// Checks whether a new shelf may be created in this directory. The new shelf should not share a file system with
+/// `other_shelves`.
 pub(super) fn check(config: &ShelfConfig, others: &[String], accept_risk: bool) -> anyhow::Result<()> {
     let ShelfConfig { name, dir, .. } = config;
     shelf::check_reservable(&ShelfLabel::new(name, 0), dir)?;

@@ -17,7 +17,7 @@ use tokio::time::sleep;
 
 use crate::limits::{MEND_WITHIN, SCRUB_BYTES_PER_SECOND, SCRUB_EVERY, SCRUB_LOOK_EVERY, SCRUB_RESUMED_AFTER};
 
-/// The scrub state of a shelf. It survives reopening.
+/// The scrub state of a shelf. The state is retained when the shelf is reopened.
 #[derive(Default)]
 pub(super) struct ScrubState {
     /// Wakes the scrub task.
@@ -58,7 +58,7 @@ pub(super) async fn run(
     if let Ok(Some(last)) = shelf.run_io(move || shelf_clone.last_scrub()).await {
         scrubs.record_completion(&last);
     }
-    // Resume an interrupted scrub soon. Delay a new one, because a node is busy after its start.
+    // Resume an interrupted scrub soon. Delay a new scrub, because a node is busy right after startup.
     let mut pause = SCRUB_RESUMED_AFTER;
     loop {
         let may_begin = tokio::select! {
@@ -165,7 +165,7 @@ mod tests {
         });
         let (sender, told) = mpsc::unbounded_channel();
         let tell = move |report: &ScrubReport| {
-            // Not every test waits for it.
+            // Not every test waits for the report.
             let _ = sender.send(*report);
         };
         tokio::spawn(run(shelf.clone(), replicator, scrubs.clone(), tell));

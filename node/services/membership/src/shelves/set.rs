@@ -17,9 +17,9 @@ pub struct Shelves {
     common: Common,
     conditions: Arc<ShelfConditions>,
     handles: watch::Sender<Vec<Arc<ShelfHandle>>>,
-    /// The shelves that the cluster expects here.
+    /// The shelves that the cluster expects on this node.
     wanted: Mutex<BTreeSet<ShelfId>>,
-    /// Has one permit, for the shelf that is being made.
+    /// Has a single permit, which is held while a shelf is being created.
     create_permit: Arc<Semaphore>,
 }
 
@@ -57,7 +57,8 @@ impl Shelves {
         });
     }
 
-    /// Closes the shelves that are not `wanted`, and leaves their files. A wanted shelf counts as away until it is added.
+    /// Closes the shelves that are not in `wanted`, without deleting their files. A wanted shelf counts as unavailable until it
+    /// is added.
     pub(crate) async fn set_wanted(&self, wanted: &BTreeSet<ShelfId>) {
         let replicator = &self.common.replicator;
         let mut before = std::mem::replace(

@@ -1,6 +1,6 @@
 //! Measures the free space of a shelf, and restricts the shelf as it fills up (DESIGN D12).
 //!
-//! Invariant: the watermarks have hysteresis. A restriction is lifted a little below the mark at which it began.
+//! Invariant: the watermarks have hysteresis. A restriction is lifted a little below the watermark at which it began.
 
 use std::path::Path;
 
@@ -36,14 +36,14 @@ impl Space {
     }
 }
 
-/// Returns the free bytes of the file system of `dir`, if its usage is below `mark`. Blocks if the file system hangs.
+/// Returns the free bytes of the file system of `dir`, if its usage is below `watermark`. Blocks if the file system hangs.
 pub fn free_bytes(dir: &Path, full_percent: u32, mark: FreeSpaceClass) -> Option<u64> {
     let space = Space::of(dir)?;
     (Watermarks::of(full_percent).space_level(space, FreeSpaceClass::Enough) < mark).then_some(space.free)
 }
 
-/// How many bytes a shelf can take before it passes the mark at which groups drop deleted mail. A node reports only these two
-/// sizes, so blocks that are reserved for the administrator count as used. That errs on the safe side.
+/// Returns how many bytes a shelf can take before it passes the watermark at which groups purge deleted mail. A node reports only
+/// the free and total sizes, so blocks that are reserved for the administrator count as used. That errs on the safe side.
 pub fn bytes_before_drops(free: u64, total: u64, full_percent: u32) -> u64 {
     let above_mark = 1_000 - u64::from(Watermarks::of(full_percent).tight_permille);
     free.saturating_sub(total.div_ceil(1_000).saturating_mul(above_mark))
@@ -58,14 +58,15 @@ fn widen(number: impl Into<u64>) -> u64 {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Watermarks {
     marks: [(FreeSpaceClass, u32); 4],
-    /// From the second mark on, garbage must not wait: groups drop deleted mail until the shelf is below it again.
+    /// The second watermark. Above it, garbage is collected without delay, and groups purge deleted mail until usage is below
+    /// this watermark again.
     pub(super) tight_permille: u32,
-    /// The hysteresis: usage must fall this far below a mark to clear it.
+    /// The hysteresis: usage must fall this far below a watermark to lift its restriction.
     hysteresis: u32,
 }
 
 impl Watermarks {
-    /// Derives all marks from the operator's fill limit, in percent.
+    /// Derives all watermarks from the operator's fill limit, in percent.
     pub(super) fn of(full_percent: u32) -> Self {
         let full = 10 * full_percent;
         let rest = 1_000_u32.saturating_sub(full);
@@ -82,7 +83,7 @@ impl Watermarks {
         }
     }
 
-    /// Returns the free space level. `before` is the previous level, for hysteresis.
+    /// Returns the free space level. `previous` is the previous level, for hysteresis.
     pub(super) fn space_level(self, space: Space, before: FreeSpaceClass) -> FreeSpaceClass {
         // On a large disk, a few percent are enough to keep working.
         let is_tight = |room| {
@@ -108,7 +109,7 @@ impl Watermarks {
 mod tests {
     use super::*;
 
-    /// Thousandths of two thousand bytes, a half of them for this process.
+    /// Returns a file system of 2,000 bytes, half of which this process may use, with a usage of `permille` thousandths.
     fn used(permille: u64) -> Space {
         Space {
             total: 2_000,

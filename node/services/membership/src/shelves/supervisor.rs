@@ -1,4 +1,5 @@
-//! The task that owns one shelf. Only it opens and closes the shelf. It monitors the shelf, and [`Health`] decides what to do.
+//! The task that owns one shelf. Only this task opens and closes the shelf. The task monitors the shelf, and [`Health`] decides
+//! what to do.
 //!
 //! Invariants
 //! - The supervisor never blocks on a disk. Operations that may hang run in separate tasks and threads, one at a time. Other code
@@ -33,7 +34,7 @@ use crate::limits::{
     SPACE_UNANSWERED_MAX, WATCH_EVERY,
 };
 
-/// Separates the damage from the reason why the shelf is not reinitialized.
+/// Separates, in a status text, the description of the damage from the reason why the shelf is not reinitialized.
 const REINIT_BLOCKED: &str = "; it does not begin anew yet: ";
 
 /// The published status of a shelf.
@@ -41,7 +42,7 @@ const REINIT_BLOCKED: &str = "; it does not begin anew yet: ";
 pub struct ShelfSnapshot {
     /// The condition of the shelf, as its supervisor judges it.
     pub state: State,
-    /// When it entered this state, in milliseconds since 1970.
+    /// When the shelf entered this state, in milliseconds since 1970.
     pub since_ms: u64,
     /// The human-readable reason for the state. Empty if the shelf never had a problem.
     pub reason: String,
@@ -49,7 +50,7 @@ pub struct ShelfSnapshot {
     pub evidence: Vec<String>,
     /// The verdict drawn from the evidence.
     pub(super) verdict: Option<Verdict>,
-    /// The data loss found at the last open. The replicas that the shelf had then are doubtful.
+    /// Describes the data loss found when the shelf was last opened. The replicas that the shelf had at that time are doubtful.
     pub doubt: Option<String>,
     /// When the probation of a suspect shelf ends, if there is no further incident.
     pub(crate) trusted_at: Option<Instant>,
@@ -57,7 +58,7 @@ pub struct ShelfSnapshot {
     pub space: Option<Space>,
     /// How scarce free space is on the shelf.
     pub space_level: FreeSpaceClass,
-    /// The handle from the last open. That shelf may have failed since.
+    /// The handle from the last time the shelf was opened. The shelf may have failed since.
     pub(super) opened: Option<Shelf>,
 }
 
@@ -84,7 +85,7 @@ enum SupervisorInput {
     Space(Option<Space>),
     Misread(Vec<Incident>),
     Command(SupervisorCommand),
-    /// All senders of commands are dropped.
+    /// All command senders have been dropped.
     Abandoned,
     Tick,
 }
@@ -92,7 +93,7 @@ enum SupervisorInput {
 /// Opens, monitors and closes one shelf.
 pub(super) struct ShelfSupervisor {
     pub(super) id: ShelfId,
-    /// As `node/shelf`.
+    /// The qualified name, `node/shelf`.
     pub(super) name: String,
     pub(super) config: ShelfConfig,
     pub(super) opener: ShelfOpener,
@@ -137,7 +138,7 @@ struct LoopState {
 }
 
 impl ShelfSupervisor {
-    /// Manages the shelf until it receives the command to exit. `first` is the initial action.
+    /// Manages the shelf until the shutdown command arrives, starting with `first_action`.
     pub(super) async fn run(mut self, first: Action) {
         let mut state = LoopState {
             current_action: Some(self.start_action(first)),
@@ -169,7 +170,7 @@ impl ShelfSupervisor {
                         .in_use()
                         .filter(|_| state.failed_space_checks >= SPACE_UNANSWERED_MAX)
                     {
-                        // Fail the shelf, so that it gets no more requests.
+                        // Fail the shelf, so that it receives no more requests.
                         shelf.fail(ErrorClass::Link, "the free space query on its file system failed");
                     }
                     self.update_space(space);
@@ -195,8 +196,8 @@ impl ShelfSupervisor {
                 }
                 SupervisorInput::Command(SupervisorCommand::Examine(begun)) => {
                     let _ = begun.send(());
-                    // An administrator has attended to the shelf. Old errors would keep it closed permanently if it may not be
-                    // reinitialized.
+                    // An administrator has attended to the shelf, so clear its history. Otherwise old errors would permanently
+                    // keep closed a shelf that may not be reinitialized.
                     if self.in_use().is_none() && !self.health.may_reinitialize() {
                         *self.lock_history() = FaultHistory::default();
                     }
@@ -289,7 +290,7 @@ impl ShelfSupervisor {
                 // Wait without a timeout: the shelf must not be reopened before it is closed.
                 let release = move || while opened.as_ref().is_some_and(|shelf| !shelf.close(SHELF_END_WITHIN)) {};
                 tokio::spawn(async move {
-                    // Should it panic, the database itself still refuses to be opened twice.
+                    // If this task panics, the database itself still refuses to be opened twice.
                     let _ = spawn_blocking(release).await;
                     ActionResult::Released
                 })
@@ -315,7 +316,7 @@ impl ShelfSupervisor {
             ActionResult::Released => (Event::Released, self.status.borrow().reason.clone()),
             ActionResult::Examined(Ok(InUse { shelf, doubt })) => {
                 if self.health.state() == State::Stalled {
-                    // The timeout may have marked the shelf as away after the open marked it as back.
+                    // The timeout may have marked the shelf as unavailable after the open marked it as available.
                     self.opener.replicator.mark_shelf_available(self.id);
                 }
                 self.start_background_tasks(shelf.clone());
@@ -382,7 +383,7 @@ impl ShelfSupervisor {
         ));
     }
 
-    /// Whether an open that started at `began` has timed out, and that is not reported yet.
+    /// Whether an open that began at `started_at` has timed out and the timeout is not reported yet.
     fn is_overdue(&self, began: Instant) -> bool {
         self.health.is_opening() && self.health.state() != State::Stalled && began.elapsed() >= SHELF_OPEN_TIMEOUT
     }
@@ -443,7 +444,7 @@ impl ShelfSupervisor {
         }
     }
 
-    /// Records the free space, and fails a shelf that has run out of it.
+    /// Records the free space, and fails the shelf if it has run out of space.
     fn update_space(&self, space: Option<Space>) {
         let before = self.status.borrow().clone();
         let room = space.map_or(FreeSpaceClass::Enough, |space| {
@@ -498,7 +499,7 @@ async fn wait_for_action(action: &mut Option<JoinHandle<ActionResult>>) -> Actio
         Some(action) => action.await.ok(),
         None => None,
     };
-    // A handle panics if it is polled after its end.
+    // A `JoinHandle` panics if it is polled after completion.
     *action = None;
     match done {
         Some(done) => done,
@@ -507,7 +508,7 @@ async fn wait_for_action(action: &mut Option<JoinHandle<ActionResult>>) -> Actio
     }
 }
 
-/// Waits for misreads of a shelf in use after incident number `seen`. Cancel safe.
+/// Waits for misreads of a shelf in use that are newer than incident number `last_seen`. Cancel safe.
 async fn misreads(shelf: Option<Shelf>, seen: u64) -> Vec<Incident> {
     match shelf {
         Some(shelf) => shelf.incidents_after(seen).await,

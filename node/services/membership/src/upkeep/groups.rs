@@ -19,13 +19,13 @@ use crate::limits::{COMPARED_AGAIN_AFTER, COMPARED_AT_ONCE, COMPARED_EVERY, COMP
 
 /// The result of one maintenance pass over a group.
 enum PassOutcome {
-    /// Its members are changing. The next step may be due soon.
+    /// The group's members are changing. The next step may be due soon.
     Changing,
-    /// No comparison was due, or it is not finished.
+    /// No comparison was due, or the comparison is not finished.
     NotCompared,
     /// The replicas are equal, or those that differed are retired.
     Equal,
-    /// The replicas differ, and stay so for now.
+    /// The replicas differ, and the difference is not resolved yet.
     Differ,
 }
 
@@ -128,7 +128,7 @@ impl Upkeep {
         (group, outcome)
     }
 
-    /// Retires the replicas that differ from most of their group, so that they get successors.
+    /// Retires the replicas that differ from the majority of their group, so that they get successors.
     async fn retire_diverged(&self, group: GroupId, comparison: &Comparison) -> PassOutcome {
         tracing::error!(%group, ?comparison, "replicas of a group differ");
         let subject = Subject::Group(group);
@@ -146,7 +146,7 @@ impl Upkeep {
                 Ok(()) => "it is given up".to_owned(),
                 Err(error) => {
                     outcome = PassOutcome::Differ;
-                    format!("it stays for now: {error}")
+                    format!("it could not be retired yet: {error}")
                 }
             };
             let text = format!("the replica of group {group} on {place} differs from the others: {given_up}");
@@ -155,8 +155,8 @@ impl Upkeep {
         outcome
     }
 
-    /// Records in the directory which replicas on new seats have caught up. Until then they count against the limit of their
-    /// shelves.
+    /// Records in the directory which replicas on new seats have caught up. Until then those replicas count against the limit of
+    /// their shelves.
     async fn record_caught_up(&self, rows: &[Assignment], group: GroupId) {
         for row in rows.iter().filter(|row| row.is_on_new_seat()) {
             let (replica, stage) = (row.replica, Stage::Member);

@@ -1,5 +1,5 @@
-//! This node's part in level upgrades. It announces its program to the directory, and raises the groups that it leads to the
-//! level of the cluster. `docs/developer/levels.md` describes the life cycle of a level.
+//! This node's part in level upgrades. The node announces its release to the directory, and raises the groups that it leads to
+//! the level of the cluster. `docs/developer/levels.md` describes the life cycle of a level.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +30,7 @@ impl Levels {
 }
 
 impl Upkeep {
-    /// Announces the highest level that this program supports to the directory. Also reports the level of the node's shelves,
+    /// Announces to the directory the highest level that this release supports. Also reports the level of the node's shelves,
     /// because a directory that was recovered from an older replica may have lost an upgrade of the cluster.
     pub(super) async fn report_version(&self, topology: &Topology) {
         let cluster = topology.cluster.level_mark();
@@ -57,12 +57,12 @@ impl Upkeep {
         match self.directory.report_version(command).await {
             Ok(mark) => self.replicator.record_level(&mark),
             // The next pass retries.
-            Err(error) => tracing::debug!(%error, "failed to announce this program to the directory, will retry"),
+            Err(error) => tracing::debug!(%error, "failed to announce this node's release to the directory, will retry"),
         }
     }
 
-    /// Raises a group that this node leads to the next level, if the cluster is at a higher one, and records that in the
-    /// directory.
+    /// Raises a group that this node leads to the next level, if the cluster is at a higher level, and records the new level in
+    /// the directory.
     pub(super) async fn raise_group_level(&self, group: GroupId, levels: &Levels) {
         let recorded = levels.of_group(group);
         if recorded >= levels.cluster {

@@ -1,5 +1,6 @@
 //! Keeps every group complete (DESIGN D7, D15). The crate `placement` decides, the directory records the decisions, and this
-//! module carries them out. `docs/developer/shelves.md` has the stages of a replica, and what each crash leaves behind.
+//! module carries them out. `docs/developer/shelves.md` lists the stages of a replica, and the state that a crash in each stage
+//! leaves behind.
 //!
 //! Invariants
 //! - Every step is idempotent, and is repeated until the directory says that it is done.
@@ -70,15 +71,15 @@ pub struct DirectoryView {
     /// The same rows, indexed by group. There may be hundreds of groups, and each is checked every second.
     pub groups: Arc<Groups>,
     levels: Arc<Levels>,
-    /// The goal of the cluster, and its groups that take no accounts yet.
+    /// The seat goal of the cluster, and the groups that accept no accounts yet.
     pub seats: Arc<Seats>,
     gone: Arc<RetiredReplicaIds>,
-    /// How far this node had applied the directory's log.
+    /// The index up to which this node had applied the directory's log when the view was read.
     pub applied_index: u64,
 }
 
 impl DirectoryView {
-    /// All groups but those that are still forming.
+    /// Returns all groups except those that are still forming.
     pub fn open_groups(&self) -> impl Iterator<Item = GroupId> {
         self.groups
             .keys()
@@ -95,7 +96,7 @@ impl DirectoryView {
 impl Worker for Upkeep {
     const NAME: &'static str = "upkeep";
 
-    /// Runs until it is aborted.
+    /// Runs until the task is aborted.
     async fn work(&self) {
         let (view_tx, known) = (self.view.clone(), self.view.subscribe());
         let shelves = self.maintain_shelves(known.clone());
@@ -122,7 +123,7 @@ impl Upkeep {
             sleep(PLACEMENT_PAUSE).await;
             let changed = self.replicator.wait_applied_beyond(GroupId::SYSTEM, read_at);
             let _ = timeout(PLACEMENT_EVERY, changed).await;
-            // This includes replicas of the directory. Otherwise this node would act on a stale one.
+            // This also stops retired replicas of the directory. Otherwise this node would act on a stale directory.
             self.replicator.stop_retired().await;
             // The topology is large, so it is read only after a change.
             let applied = self.replicator.applied(GroupId::SYSTEM);
@@ -132,7 +133,7 @@ impl Upkeep {
             if needs_reload {
                 (topology, read_at) = (self.read_directory(&view_tx).await, applied);
             } else {
-                // Shelves and groups repeat the steps that failed.
+                // Wake the shelf and group tasks, so that they retry the steps that failed.
                 view_tx.send_modify(|_| {});
             }
             let inventory = self.machines.current();
@@ -152,7 +153,7 @@ impl Upkeep {
         }
     }
 
-    /// Whether no newer directory is known. A superseded directory lacks all later decisions.
+    /// Whether `topology` comes from the newest known directory. A superseded directory lacks all later decisions.
     fn is_newest(&self, topology: &Topology) -> bool {
         let recovered_ms = topology.cluster.recovered_ms.unwrap_or(0);
         self.replicator.is_newest_directory(recovered_ms)

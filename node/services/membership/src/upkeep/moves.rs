@@ -13,7 +13,7 @@ use super::Upkeep;
 use super::retire::retire;
 
 impl Upkeep {
-    /// Updates the planner on every node. Only the node that leads the system group asks it for decisions.
+    /// Updates the planner on every node. Only the node that leads the system group asks the planner for decisions.
     pub(super) async fn plan(
         &self,
         planner: &mut Planner,
@@ -39,7 +39,7 @@ impl Upkeep {
         let reseated = self.plan_seats(seats, &situation, topology, now).await;
         let mut decisions = planner.plan(&situation, now, now_ms());
         decisions.moves.retain(|found| !reseated.contains(&found.from.group));
-        // Below that level the same moves are made, but they are not counted.
+        // Below `Level::GROWTH` the same moves are made, but they are not counted.
         if let Some(steer) = decisions
             .rebalance_command
             .filter(|_| topology.cluster.level >= Level::GROWTH)
@@ -93,7 +93,7 @@ impl Upkeep {
         let text = match why {
             MoveReason::Lost => format!("group {group} has lost its replica on {here}, and gets a new one on {there}"),
             MoveReason::Away => {
-                format!("the replica of group {group} on {here} has been away for long: it gets a new one on {there}")
+                format!("the replica of group {group} on {here} has been unavailable for a long time: the group gets a new replica on {there}")
             }
             MoveReason::Crowded => {
                 format!("group {group} is less safe than it can be: its replica moves from {here} to {there}")

@@ -1,4 +1,5 @@
-//! Asks the directory to retire replicas. It refuses if a group would lose its majority, unless an administrator accepts that.
+//! Asks the directory to retire replicas. The directory refuses if a group would lose its majority, unless an administrator
+//! accepts that risk.
 
 use cluster_directory::{ChangeError, Directory, Read, RetireReplicas, Unavailable};
 use mail_model::{GroupId, ReplicaId, ShelfId};
@@ -15,12 +16,12 @@ pub enum RetireError {
     Change(#[from] ChangeError),
 }
 
-/// Retires all replicas of a shelf, or none.
+/// Retires all replicas of a shelf atomically.
 pub async fn retire_shelf(directory: &Directory, shelf: ShelfId) -> Result<(), RetireError> {
     retire_matching(directory, false, |row| row.place.shelf == shelf).await
 }
 
-/// Retires all replicas of a group but the one from which an administrator lets it continue.
+/// Retires all replicas of a group except `survivor`, from which an administrator lets the group continue.
 pub async fn retire_all_but(directory: &Directory, group: GroupId, left: ReplicaId) -> Result<(), RetireError> {
     retire_matching(directory, true, |row| row.group == group && row.replica != left).await
 }

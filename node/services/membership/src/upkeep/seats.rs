@@ -1,4 +1,4 @@
-//! Takes the steps that change seats and add groups. `docs/developer/seats.md` has the states.
+//! Takes the steps that change seats and add groups. `docs/developer/seats.md` describes the states.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -13,7 +13,7 @@ use replication::GroupClient;
 use super::Upkeep;
 
 impl Upkeep {
-    /// Takes the steps that are due. Returns the groups whose rows they changed.
+    /// Takes the seat steps that are due. Returns the groups whose rows these steps changed.
     pub(super) async fn plan_seats(
         &self,
         planner: &mut SeatPlanner,
@@ -44,7 +44,7 @@ impl Upkeep {
         changed
     }
 
-    /// Records a step in the directory and the journal. Returns whether the directory accepted it.
+    /// Records a step in the directory and the journal. Returns whether the directory accepted the step.
     pub(super) async fn take_seat_step(&self, group: GroupId, step: SeatStep) -> bool {
         let is_forming = self.view.borrow().seats.forming.contains(&group);
         let description = match &step {
@@ -77,7 +77,7 @@ impl Upkeep {
         true
     }
 
-    /// Whether these are the latest rows of a group. This node's replica of the directory may be far behind.
+    /// Whether `rows` are the latest rows of `group`. This node's replica of the directory may be far behind.
     pub(super) async fn are_current(&self, rows: &[Assignment], group: GroupId) -> bool {
         let Ok(Some(topology)) = self.directory.topology(Read::Fresh).await else {
             return false;

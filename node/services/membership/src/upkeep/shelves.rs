@@ -1,4 +1,4 @@
-//! Creates, retires and removes replicas on the shelves of this node, as the directory says.
+//! Creates, retires and removes replicas on the shelves of this node, as the directory specifies.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
@@ -41,8 +41,8 @@ impl Upkeep {
 
     /// Reconciles the replicas on a shelf with the directory.
     async fn maintain_shelf(&self, handle: &ShelfHandle, mut view: watch::Receiver<DirectoryView>) {
-        // Remove the data of a retired replica once after each start: its record stays, and does not say whether the data is
-        // gone.
+        // Remove the data of each retired replica once after every start of the node. The replica's record remains, and does not
+        // say whether the data is gone.
         let mut removed = BTreeSet::new();
         let mut restarted = Instant::now();
         while view.changed().await.is_ok() {
@@ -54,7 +54,7 @@ impl Upkeep {
             let Some(shelf) = handle.in_use() else { continue };
             let io_shelf = shelf.clone();
             let Ok(on_shelf) = shelf.run_io(move || io_shelf.replicas()).await else {
-                // The shelf's own worker handles the failure.
+                // The shelf's supervisor handles the failure.
                 continue;
             };
             let doubtful = on_shelf.iter().filter(|info| info.state == ReplicaState::Doubtful);
@@ -65,7 +65,8 @@ impl Upkeep {
             let on_shelf = on_shelf.iter().map(|info| StoredReplica {
                 replica: info.id,
                 group: info.group,
-                // A doubtful replica counts as lost until the directory retires it. Then it must be retired on the shelf too.
+                // A doubtful replica counts as lost until the directory retires it. After that, the replica must be retired on
+                // the shelf too.
                 retired: match info.state {
                     ReplicaState::Active => false,
                     ReplicaState::Retired => true,
@@ -78,7 +79,7 @@ impl Upkeep {
             };
             let mut on_shelf: Vec<_> = on_shelf.collect();
             let mut steps = local_steps(&rows, handle.id, &on_shelf);
-            // The data of a retired replica stays while its group lacks a replica.
+            // The data of a retired replica is kept while its group lacks a replica.
             on_shelf.retain(|found| {
                 !found.retired
                     || groups
@@ -87,7 +88,8 @@ impl Upkeep {
             });
             steps.extend(gone.local_steps(&on_shelf));
             if steps.iter().any(|step| matches!(step, LocalStep::Make(..))) {
-                // A stale answer could name a replica that has run and was lost. It must not be created again.
+                // A stale view could list as planned a replica that has already run and was lost. Such a replica must not be
+                // created again.
                 let planned = self.planned_replicas().await;
                 steps.retain(|step| !matches!(step, LocalStep::Make(replica, _) if !planned.contains(replica)));
             }

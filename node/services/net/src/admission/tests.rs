@@ -91,7 +91,7 @@ async fn connection_rate_limit_affects_only_the_offending_client() {
     );
 }
 
-/// With a cluster file that has these lines below `[service]`.
+/// Returns an `Admission` configured by a cluster file that has `lines` below `[service]`.
 fn configured(lines: &str) -> Admission {
     let text = format!(
         "[cluster]\nname = 'c'\n[service]\nnames = ['mail.example.org']\n{lines}\n\
@@ -113,7 +113,7 @@ fn logged_in(admission: &Admission, peer: Peer, account: u16) -> Option<Ticket> 
         .filter(|ticket| ticket.log_in(AccountId(account.into())))
 }
 
-/// How many of 3,000 connections are open in the end.
+/// Attempts 3,000 connections, and returns how many remain open.
 fn open(connect: impl Fn(u16) -> Option<Ticket>) -> usize {
     let tickets: Vec<_> = (0..3_000).filter_map(connect).collect();
     tickets
@@ -167,7 +167,7 @@ async fn defaults_admit_many_logged_in_users_behind_one_address() {
         open(|number| logged_in(&admission, from("192.0.2.1"), number / 3)),
         3_000
     );
-    // Webmail logs in for each click.
+    // A webmail client logs in anew for every request.
     assert!((0..3_000).all(|number| logged_in(&admission, from("192.0.2.2"), number % 5).is_some()));
     assert_eq!(open(|_| admission.admit(from("192.0.2.3"))), 256);
 }

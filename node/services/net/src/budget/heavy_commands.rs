@@ -36,7 +36,7 @@ impl HeavyCommandLimiter {
         let own = self.account_semaphore(account).acquire_owned().await;
         let common = self.node.clone().acquire_owned().await;
         HeavyCommandPermit {
-            _permits: [own, common].map(|permit| permit.expect("nobody closes the semaphores")),
+            _permits: [own, common].map(|permit| permit.expect("the semaphores are never closed")),
         }
     }
 

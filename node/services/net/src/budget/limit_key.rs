@@ -11,9 +11,9 @@ use crate::client_network::{ClientNetwork, NetworkSize};
 /// A client, classified for limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Client {
-    /// It has not logged in. Its networks are charged.
+    /// A client that has not logged in. Its networks are charged.
     Unauthenticated(IpAddr),
-    /// It has logged in. Its account is charged, and its neighbours are not.
+    /// A client that has logged in. Its account is charged, and its networks are not.
     Account(AccountId),
     /// The machine itself, or a host that the operator named. Only the limits of the node apply.
     Trusted,
@@ -33,7 +33,7 @@ pub enum LimitKey {
 }
 
 impl Client {
-    /// A client that has not logged in. Of the loopback addresses only the two usual ones are trusted.
+    /// Classifies a client that has not logged in. Of the loopback addresses, only `127.0.0.1` and `::1` are trusted.
     pub fn at(address: IpAddr, trusted: &Networks) -> Self {
         let address = address.to_canonical();
         if address == Ipv4Addr::LOCALHOST || address == Ipv6Addr::LOCALHOST || trusted.contains(address) {

@@ -1,8 +1,8 @@
-//! What one network or account may use of this node: memory and disk for unfinished messages, mail over time, refused
-//! recipients, heavy commands. The listener counts connections.
+//! Limits what one network or account may use of this node: memory and disk for unfinished messages, the rate of mail, refused
+//! recipients, and heavy commands. Connections are counted by the listener.
 //!
 //! Invariants
-//! - Each node counts for itself, in memory. Nothing here is stored or sent.
+//! - Each node keeps its own counts, in memory. The counts are neither stored nor sent to other nodes.
 //! - Every refusal is temporary.
 //!
 //! Must not know: protocols, and their reply texts for a refusal.
@@ -23,7 +23,7 @@ pub use self::uploads::{Upload, Uploads};
 /// The budgets of a node.
 #[derive(Default)]
 pub struct Budgets {
-    /// Accounts for the unfinished messages of the node.
+    /// Tracks the memory and disk usage of the node's unfinished messages.
     pub uploads: uploads::Uploads,
     /// The rate limits for messages, bytes and refused recipients.
     pub senders: senders::SenderLimits,
@@ -70,7 +70,7 @@ impl ReachedLimit {
         Self::CompressedConnections,
     ];
 
-    /// Its name in metrics and traces.
+    /// Returns the name of the limit in metrics and traces.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::UploadMemory => "upload-memory",

@@ -16,13 +16,13 @@ pub struct RateLimiter {
     /// The bucket size of one host or account.
     burst: u64,
     refill_time: Duration,
-    /// When each bucket is full again.
+    /// The time at which each bucket will be full again.
     full_at: HashMap<LimitKey, Instant>,
     sweep_threshold: usize,
 }
 
 impl RateLimiter {
-    /// A bucket holds `at_once` tokens, at least one, and takes `refilled_after` to fill from empty.
+    /// A bucket holds `burst` tokens (at least one), and takes `refill_time` to fill from empty.
     pub fn new(at_once: u64, refilled_after: Duration) -> Self {
         Self {
             burst: at_once.max(1),
@@ -32,7 +32,7 @@ impl RateLimiter {
         }
     }
 
-    /// Returns the time until every bucket of the client has a token. Zero if they all have one now.
+    /// Returns the time until every bucket of the client has a token, or zero if each has a token now.
     pub fn wait_time(&self, client: Client) -> Duration {
         let waits = client.limit_keys().filter_map(|payer| {
             let full_at = *self.full_at.get(&payer)? + self.cost(payer, 1);
@@ -51,7 +51,7 @@ impl RateLimiter {
         }
     }
 
-    /// Refunds a charge of one.
+    /// Refunds one token to the bucket of each key.
     pub(crate) fn refund(&mut self, payers: impl Iterator<Item = LimitKey>) {
         for payer in payers {
             let cost = self.cost(payer, 1);
@@ -61,7 +61,7 @@ impl RateLimiter {
         }
     }
 
-    /// The time in which the key's bucket refills by `amount`.
+    /// Returns the time in which the key's bucket refills by `amount` tokens.
     fn cost(&self, payer: LimitKey, amount: u64) -> Duration {
         let capacity = u128::from(self.burst) * u128::from(payer.host_multiplier());
         let nanos = self.refill_time.as_nanos() * u128::from(amount) / capacity;

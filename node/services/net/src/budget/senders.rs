@@ -28,7 +28,7 @@ impl Default for SenderLimits {
 }
 
 impl SenderLimits {
-    /// Counts a message that begins, or refuses it. A refusal costs the client nothing.
+    /// Counts a new message, or refuses it. A refused message is not charged to the client.
     pub fn begin_message(&self, client: Client) -> Result<(), ReachedLimit> {
         let mut rates = self.rates();
         if !rates.messages.wait_time(client).is_zero() {
@@ -46,8 +46,8 @@ impl SenderLimits {
         self.rates().bytes.charge(client, bytes);
     }
 
-    /// Counts a refused recipient, and returns the pause of its session. The pauses of a network add up, so more
-    /// connections make it no faster.
+    /// Counts a refused recipient, and returns how long the session must pause. The pauses of a network add up, so opening more
+    /// connections does not raise the network's rate.
     pub fn count_refused(&self, client: Client) -> Duration {
         let mut rates = self.rates();
         let pause = rates.refused.wait_time(client);

@@ -1,9 +1,10 @@
 //! Limits the memory, disk space and time of unfinished messages.
 //!
 //! Invariants
-//! - A message is charged for what it holds, not for what its client announces. Dropping the [`Upload`] ends the charge.
-//! - A message may grow while the other messages under each of its limit keys stay below that key's share. So a share is exceeded
-//!   by one message at most, and no message is too large to ever pass.
+//! - A message is charged for the resources that it holds, not for the size that its client announces. Dropping the [`Upload`]
+//!   releases the charge.
+//! - A message may grow while the other messages under each of its limit keys stay below that key's share. Hence a share is
+//!   exceeded by at most one message, and no message is so large that it can never be accepted.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -30,7 +31,7 @@ struct Pools {
     disk: Pool,
 }
 
-/// One budget.
+/// One budget: either memory or disk.
 struct Pool {
     bytes_max: u64,
     /// The bytes charged to each key. Has no zero entries.
@@ -45,7 +46,7 @@ pub struct Upload {
     current: Footprint,
     /// The charge for the earlier messages.
     earlier: Footprint,
-    /// When it falls too far behind the minimum rate.
+    /// The time at which the upload falls too far behind the minimum rate.
     too_slow_at: Instant,
     ends_at: Instant,
 }
@@ -61,7 +62,7 @@ impl Default for Uploads {
 }
 
 impl Uploads {
-    /// Begins a message that must be complete `within` this time, or refuses it.
+    /// Begins a message that must be complete within `time_limit`, or refuses it.
     pub fn begin(&self, client: Client, within: Duration) -> Result<Upload, ReachedLimit> {
         let now = Instant::now();
         let mut upload = Upload {
@@ -103,7 +104,7 @@ impl Upload {
         self.too_slow_at = (self.too_slow_at + earned).min(Instant::now() + UPLOAD_LAG_MAX);
     }
 
-    /// Charges what the message holds now. After a refusal the caller aborts the message.
+    /// Charges the message's current footprint. After a refusal the caller aborts the message.
     pub fn charge(&mut self, footprint: Footprint) -> Result<(), ReachedLimit> {
         let mut pools = self.uploads.pools();
         let memory_bytes = footprint.memory_bytes + UPLOAD_BUFFER_BYTES;
@@ -122,7 +123,7 @@ impl Upload {
         Ok(())
     }
 
-    /// Completes the current message while more follow. It stays charged with `retained`.
+    /// Completes the current message when more messages follow. The completed message remains charged with `retained`.
     pub fn next_message(&mut self, retained: Footprint) -> Result<(), ReachedLimit> {
         self.charge(retained)?;
         let current = std::mem::take(&mut self.current);
@@ -144,7 +145,7 @@ impl Upload {
         self.ends_at = self.ends_at.min(Instant::now() + within);
     }
 
-    /// When the session ends, unless more of the message arrives.
+    /// Returns the time at which the session times out, unless more of the message arrives.
     pub fn deadline(&self) -> Instant {
         self.too_slow_at.min(self.ends_at)
     }
@@ -188,7 +189,7 @@ impl Pool {
         self.percent(percent) / if is_crowded { CROWDED_DIVISOR } else { 1 }
     }
 
-    /// Raises the charge of one message to `wanted`. Returns whether the budget allowed it.
+    /// Raises the charge of one message to `new_charge`. Returns whether the budget allowed the increase.
     fn grow(&mut self, client: Client, charged: &mut u64, wanted: u64) -> bool {
         if wanted <= *charged {
             return true;
@@ -244,7 +245,7 @@ mod tests {
 
     const ANN: Client = Client::Account(AccountId(1));
 
-    /// A message with 1 MiB in memory.
+    /// Begins an upload that holds 1 MiB in memory.
     fn open(uploads: &Uploads, client: Client, disk_bytes: u64) -> Result<Upload, ReachedLimit> {
         let mut upload = uploads.begin(client, MESSAGE_TIMEOUT)?;
         let memory_bytes = (1 << 20) - UPLOAD_BUFFER_BYTES;
@@ -313,7 +314,7 @@ mod tests {
         assert_eq!(uploads.total_charge(), Footprint::default());
     }
 
-    /// Minutes until a message times out, if `bytes` of it arrive in each minute.
+    /// Returns the minutes until a message times out, if `bytes(minute)` bytes arrive in each minute.
     async fn minutes(bytes: fn(usize) -> usize) -> usize {
         let mut upload = open(&Uploads::default(), ANN, 0).unwrap();
         let mut minute = 0;

@@ -1,6 +1,7 @@
 //! Channel bindings (RFC 5056): values that let a client verify that its TLS session ends at this node.
 //!
-//! Invariant: only TLS 1.3 has them here. Below it clients expect `tls-unique`, which rustls does not give.
+//! Invariant: bindings are offered only with TLS 1.3. With older versions clients expect `tls-unique`, which rustls does not
+//! provide.
 
 use std::sync::Arc;
 
@@ -29,7 +30,7 @@ impl Bindings {
         Some(Self { exporter, certificate })
     }
 
-    /// The value of the binding of this type, if the session has one.
+    /// Returns the value of the binding of type `kind`, if the session has such a binding.
     pub fn data(&self, kind: &str) -> Option<Vec<u8>> {
         match kind {
             "tls-exporter" => Some(self.exporter.to_vec()),
@@ -39,10 +40,10 @@ impl Bindings {
     }
 }
 
-/// The hash of a certificate, by the function that it is signed with (RFC 5929 section 4.1).
+/// Hashes a certificate with the hash function of its signature algorithm (RFC 5929 section 4.1).
 fn end_point(certificate: &[u8]) -> Option<Vec<u8>> {
     let (_, read) = parse_x509_certificate(certificate).ok()?;
-    // With RSA, and with ECDSA. SHA-1 counts as SHA-256.
+    // The OIDs of RSA and ECDSA signatures. SHA-1 is replaced by SHA-256.
     let function = match read.signature_algorithm.algorithm.to_id_string().as_str() {
         "1.2.840.113549.1.1.5" | "1.2.840.10045.4.1" | "1.2.840.113549.1.1.11" | "1.2.840.10045.4.3.2" => &SHA256,
         "1.2.840.113549.1.1.12" | "1.2.840.10045.4.3.3" => &SHA384,

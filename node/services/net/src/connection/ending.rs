@@ -1,4 +1,4 @@
-//! Finds out whether the peer had received everything when it ended the connection.
+//! Determines whether the peer had received all data when it closed the connection.
 //!
 //! After the peer's FIN we send our own. TCP acknowledges in order, so the socket reaches the state CLOSED without an error only
 //! if every octet before our FIN was acknowledged. A peer that closed before it had read everything sends a reset.
@@ -19,7 +19,7 @@ use crate::connection::limits::{
     ACKNOWLEDGED_PAUSE_MIN, ACKNOWLEDGED_WITHIN, CLIENT_ENDS_WITHIN, FIN_AFTER_ALERT_WITHIN,
 };
 
-/// A socket of the system.
+/// An operating system socket.
 pub enum Socket<'a> {
     /// TCP.
     Tcp(&'a TcpStream),
@@ -29,7 +29,7 @@ pub enum Socket<'a> {
 
 /// A stream that exposes its underlying socket.
 pub trait AsSocket {
-    /// `None` for a stream in memory.
+    /// Returns the socket, or `None` for an in-memory stream.
     fn socket(&self) -> Option<Socket<'_>>;
 }
 
@@ -68,7 +68,7 @@ impl Connection {
         self.stream.as_ref()?.socket()
     }
 
-    /// Whether nothing has come from the peer since the last read: no bytes, no end and no reset.
+    /// Whether nothing has arrived from the peer since the last read: no bytes, no EOF and no reset.
     pub fn is_peer_waiting(&self) -> bool {
         let socket = self.socket().map(|socket| match socket {
             Socket::Tcp(tcp) => tcp.as_raw_fd(),
@@ -78,7 +78,7 @@ impl Connection {
         socket.is_some_and(|socket| recv(socket, &mut [0], flags) == Err(Errno::EAGAIN))
     }
 
-    /// Whether the peer ends the connection now, and has received all that was sent. Nothing can be sent afterwards.
+    /// Whether the peer closes the connection now, having received all data that was sent. Nothing can be sent afterwards.
     pub async fn ends_cleanly(&mut self) -> bool {
         let read = timeout(CLIENT_ENDS_WITHIN, self.read(&mut BytesMut::new(), 1)).await;
         if self.is_broken || !matches!(read, Ok(Ok(0) | Err(_))) {
@@ -92,13 +92,13 @@ impl Connection {
             match timeout(FIN_AFTER_ALERT_WITHIN, tcp.peek(&mut [0])).await {
                 Ok(Ok(0)) => {}
                 Ok(_) => return false,
-                // The peer has ended only TLS, and waits for our closing alert.
+                // The peer has closed only the TLS session, and waits for our `close_notify`.
                 Err(_) => self.close().await,
             }
         }
         match self.socket() {
             Some(Socket::Tcp(tcp)) => closes_without_error(tcp).await,
-            // Here the read fails if the peer has left bytes unread.
+            // On a unix socket, the earlier read fails if the peer has left bytes unread.
             Some(Socket::Unix(_)) => true,
             None => false,
         }
@@ -108,7 +108,7 @@ impl Connection {
 async fn closes_without_error(tcp: &TcpStream) -> bool {
     // Bypass TLS: a peer that has closed would answer an alert with a reset. This fails only if the socket is CLOSED already.
     let _ = shutdown(tcp.as_raw_fd(), Shutdown::Write);
-    // A socket has a peer until it is CLOSED. No event announces that state.
+    // A socket has a peer address until it is CLOSED. No event announces that state, so poll.
     let mut pause = ACKNOWLEDGED_PAUSE_MIN;
     while tcp.peer_addr().is_ok() {
         sleep(pause).await;

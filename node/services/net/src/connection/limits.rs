@@ -1,14 +1,15 @@
-//! Limits for the end of a connection.
+//! Limits for closing a connection.
 
 use std::time::Duration;
 
-/// Time for a client that sent QUIT ahead of our `250` to end the connection.
+/// How long a client that sent QUIT ahead of our `250` has to close the connection.
 pub const CLIENT_ENDS_WITHIN: Duration = Duration::from_secs(1);
-/// Time for a client that has ended the connection to acknowledge our last octets.
+/// How long a client that has closed the connection has to acknowledge our last octets.
 pub const ACKNOWLEDGED_WITHIN: Duration = Duration::from_secs(3);
-/// Time between the closing alert of a TLS client and its FIN. A client that takes longer waits for our alert.
+/// How long to wait for the FIN of a TLS client after its `close_notify`. A client that takes longer is waiting for our
+/// `close_notify`.
 pub const FIN_AFTER_ALERT_WITHIN: Duration = Duration::from_millis(100);
-/// Initial interval for polling such a connection. It doubles after each poll.
+/// The initial interval for polling a closing connection for the final ACK. It doubles after each poll.
 pub const ACKNOWLEDGED_PAUSE_MIN: Duration = Duration::from_millis(1);
 
 mail_model::limits_table!("node: delivery":

@@ -7,7 +7,7 @@ pub enum EventKind {
     NodeStarted,
     /// A node was asked to stop.
     NodeStops,
-    /// A node does not answer another one.
+    /// A node does not respond to another node.
     NodeSilent,
     /// A silent node answers again.
     NodeBack,
@@ -23,11 +23,11 @@ pub enum EventKind {
     AddressFailed,
     /// A background worker has panicked.
     WorkerFailed,
-    /// Somebody has tried many passwords at an account.
+    /// Many passwords have been tried against one account.
     PasswordGuessing,
     /// A rate limit is holding back mail for other sites.
     MailHeld,
-    /// A node could not read its certificate again, and keeps the old one.
+    /// A node could not reload its certificate, and keeps the old one.
     ReloadFailed,
     /// A node has reloaded its certificate for mail clients.
     NodeReloaded,
@@ -35,7 +35,7 @@ pub enum EventKind {
     CertificateIssued,
     /// A certificate order has failed.
     CertificateFailed,
-    /// The cluster has made or withdrawn DKIM keys, or other ones sign for a domain.
+    /// The cluster has created or withdrawn DKIM keys, or different keys now sign for a domain.
     DkimChanged,
     /// A node does not use one of its sender addresses.
     SenderUnfit,
@@ -49,11 +49,11 @@ pub enum EventKind {
     BackupBack,
     /// The archived log of some groups has a gap.
     BackupGap,
-    /// The directory has a later key for a node.
+    /// The directory has a newer key for a node.
     KeyRenewed,
-    /// A node cannot renew its key, has one that is no longer valid, or lacks the secrets of the cluster.
+    /// A node cannot renew its key, has a key that is no longer valid, or lacks the secrets of the cluster.
     KeyFailed,
-    /// No node could open the secrets of the cluster, and they were replaced.
+    /// No node could decrypt the secrets of the cluster, so the secrets were replaced.
     SecretsLost,
     /// An administrator has changed something.
     AdminChange,
@@ -69,15 +69,15 @@ pub enum EventKind {
     ShelfFull,
     /// A shelf has free space again.
     ShelfRoom,
-    /// Groups have dropped deleted mail before its time, since their shelves fill up.
+    /// Groups have purged deleted mail before the end of its retention period, because their shelves are filling up.
     DeletedDropped,
-    /// Undeliverable mail was removed before its time, since it exceeded its size limit.
+    /// Undeliverable mail was removed before the end of its retention period, because it exceeded its size limit.
     UndeliverableDropped,
     /// A scrub has completed and found no damage.
     ShelfScrubbed,
-    /// Damaged pieces were replaced by good ones.
+    /// Damaged pieces were repaired from good copies.
     ShelfMended,
-    /// A scrub found damaged pieces, and not all of them could be replaced.
+    /// A scrub found damaged pieces, and not all of them could be repaired.
     ShelfUnmended,
     /// A shelf is in use again, and leads no group yet.
     ShelfBack,
@@ -95,22 +95,22 @@ pub enum EventKind {
     SeatsChanged,
     /// An administrator has recovered a group from one replica.
     GroupRecovered,
-    /// The cluster was bootstrapped from the backup of another one.
+    /// The cluster was bootstrapped from the backup of another cluster.
     ClusterRestored,
-    /// A replica has another state than most of its group.
+    /// The state of a replica differs from that of the majority of its group.
     CopyDiffers,
     /// No majority of a group's replicas has the same state.
     CopiesDiffer,
-    /// Too many shelves were lost at once for anything to be replaced.
+    /// So many shelves were lost at once that no replica is replaced.
     Losses,
     /// A rebalance has nothing more to move.
     Rebalanced,
-    /// The cluster may use another level.
+    /// The cluster may use a higher level.
     LevelRaised,
 }
 
 impl EventKind {
-    /// All of them.
+    /// All event kinds.
     pub const ALL: &[Self] = &[
         Self::NodeStarted,
         Self::NodeStops,
@@ -166,7 +166,7 @@ impl EventKind {
         Self::LevelRaised,
     ];
 
-    /// Its name.
+    /// Returns the machine-readable name of the kind.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::NodeStarted => "node-started",

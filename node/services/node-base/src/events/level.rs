@@ -1,4 +1,4 @@
-//! The level that the cluster may use, as last seen by this node, and the journal text for a raise.
+//! The level that the cluster may use, as last seen by this node, and the journal text for a level raise.
 
 use std::sync::{Arc, Mutex, PoisonError};
 

@@ -3,8 +3,8 @@
 //! Invariants
 //! - Recording an event never blocks and never fails. If the queue is full, the event is only counted and logged.
 //! - Events reach the journal in order, each once. A retry sends the same event, so the directory can detect the duplicate.
-//! - The queue is also saved to a file, so that it survives a restart. If that file cannot be written or read, only this
-//!   protection is lost.
+//! - The queue is also saved to a file, so that it survives a restart. If that file cannot be written or read, the only
+//!   consequence is that a restart loses the queued events.
 
 mod kind;
 mod level;
@@ -38,7 +38,7 @@ pub struct Journal {
 struct Inner {
     node: NodeId,
     file: PathBuf,
-    /// An event that waits for more lines. Lock it before `queue`.
+    /// The event of the open series, which collects further lines. Lock this mutex before `queue`.
     series: Mutex<Option<Event>>,
     queue: Mutex<VecDeque<Event>>,
     /// The queue length, for tasks that wait for new events or for an empty queue.
@@ -80,8 +80,8 @@ impl Journal {
         self.enqueue(self.event(kind, subject, text.into(), evidence));
     }
 
-    /// Records one line about this node. Lines that follow soon with the same text join its event, so that a script with
-    /// thousands of changes does not push everything else out of the journal.
+    /// Records one line about this node. Lines that follow soon with the same `text` are added to the same event, so that a
+    /// script with thousands of changes does not push all other events out of the journal.
     pub fn record_in_series(&self, kind: EventKind, text: String, line: String) {
         let event = self.event(kind, Subject::Node(self.inner.node), text, vec![line]);
         let mut series = self.series();
@@ -147,7 +147,7 @@ impl Journal {
         let mut queue_len = self.inner.queue_len.subscribe();
         let mut saving = None;
         loop {
-            // The sender lives in `self`.
+            // The wait cannot fail, because `self` owns the sender.
             let _ = queue_len.wait_for(|waiting| *waiting > 0).await;
             self.save(&mut saving).await;
             while let Some(command) = self.next_batch() {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 /// How often a node reads the time zone from the policy.
 pub const TIME_ZONE_EVERY: Duration = Duration::from_secs(1);
-/// The same until the directory has answered for the first time.
+/// The poll interval until the directory has responded for the first time.
 pub const TIME_ZONE_FIRST_EVERY: Duration = Duration::from_millis(50);
 
 mail_model::limits_table!("node: delivery":

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-/// How often a node checks PTR and HELO name of its sender addresses.
+/// How often a node checks the PTR record and the HELO name of its sender addresses.
 pub const FIT_SENDERS_EVERY: Duration = Duration::from_secs(300);
 /// The check interval while any of the addresses is unusable.
 pub const UNFIT_SENDERS_EVERY: Duration = Duration::from_secs(5);

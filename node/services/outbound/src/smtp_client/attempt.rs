@@ -1,4 +1,4 @@
-//! One delivery attempt for one message: tries its hosts in order until each recipient has a final result, or a limit is reached.
+//! One delivery attempt for one message: tries the hosts in order until each recipient has a final result, or a limit is reached.
 //!
 //! Invariants
 //! - A recipient that a server has accepted, or may have accepted, is not offered to another server.
@@ -33,15 +33,16 @@ struct DeliveryAttempt<'a> {
     message: &'a ClaimedMessage,
     /// The most informative result so far, for each recipient.
     attempts: Vec<Option<Attempt>>,
-    /// The recipients to offer to the next server.
+    /// The indexes of the recipients to offer to the next server.
     pending: Vec<usize>,
-    /// The last MX host that can never take mail. It fails the recipients only if no other host has left an answer.
+    /// The result from the last MX host that can never accept mail. This result fails the recipients only if no other host has
+    /// produced a result.
     permanent_failure: Option<Attempt>,
     addresses_tried: usize,
     servers_tried: usize,
     /// The retry delay, if the next host cannot be tried now.
     retry_after: Option<Duration>,
-    /// Whether a transaction is open. Its outcome is worth waiting for after the claim has ended.
+    /// Whether a transaction is open. The outcome of an open transaction is awaited even after the claim has expired.
     in_transaction: &'a AtomicBool,
 }
 
@@ -55,9 +56,9 @@ struct Endpoint<'a> {
 
 /// The result of using one connection.
 enum SessionResult {
-    /// The server has answered for some recipient, or may have the message.
+    /// The server has replied for at least one recipient, or may have received the message.
     Answered,
-    /// It ended before that.
+    /// The session ended before any recipient had a reply.
     Interrupted(Failure),
 }
 
@@ -187,7 +188,7 @@ impl<'a> DeliveryAttempt<'a> {
         for (rank, equals) in route.hosts.chunk_by(|one, next| one.0 == next.0).enumerate() {
             let look_ups = equals.iter().map(async |(_, name)| (name, routes.mx_host(name).await));
             let mut hosts = join_all(look_ups).await;
-            // RFC 5321 5.1: only hosts that are preferred to ourselves bring the message nearer.
+            // RFC 5321 5.1: only hosts that are preferred over our own host bring the message closer to its destination.
             if hosts
                 .iter()
                 .any(|(_, host)| host.as_ref().is_ok_and(|host| host.is_ourselves))
@@ -213,7 +214,7 @@ impl<'a> DeliveryAttempt<'a> {
         Continue(())
     }
 
-    /// `is_only` means that the domain has no MX record and is its own mail host.
+    /// Tries each address of one host. `is_implicit_mx` means that the domain has no MX record and is its own mail host.
     async fn try_host(&mut self, name: &str, host: &MxHost, demand: TlsRequirement, is_only: bool) -> ControlFlow<()> {
         if host.is_loopback {
             let reason = format!("the mail server {name} has only a loopback or unspecified address");
@@ -317,13 +318,13 @@ impl<'a> DeliveryAttempt<'a> {
             self.in_transaction.store(false, Ordering::Relaxed);
             match result {
                 SessionResult::Interrupted(_) if is_expired(&self.message.claim) => return Break(()),
-                // Servers close connections that have been open for long, or have carried much.
+                // Servers close connections that have been open for a long time or have carried many messages.
                 SessionResult::Interrupted(_) if is_reused => continue,
                 SessionResult::Interrupted(failure) => {
                     let is_rejected = matches!(failure, Failure::Refused(_));
                     let error = ConnectionError::from(failure);
                     self.record_for_all(&endpoint.with_remote(error.attempt.clone(), connection.protection()));
-                    // Any other end may be the fault of this one message.
+                    // Any other interruption may have been caused by this one message.
                     if is_rejected {
                         lease.failed(&error);
                     }
@@ -361,7 +362,7 @@ impl<'a> DeliveryAttempt<'a> {
         opened
     }
 
-    /// Offers the message for all pending recipients, in as many transactions as the server wants.
+    /// Offers the message for all pending recipients, in as many transactions as the server requires.
     async fn send_message(
         &mut self,
         endpoint: &Endpoint<'_>,
@@ -410,7 +411,7 @@ impl<'a> DeliveryAttempt<'a> {
         SessionResult::Answered
     }
 
-    /// None if the recipient is left for the next transaction.
+    /// Converts the outcome for one recipient to a result. Returns `None` if the recipient is left for the next transaction.
     fn classify(&mut self, at: usize, outcome: Outcome, connection: &Connection) -> Option<Attempt> {
         Some(match outcome {
             Outcome::Left => return None,
@@ -421,7 +422,7 @@ impl<'a> DeliveryAttempt<'a> {
                 &reply,
             ),
             Outcome::Refused(reply) => refused(&reply),
-            // A host that is down now may have what this one lacks, and so may this one once it answers EHLO.
+            // A host that is down now may have the capability that this host lacks. So may this host, once it responds to EHLO.
             Outcome::Unfit(lack) if self.attempts[at].is_some() || connection.skips_ehlo() => {
                 local_result(StatusCode(4, 6, 0), lack)
             }
@@ -444,7 +445,7 @@ impl<'a> DeliveryAttempt<'a> {
         })
     }
 
-    /// Records a result for one recipient. It replaces an earlier result unless it is less informative.
+    /// Records a result for one recipient. The new result replaces an earlier one unless the new result is less informative.
     fn record_result(&mut self, at: usize, attempt: Attempt) {
         let weight = |attempt: &Attempt| {
             let is_of_security = attempt.status.1 == 7;
@@ -472,7 +473,8 @@ impl<'a> DeliveryAttempt<'a> {
         }
     }
 
-    /// A smarthost that takes no mail is a mistake that the administrator can correct, so it only defers.
+    /// Records a failure to open a connection. A smarthost that accepts no mail is a misconfiguration that the administrator can
+    /// correct, so that case only defers.
     fn record_open_failure(&mut self, endpoint: &Endpoint<'_>, error: ConnectionError) {
         match error.as_no_mail().filter(|_| endpoint.smarthost.is_none()) {
             Some(no_mail) => self.permanent_failure = Some(endpoint.with_remote(no_mail, Protection::Clear)),
@@ -504,8 +506,8 @@ impl Endpoint<'_> {
     }
 }
 
-/// Selects the source address for a connection to `address`. All mail for one domain uses the same one, because greylisting
-/// expects the retry from it.
+/// Selects the source address for a connection to `address`. All mail for one domain uses the same source address, because
+/// greylisting expects the retry to come from the same address.
 fn source_for(host: &Host, address: IpAddr, sources: &[IpAddr]) -> Option<IpAddr> {
     let of_family = sources.iter().filter(|source| source.is_ipv4() == address.is_ipv4());
     of_family.copied().max_by_key(|source| {

@@ -54,7 +54,7 @@ pub(super) enum Via {
     Smarthost(usize),
 }
 
-/// How a connection is made.
+/// The settings for opening a connection.
 pub(super) struct Connector<'a> {
     pub(super) address: SocketAddr,
     pub(super) params: &'a ConnectionParams,
@@ -86,7 +86,7 @@ impl Connector<'_> {
         let (Via::Smarthost(index), Some(smarthost)) = (self.params.via, self.smarthost) else {
             return self.open_as(None, self.tls, permit).await;
         };
-        // The files are read each time, so that a new password needs no restart.
+        // The files are read for every connection, so that a new password needs no restart.
         let tls = match smarthost.root.clone() {
             Some(root) => self
                 .tls
@@ -122,7 +122,8 @@ impl Connector<'_> {
         }
     }
 
-    /// Where TLS is optional, it falls back to clear text and then to HELO, each on a new connection.
+    /// Opens a connection with the given login. If TLS is optional, falls back to clear text and then to HELO, each time on a new
+    /// connection.
     async fn open_as(
         &self,
         login: Option<Login>,
@@ -209,7 +210,7 @@ impl Connector<'_> {
                         transactions: 0,
                     });
                 }
-                // Under TLS 1.3 a server refuses a handshake after the client has finished it.
+                // With TLS 1.3, a server may reject a handshake after the client considers it complete.
                 (Step::Failed(failure), Stream::Right(_))
                     if client.is_lost_at_ehlo() && tls_mode == client::Tls::IfOffered =>
                 {
@@ -224,7 +225,7 @@ impl Connector<'_> {
         }
     }
 
-    /// Adds to a TLS failure which policy required TLS.
+    /// Extends the text of a TLS failure with the policy that required TLS.
     fn with_tls_policy(&self, error: ConnectionError) -> ConnectionError {
         let who = match (&self.params.tls_requirement, self.params.via) {
             _ if error.cause != Cause::Tls => return error,
@@ -236,7 +237,7 @@ impl Connector<'_> {
     }
 }
 
-/// Reads a file of a smarthost on a thread that may block.
+/// Reads a file of a smarthost on a blocking thread.
 async fn read<T: Send + 'static, E: Display>(
     cause: Cause,
     read: impl FnOnce() -> Result<T, E> + Send + 'static,
@@ -245,7 +246,7 @@ async fn read<T: Send + 'static, E: Display>(
     read.await.map_err(|error| ConnectionError::new(cause, error))?
 }
 
-/// Makes a TCP connection within [`CONNECT_WITHIN`].
+/// Opens a TCP connection within [`CONNECT_TIMEOUT`].
 pub(super) async fn connect(address: SocketAddr, source: Option<IpAddr>) -> io::Result<TcpStream> {
     let socket = if address.is_ipv4() {
         TcpSocket::new_v4()?
@@ -253,7 +254,7 @@ pub(super) async fn connect(address: SocketAddr, source: Option<IpAddr>) -> io::
         TcpSocket::new_v6()?
     };
     if let Some(source) = source {
-        // Otherwise each connection of the last minute reserves its own port, and a busy node runs out of ports.
+        // Without this option, each connection of the last minute reserves its own port, and a busy node runs out of ports.
         setsockopt(&socket, sockopt::IpBindAddressNoPort, &true)?;
         socket.bind(SocketAddr::new(source, 0))?;
     }
@@ -278,18 +279,19 @@ impl Connection {
         self.client.is_ready()
     }
 
-    /// Whether it was opened without EHLO. The server may then have extensions that the next connection will see.
+    /// Whether the connection was opened without EHLO. If so, the server may have extensions that the next connection will
+    /// discover.
     pub(super) fn skips_ehlo(&self) -> bool {
         self.client.skips_ehlo()
     }
 
-    /// Whether it may be reused for another message.
+    /// Whether the connection may be reused for another message.
     pub(super) fn is_reusable(&self) -> bool {
         self.is_ready() && !self.skips_ehlo() && self.transactions < TRANSACTIONS_MAX
     }
 
-    /// Whether it suits a message with these parameters. In clear text the host name does not matter, because the server never
-    /// received it.
+    /// Whether the connection suits a message with these parameters. In clear text the host name does not matter, because the
+    /// server never received the name.
     pub(super) fn meets(&self, params: &ConnectionParams) -> bool {
         let ConnectionParams {
             name,
@@ -300,7 +302,7 @@ impl Connection {
             && (*name == params.name || self.protection() == Protection::Clear)
     }
 
-    /// Whether the server has neither closed the connection nor said anything while it was idle.
+    /// Whether the server has neither closed the connection nor sent any data while the connection was idle.
     pub(super) fn is_still_idle(&mut self) -> bool {
         unconstrained(self.stream.read(&mut [0])).now_or_never().is_none()
     }
@@ -348,7 +350,7 @@ impl Connection {
 impl Drop for Connection {
     fn drop(&mut self) {
         let quit = self.client.quit();
-        // In any other state this could flush the end of a message that has been given up.
+        // In any other state, writing could flush the end of a message that has been abandoned.
         if !quit.is_empty() {
             let leave = async {
                 self.stream.write_all(quit).await?;
@@ -359,7 +361,7 @@ impl Drop for Connection {
     }
 }
 
-/// Writes and reads until the client has another step.
+/// Writes and reads until the protocol client returns a step other than `Step::Read`.
 async fn drive_client(
     stream: &mut Stream,
     client: &mut Client,

@@ -1,4 +1,4 @@
-//! Checks the certificate of an MX host against its TLSA records (RFC 7672 section 3). Pure.
+//! Checks the certificate of an MX host against its TLSA records (RFC 7672 section 3). Does no I/O.
 
 use aws_lc_rs::digest::{SHA256, SHA512, digest};
 use hickory_proto::rr::rdata::TLSA;
@@ -11,22 +11,22 @@ use rustls::server::ParsedCertificate;
 use rustls::{CertificateError, RootCertStore};
 use x509_parser::parse_x509_certificate;
 
-/// What the records of one host demand.
+/// The certificate requirements from the TLSA records of one host.
 #[derive(Debug, PartialEq, Eq, Hash)]
 pub(super) struct Dane {
-    /// The name that has the records. The handshake asks for it.
+    /// The TLSA base name, under which the records were found. The handshake sends this name as SNI.
     pub(super) base: String,
     /// The recipients' domain, if a certificate may have that name in place of `base`.
     domain: Option<Domain>,
-    /// At least one, all of them usable.
+    /// The usable TLSA records. Never empty.
     records: Vec<TLSA>,
 }
 
 impl Dane {
-    /// None if no record is usable. `domain` is that of the recipients, if its MX records are signed.
+    /// Returns `None` if no record is usable. `domain` is the recipients' domain, if its MX records are signed.
     pub(super) fn of(base: &str, domain: Option<&Domain>, records: &[TLSA]) -> Option<Self> {
         let records = Vec::from_iter(records.iter().filter(|record| is_usable(record)).cloned());
-        // Without it, domains that share a host can share its connections.
+        // Names matter only for DANE-TA. Omitting the domain otherwise lets domains that share a host share its connections.
         let names_count = records.iter().any(|record| record.cert_usage == CertUsage::DaneTa);
         (!records.is_empty()).then(|| Self {
             base: base.to_owned(),
@@ -42,11 +42,11 @@ impl Dane {
         now: UnixTime,
         algorithms: &WebPkiSupportedAlgorithms,
     ) -> Result<(), rustls::Error> {
-        // DANE-EE: neither names nor dates count.
+        // DANE-EE: neither names nor validity dates are checked.
         if self.matches(CertUsage::DaneEe, own) {
             return Ok(());
         }
-        // DANE-TA: the issuer is in the chain, or whole in a record.
+        // DANE-TA: the issuer is in the chain, or a record contains its full certificate.
         let whole = self
             .records
             .iter()
@@ -72,7 +72,7 @@ impl Dane {
         }
     }
 
-    /// Whether a record of this usage names `certificate`.
+    /// Whether a record with this usage matches `certificate`.
     fn matches(&self, usage: CertUsage, certificate: &[u8]) -> bool {
         let mut records = self.records.iter().filter(|record| record.cert_usage == usage);
         records.any(|record| {
@@ -95,7 +95,7 @@ pub(super) fn public_key(certificate: &[u8]) -> Option<&[u8]> {
     Some(parsed.tbs_certificate.subject_pki.raw)
 }
 
-/// RFC 7672 3.1.3: the usages that rely on public CAs are not for SMTP.
+/// Whether the record can be used. RFC 7672 3.1.3: the usages that rely on public CAs do not apply to SMTP.
 fn is_usable(record: &TLSA) -> bool {
     let is_whole = match record.matching {
         Matching::Raw => !record.cert_data.is_empty(),
@@ -135,7 +135,7 @@ mod tests {
         dane.check(&chain[0], &chain[1..], now, &algorithms).is_ok()
     }
 
-    /// After the end of every certificate.
+    /// Returns a time after every certificate has expired.
     fn much_later() -> UnixTime {
         UnixTime::since_unix_epoch(std::time::Duration::from_secs(1 << 37))
     }

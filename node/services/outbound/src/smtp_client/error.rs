@@ -13,14 +13,14 @@ use crate::message::{Attempt, Verdict};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ConnectionError {
     pub(super) cause: Cause,
-    /// Always deferred.
+    /// The result to report. Its verdict is always `Deferred`.
     pub(super) attempt: Attempt,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Cause {
     Unreachable,
-    /// The server does not serve us, or does not speak SMTP.
+    /// The server refuses to serve us, or does not speak SMTP.
     Refused,
     /// The required TLS is not available.
     Tls,
@@ -57,7 +57,8 @@ impl ConnectionError {
         Self { cause, attempt }
     }
 
-    /// The failure, if the server has said that it never takes mail (RFC 7504 3). With x.7.x it refuses only our address.
+    /// Returns a permanent failure if the server has replied that it never accepts mail (RFC 7504 3). A reply with status x.7.x
+    /// refuses only our address.
     pub(super) fn as_no_mail(&self) -> Option<Attempt> {
         let is_of_policy = self.attempt.status.1 == 7;
         (self.attempt.is_reply && self.attempt.text.starts_with("521") && !is_of_policy).then(|| Attempt {
@@ -119,7 +120,7 @@ pub(super) fn remote_result(verdict: Verdict, reply: &Reply) -> Attempt {
 
 pub(super) fn refused(reply: &Reply) -> Attempt {
     // 530 asks for authentication or TLS. The administrator can fix that, and the sender cannot.
-    // RFC 5321 4.5.3.1.10: old servers say 552 for too many recipients, where 452 is meant.
+    // RFC 5321 4.5.3.1.10: old servers reply 552 instead of 452 for too many recipients.
     let is_too_many = (reply.code(), reply.status()) == (552, StatusCode(5, 5, 3));
     let is_permanent = reply.code() >= 500 && reply.code() != 530 && !is_too_many;
     remote_result(

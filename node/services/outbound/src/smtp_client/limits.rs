@@ -2,36 +2,39 @@
 
 use std::time::Duration;
 
-/// Connections to other sites that a node uses at once. Most of them only wait, and cost a descriptor each.
+/// Maximum concurrent connections of a node to other sites. Most of them are only waiting, and cost one file descriptor each.
 pub(super) const CONNECTIONS_MAX: usize = 4_096;
-/// The share of these connections that may be in setup to unknown or dead hosts.
+/// The maximum number of these connections that may be in setup to unknown or dead hosts (trial connections).
 pub(super) const TRIALS_MAX: usize = 3_072;
-/// The share of those trial connections that may go to hosts whose last connection failed.
+/// The maximum number of trial connections to hosts whose last connection failed.
 pub(super) const RETRIALS_MAX: usize = 1_024;
-/// Connections that hold a work permit. Only these read messages, so this limits memory and the load on the shelves.
+/// Maximum connections that hold a work permit. Only these connections read messages, so this limits memory and the load on the
+/// shelves.
 pub(super) const TURNS_MAX: usize = 256;
 /// Time after which a connection that is still connecting releases its work permit.
 pub(super) const CONNECT_SLOW_AFTER: Duration = Duration::from_millis(100);
 /// Time after which a connection that waits for a reply releases its work permit.
 pub(super) const REPLY_SLOW_AFTER: Duration = Duration::from_secs(1);
 
-/// Connections of the whole cluster to one address of an MX host or smarthost. Each node that sends has an equal part.
+/// Maximum connections of the whole cluster to one address of an MX host or smarthost. Each node that sends gets an equal share.
 pub(super) const HOST_CONNECTIONS_MAX: usize = 20;
 /// Increase of a host's connection limit for each connection that it accepts. The limit starts at one.
 pub(super) const WIDENED_BY: usize = 2;
 /// Time for which a host's connection limit stays fixed after it refused an additional connection.
 pub(super) const NARROWED_FOR: Duration = Duration::from_mins(1);
-/// Messages that may wait for one host, unless it is the smarthost for all mail. Further ones return to the queue.
+/// Maximum messages that may wait for one host, unless the host is the smarthost for all mail. Further messages return to the
+/// queue.
 pub(super) const HOST_WAITING_MAX: usize = 2_048;
 /// How long a message waits for a connection to a busy host.
 pub(super) const HOST_AWAITED: Duration = Duration::from_mins(1);
 /// A host counts as silent if its first connection is not ready after this time.
 pub(super) const SILENT_AFTER: Duration = Duration::from_secs(2);
-/// Messages that may wait for all silent hosts together. The number of claims is limited, and responsive hosts need the rest.
+/// Maximum messages that may wait for all silent hosts together. The number of claims is limited, and responsive hosts need the
+/// remaining claims.
 pub(super) const SILENT_WAITING_MAX: usize = 1_024;
 /// Minimum retry delay of a message that the SMTP client returned to the queue untried.
 pub(super) const PUT_OFF_MIN: Duration = Duration::from_secs(1);
-/// Maximum of that delay, however long the host's backlog is.
+/// Maximum retry delay of an untried message, however long the host's backlog is.
 pub(super) const PUT_OFF_MAX: Duration = Duration::from_mins(5);
 /// Initial backoff of a host after a failure. Each further failure doubles it.
 pub(super) const REST_MIN: Duration = Duration::from_secs(5);
@@ -39,66 +42,66 @@ pub(super) const REST_MIN: Duration = Duration::from_secs(5);
 pub(super) const REST_MAX: Duration = Duration::from_mins(1);
 /// Time for which a node remembers a host that it has no mail for.
 pub(super) const HOST_KEPT: Duration = Duration::from_mins(30);
-/// Hosts that it remembers. Beyond that it forgets all that it is not using.
+/// Maximum number of hosts that a node tracks. Above this number, the node evicts all hosts that are not in use.
 pub(super) const HOSTS_KEPT_MAX: usize = 65_536;
 
-/// Idle connections that stay open for the next message.
+/// Maximum idle connections that stay open for the next message.
 pub(super) const IDLE_MAX: usize = 1_024;
-/// Idle timeout of such a connection.
+/// The time after which an idle connection is closed.
 pub(super) const IDLE_KEPT: Duration = Duration::from_secs(4);
-/// Transactions per connection. Servers have such limits and do not announce them.
+/// Maximum transactions per connection. Servers have such limits and do not announce them.
 pub(super) const TRANSACTIONS_MAX: u32 = 100;
 /// Interval for closing idle connections and removing expired cache entries.
 pub(super) const TIDY_EVERY: Duration = Duration::from_secs(1);
 
-/// TCP connect timeout: five tries of the kernel.
+/// TCP connect timeout. It allows the kernel five attempts.
 pub(super) const CONNECT_WITHIN: Duration = Duration::from_secs(20);
 /// TLS handshake timeout.
 pub(super) const HANDSHAKE_WITHIN: Duration = Duration::from_mins(1);
 /// Timeout for the remote server to read one chunk of a message (RFC 5321 4.5.3.2.5), and for the store to supply one.
 pub(super) const PIECE_WITHIN: Duration = Duration::from_mins(3);
-/// Bytes of replies that are taken from a socket at a time.
+/// The number of reply bytes read from a socket in one call.
 pub(super) const READ_BYTES: usize = 2 << 10;
 
 /// How long getting an access token for a smarthost may take.
 pub(super) const TOKEN_TIMEOUT: Duration = Duration::from_secs(30);
-/// Largest answer of a token endpoint, in bytes.
+/// Maximum size of the response of a token endpoint, in bytes.
 pub(super) const TOKEN_ANSWER_BYTES_MAX: usize = 64 << 10;
 /// Longest time for which a token is used, whatever the endpoint says.
 pub(super) const TOKEN_LIFETIME_MAX: Duration = Duration::from_hours(1);
-/// A token is replaced so long before it expires.
+/// A token is replaced this long before it expires.
 pub(super) const TOKEN_EXPIRY_MARGIN: Duration = Duration::from_mins(1);
 
-/// MX hosts of one domain that count: the most preferred ones.
+/// Maximum number of MX hosts used for one domain. The most preferred hosts are used.
 pub(super) const MX_HOSTS_MAX: usize = 16;
-/// Addresses of one host that count.
+/// Maximum number of addresses used for one host.
 pub(super) const HOST_ADDRESSES_MAX: usize = 4;
-/// Addresses that one attempt connects to.
+/// Maximum number of addresses that one attempt connects to.
 pub(super) const ADDRESSES_TRIED_MAX: usize = 10;
-/// Servers that one attempt offers the message to, while they reply with temporary failures.
+/// Maximum number of servers that one attempt offers the message to, while they reply with temporary failures.
 pub(super) const SERVERS_TRIED_MAX: usize = 2;
 /// Minimum time for which a DNS answer or failure is cached.
 pub(super) const ROUTE_KEPT_MIN: Duration = Duration::from_secs(10);
 /// Maximum cache time, regardless of the TTL. The resolver caches longer.
 pub(super) const ROUTE_KEPT_MAX: Duration = Duration::from_mins(10);
-/// Domains, and hosts, whose DNS answers are cached.
+/// Maximum number of domains, and separately of hosts, whose DNS answers are cached.
 pub(super) const ROUTES_KEPT_MAX: usize = 32_768;
 
-/// Largest policy of MTA-STS, in bytes (RFC 8461 3.3).
+/// Maximum size of an MTA-STS policy, in bytes (RFC 8461 3.3).
 pub(super) const POLICY_BYTES_MAX: usize = 64 << 10;
-/// Patterns of MX hosts in one policy.
+/// Maximum number of MX host patterns in one policy.
 pub(super) const POLICY_HOSTS_MAX: usize = 100;
 /// How long fetching a policy may take.
 pub(super) const POLICY_WITHIN: Duration = Duration::from_secs(45);
-/// Policies that are fetched at once.
+/// Maximum concurrent policy fetches.
 pub(super) const POLICY_FETCHES_MAX: usize = 256;
 /// Time after which a policy is fetched again although its id is the same.
 pub(super) const POLICY_REFRESHED_AFTER: Duration = Duration::from_hours(24);
 /// Time after which a fetch that failed is tried again (RFC 8461 3.3).
 pub(super) const POLICY_RETRY_AFTER: Duration = Duration::from_mins(5);
-/// Longest time for which a policy holds: a year (RFC 8461 3.2).
+/// Maximum lifetime of a policy: one year (RFC 8461 3.2).
 pub(super) const POLICY_KEPT_MAX: Duration = Duration::from_secs(31_557_600);
-/// Policies that a node caches. The one fetched longest ago is evicted.
+/// Maximum number of policies that a node caches. The least recently fetched policy is evicted.
 pub(super) const POLICIES_KEPT_MAX: usize = 16_384;
 
 const _: () = assert!(RETRIALS_MAX < TRIALS_MAX && TRIALS_MAX + TURNS_MAX < CONNECTIONS_MAX);

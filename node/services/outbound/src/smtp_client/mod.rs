@@ -60,12 +60,12 @@ struct Inner {
     fitness: Fitness,
     routes: Routes,
     tls: Tls,
-    /// For each smarthost, in the order of the cluster file.
+    /// The token cache of each smarthost, in the order of the cluster file.
     tokens: Vec<Tokens>,
     scheduler: Scheduler<Connection>,
     /// This node's share of the connections to one MX host.
     mx_connections: usize,
-    /// The same for a smarthost.
+    /// This node's share of the connections to one smarthost.
     smarthost_connections: usize,
 }
 
@@ -95,7 +95,7 @@ impl SmtpClient {
         self.0.config.smarthosts_for(host).next().is_none()
     }
 
-    /// Whether any mail goes by MX.
+    /// Whether any mail is routed by MX.
     pub(crate) fn has_mx_routes(&self) -> bool {
         self.0.config.has_mx_routes()
     }

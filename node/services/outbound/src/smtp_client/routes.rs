@@ -29,7 +29,7 @@ pub(super) struct Routes {
     resolver: Resolver,
     policies: Policies,
     own_hosts: OwnHosts,
-    /// The types of address that this node can send to, and then the others.
+    /// The address record types that this node can send to, followed by the types that it cannot send to.
     families: (Vec<RecordType>, Vec<RecordType>),
     domains: TtlCache<Domain, Result<Arc<Route>, Attempt>>,
     hosts: TtlCache<Domain, Result<Arc<MxHost>, Attempt>>,
@@ -40,7 +40,7 @@ pub(super) struct Routes {
 #[derive(Debug)]
 pub(super) struct Route {
     domain: Domain,
-    /// With their preference, the most preferred first. At least one.
+    /// The MX hosts with their preference, the most preferred first. Never empty.
     pub(super) hosts: Vec<(u16, Domain)>,
     /// Whether the domain has no MX record and is its own mail host (implicit MX).
     pub(super) is_implicit: bool,
@@ -53,17 +53,18 @@ pub(super) struct Route {
 /// One MX host.
 #[derive(Debug, Default)]
 pub(super) struct MxHost {
-    /// In the order in which they are tried. Maybe none.
+    /// The addresses, in the order in which they are tried. May be empty.
     pub(super) addresses: Vec<IpAddr>,
-    /// Whether mail for it would loop back to this cluster.
+    /// Whether mail for this host would loop back to this cluster.
     pub(super) is_ourselves: bool,
-    /// Whether all its addresses are like 127.0.0.1 or 0.0.0.0. They lead neither to its site nor to ours.
+    /// Whether all the host's addresses are loopback or unspecified, like 127.0.0.1 or 0.0.0.0. Such addresses lead neither to
+    /// the remote site nor to ours.
     pub(super) is_loopback: bool,
-    /// Its signed TLSA records, with the name that has them.
+    /// The TLSA base name and its signed TLSA records.
     tlsa: Option<(String, Vec<TLSA>)>,
 }
 
-/// Where mail from other sites reaches this cluster.
+/// The names and addresses at which mail from other sites reaches this cluster.
 struct OwnHosts {
     names: Vec<String>,
     addresses: Vec<IpAddr>,
@@ -94,12 +95,12 @@ impl Routes {
         self.domains.get(domain, || with_ttl(self.look_up_route(domain))).await
     }
 
-    /// The MX host `name`, or why it cannot be used now.
+    /// Returns the MX host `name`, or the reason why it cannot be used now.
     pub(super) async fn mx_host(&self, name: &Domain) -> Result<Arc<MxHost>, Attempt> {
         self.hosts.get(name, || with_ttl(self.look_up_mx_host(name))).await
     }
 
-    /// The host that an address literal names.
+    /// Returns the host that an address literal names.
     pub(super) fn literal(&self, address: IpAddr) -> MxHost {
         self.mx_host_at(vec![address.to_canonical()])
     }
@@ -204,7 +205,8 @@ impl Routes {
 }
 
 impl Route {
-    /// The TLS that mail for this domain needs at the host `name`, or why it must not go there.
+    /// Returns the TLS requirement for this domain's mail at the host `name`, or the reason why the mail must not be sent to that
+    /// host.
     pub(super) fn tls_requirement(&self, name: &Domain, host: &MxHost) -> Result<TlsRequirement, Attempt> {
         let domain = self.is_secure.then_some(&self.domain);
         let dane = host
@@ -232,7 +234,7 @@ impl OwnHosts {
         let mut names = Vec::from_iter(cluster.service.all_names().iter().map(Domain::to_string));
         let mut addresses = cluster.service.floating_addresses.clone();
         for node in &cluster.nodes {
-            // Otherwise another mail server may have port 25 of that machine.
+            // Skip a node that does not listen on port 25: another mail server may use that port on the machine.
             let smtp = node.listeners.get(&Listener::Smtp);
             let Some(smtp) = smtp.filter(|at| at.port == Listener::Smtp.standard_port()) else {
                 continue;
@@ -291,7 +293,7 @@ fn hosts_of(domain: &Domain, answer: &Answer) -> Result<Vec<(u16, Domain)>, Atte
     }
 }
 
-/// Asks for the addresses of each type in `kinds`. A failure counts only if the other type has no address.
+/// Looks up the addresses of each type in `kinds`. A failed lookup is an error only if the other type yields no address.
 pub(super) async fn addresses_of(
     resolver: &Resolver,
     name: &str,

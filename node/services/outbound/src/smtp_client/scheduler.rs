@@ -1,5 +1,5 @@
 //! Decides which message gets a connection, and when. Here a host is one address and port, so all domains and names that resolve
-//! to it share its limit, its connections and its failures.
+//! to that address share one limit, one connection pool and one failure state.
 //!
 //! A message needs three permits, and waits for each in FIFO order:
 //!
@@ -9,8 +9,8 @@
 //! | connection (`connection_permits`) | [`CONNECTIONS_MAX`]; fewer for unknown or dead hosts | Limits file descriptors. |
 //! | work (`work_permits`) | [`TURNS_MAX`] | Limits work and memory. A connection releases it while the remote server is slow, so thousands of silent hosts delay no other mail. |
 //!
-//! A host that has failed is in backoff ([`Backoff`]): its messages get the same failure immediately. After the backoff, one of them
-//! retries.
+//! A host that has failed is in backoff ([`Backoff`]): messages for the host get the same failure immediately. After the backoff,
+//! one message retries the host.
 //!
 //! Must not know: what a connection or a message is.
 
@@ -38,7 +38,7 @@ pub(super) struct Scheduler<C> {
     trials: Semaphore,
     retrials: Semaphore,
     work_permits: Semaphore,
-    /// Messages request their first work permit one at a time, so connections that reacquire theirs have priority.
+    /// Messages request their first work permit one at a time, so connections that reacquire a work permit have priority.
     admission: Semaphore,
     idle: Arc<Semaphore>,
     waiting_for_silent: Semaphore,
@@ -48,7 +48,7 @@ pub(super) struct Scheduler<C> {
 #[derive(Clone, Copy)]
 pub(super) struct HostLimits {
     pub(super) connections: usize,
-    /// Whether all mail goes to this host. Its backlog then delays no other host.
+    /// Whether all mail goes to this host. If so, its backlog delays no other host.
     pub(super) is_for_all: bool,
 }
 
@@ -63,13 +63,13 @@ struct HostState<C> {
     limit: usize,
     limit_max: usize,
     limit_frozen_until: Instant,
-    /// Leases whose connection is open.
+    /// The number of leases whose connection is open.
     active: usize,
-    /// The oldest first.
+    /// The idle connections, oldest first.
     idle: Vec<Idle<C>>,
     /// Whether the last connection to the host became ready.
     is_proven: bool,
-    /// When the current trial connection started, while the host is not proven.
+    /// When the current trial connection started. Only set while the host is not known to be good.
     tried_since: Option<Instant>,
     leased_at: Instant,
     /// How long the last message waited for its per-host permit.
@@ -98,7 +98,8 @@ struct Backoff {
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Denied {
     InBackoff(ConnectionError),
-    /// Too many messages wait, or they wait too long. The message may be retried after this time.
+    /// Too many messages are waiting for the host, or this message has waited too long. The message may be retried after this
+    /// delay.
     Busy(Duration),
 }
 
@@ -109,7 +110,7 @@ pub(super) struct Lease<'a, C> {
     host: Arc<Host<C>>,
     params: &'a ConnectionParams,
     host_permit: Option<OwnedSemaphorePermit>,
-    /// Held until the host has answered.
+    /// The trial permits, held until the host has responded.
     trial: Vec<SemaphorePermit<'a>>,
     is_active: bool,
     _connection_permit: SemaphorePermit<'a>,
@@ -155,7 +156,8 @@ impl<C> Scheduler<C> {
         if is_dead {
             match timeout(SILENT_AFTER, permit(&self.retrials)).await {
                 Ok(permit) => trial.push(permit),
-                // Other dead hosts hold all retry permits. Messages for this host must not pile up here.
+                // Other dead hosts hold all trial permits for failed hosts. Extend the backoff, so that messages for this host do
+                // not pile up here.
                 Err(_) => lock(&host.state).extend_backoff()?,
             }
         }
@@ -205,12 +207,12 @@ impl<C> Scheduler<C> {
                 let mut state = lock(&host.state);
                 state.check_backoff(params)?;
                 (state.leased_at, state.waited) = (Instant::now(), since.elapsed());
-                return Ok(host_permit.expect("nobody closes the semaphore"));
+                return Ok(host_permit.expect("the semaphore is never closed"));
             }
         }
     }
 
-    /// Closes connections that have been idle for too long, and forgets hosts that get no mail.
+    /// Closes connections that have been idle for too long, and evicts hosts that get no mail.
     pub(super) fn evict_idle(&self) {
         let (now, mut closed, mut resting) = (Instant::now(), Vec::new(), 0);
         let mut hosts = lock(&self.hosts);
@@ -232,7 +234,7 @@ impl<C> Scheduler<C> {
             );
             Arc::strong_count(host) > 1 || !state.idle.is_empty() || now < state.leased_at + retention
         });
-        // Closing takes system calls.
+        // Closing a connection makes system calls, so release the lock first.
         drop(hosts);
         drop(closed);
         metrics::gauge!("holdfast_outbound_hosts_resting").set(resting);
@@ -272,7 +274,7 @@ impl<C> HostState<C> {
         self.tried_since.is_some_and(|since| SILENT_AFTER <= since.elapsed())
     }
 
-    /// Fails during a backoff. The backoff of a host continues while a retry gets no answer.
+    /// Returns an error during a backoff. The backoff of a host continues while the retry connection gets no response.
     fn check_backoff(&self, params: &ConnectionParams) -> Result<(), Denied> {
         let now = Instant::now();
         let of_host = self
@@ -294,7 +296,8 @@ impl<C> HostState<C> {
         Err(Denied::InBackoff(backoff.error.clone()))
     }
 
-    /// Spreads the retries of a backlog at the pace of its host, so that the queue claims each message only a few times.
+    /// Defers a message. The retry times of deferred messages are spaced at the rate at which the host has been accepting
+    /// messages, so that the queue claims each message only a few times.
     fn defer(&mut self) -> Denied {
         let (now, pace) = (Instant::now(), self.waited / HOST_WAITING_MAX as u32);
         self.deferred_until = (self.deferred_until + pace).clamp(now + PUT_OFF_MIN, now + PUT_OFF_MAX);
@@ -303,7 +306,7 @@ impl<C> HostState<C> {
 }
 
 impl Backoff {
-    /// Returns the backoff after `error`. Connections that fail together count once.
+    /// Returns the backoff that follows `error`. Connections that fail at the same time count as one failure.
     fn after(earlier: Option<Self>, error: &ConnectionError) -> Self {
         let length = match earlier {
             Some(earlier) if Instant::now() < earlier.until => return earlier,
@@ -319,7 +322,7 @@ impl Backoff {
 }
 
 impl<C> Lease<'_, C> {
-    /// Returns an idle connection that `fits`. Without one, the caller opens a new connection.
+    /// Returns an idle connection for which `fits` is true. If there is none, the caller opens a new connection.
     pub(super) fn reuse(&mut self, fits: impl Fn(&C) -> bool) -> Option<C> {
         let mut state = lock(&self.host.state);
         let Some(at) = state.idle.iter().rposition(|idle| fits(&idle.connection)) else {
@@ -348,8 +351,8 @@ impl<C> Lease<'_, C> {
         }
     }
 
-    /// Records that the connection did not become ready, or that the server rejected it. Returns true if the host is only at its
-    /// connection limit: the message can then wait for an existing connection.
+    /// Records that the connection did not become ready, or that the server rejected it. Returns true if the host has merely
+    /// reached its connection limit. The message can then wait for an existing connection.
     pub(super) fn failed(mut self, error: &ConnectionError) -> bool {
         let mut state = lock(&self.host.state);
         state.active -= usize::from(std::mem::take(&mut self.is_active));
@@ -416,7 +419,7 @@ impl WorkPermit<'_> {
 }
 
 async fn permit(semaphore: &Semaphore) -> SemaphorePermit<'_> {
-    semaphore.acquire().await.expect("nobody closes the semaphore")
+    semaphore.acquire().await.expect("the semaphore is never closed")
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -444,13 +447,13 @@ mod tests {
         is_for_all: false,
     };
 
-    /// A host that accepts this many connections and refuses the next. With zero it drops packets.
+    /// A host that accepts a fixed number of connections and refuses further ones. With a capacity of zero it drops packets.
     #[derive(Default)]
     struct RemoteHost {
         number: u32,
         room: usize,
         tried: AtomicUsize,
-        /// Each open connection has a clone.
+        /// Each open connection holds a clone, so the reference count gives the number of connections.
         open: Arc<()>,
     }
 

@@ -41,7 +41,7 @@ impl Authority {
         Self(CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap())
     }
 
-    /// A certificate with the CA's own behind it, and its key.
+    /// Issues a certificate. Returns the chain (the certificate followed by the CA's certificate) and the key.
     pub(super) fn issue(&self, name: &str) -> (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>) {
         let (params, key) = (
             CertificateParams::new([name.to_owned()]).unwrap(),
@@ -55,23 +55,23 @@ impl Authority {
 /// A mail server. The local part of a recipient selects the reply.
 #[derive(Clone, Default)]
 struct Server {
-    /// It offers STARTTLS with this.
+    /// If set, the server offers STARTTLS with this acceptor.
     tls: Option<TlsAcceptor>,
     is_implicit: bool,
-    /// It closes the connection in place of the handshake.
+    /// Whether the server closes the connection instead of performing the handshake.
     is_tls_broken: bool,
-    /// It closes the connection at EHLO, if that comes under TLS (`true`) or in clear text (`false`).
+    /// If set, the server closes the connection at an EHLO that arrives under TLS (`true`) or in clear text (`false`).
     closes_at_ehlo: Option<bool>,
-    /// It greets with 521.
+    /// Whether the server greets with 521.
     takes_no_mail: bool,
     has_eight_bit: bool,
-    /// The access tokens that it takes.
+    /// The access tokens that the server accepts.
     tokens: Arc<Mutex<Vec<String>>>,
-    /// It says 421 to each further message of a connection.
+    /// Whether the server replies 421 to every message after the first on a connection.
     takes_one_message: bool,
-    /// It defers every recipient.
+    /// Whether the server defers every recipient.
     greylists: bool,
-    /// Every line, with `+ ` before it if it came under TLS. A connection begins with an empty one.
+    /// Every line received, prefixed with `+ ` if it arrived under TLS. An empty line marks the start of a connection.
     received: Arc<Mutex<Vec<String>>>,
 }
 
@@ -87,7 +87,7 @@ impl Server {
         Self { tls, ..Self::default() }
     }
 
-    /// Starts it, and returns its table for the cluster file, with `more` lines.
+    /// Starts the server, and returns its smarthost table for the cluster file, followed by `extra_lines`.
     async fn table(&self, more: &str) -> String {
         let (server, listener) = (self.clone(), TcpListener::bind("127.0.0.1:0").await.unwrap());
         let port = listener.local_addr().unwrap().port();
@@ -165,7 +165,8 @@ impl Server {
     }
 }
 
-/// A resolver. Names with `signed` in them are secure, those with `bogus` or `broken` fail, and it knows those of `records`.
+/// Starts a resolver that serves `records`. Names that contain `signed` are secure, and names that contain `bogus` or `broken`
+/// fail.
 async fn resolver(records: Vec<(&'static str, RData)>) -> SocketAddr {
     let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
     let address = socket.local_addr().unwrap();
@@ -242,7 +243,7 @@ impl Site {
         std::fs::write(self.dir.path().join(file), text).unwrap();
     }
 
-    /// It has no fit address, so it connects to no MX host.
+    /// Creates a client without a fit address, which therefore connects to no MX host.
     async fn smtp_client(&self, smarthosts: &str, records: Vec<(&'static str, RData)>) -> SmtpClient {
         let text = format!(
             "[cluster]\nname = 'c'\n[service]\nnames = ['mail.here.test']\n[outbound]\n{smarthosts}\n\
@@ -255,7 +256,7 @@ impl Site {
     }
 }
 
-/// A line with the form that was asked for, and one more. After them, the closure says how the content ends.
+/// Message content of two lines, the first of which shows the requested form. The closure determines how the content ends.
 struct Text(Arc<dyn Fn() -> io::Result<Bytes> + Send + Sync>);
 
 impl Content for Text {
@@ -289,7 +290,7 @@ fn claimed_message(host: &str, locals: &[&str]) -> ClaimedMessage {
     }
 }
 
-/// The status of each attempt, its protection, and its reply text.
+/// Sends the message, and returns the status, protection and reply text of each attempt.
 async fn send_results(client: &SmtpClient, message: ClaimedMessage) -> Vec<String> {
     let told = |attempt: Attempt| {
         let class = match attempt.verdict {
@@ -540,7 +541,7 @@ async fn loopback_mx_or_bogus_mta_sts_name_does_not_block_a_healthy_host() {
     records.extend(domains.map(|domain| (domain, mx(20, "healthy.test"))));
     let client = Site::new().smtp_client("", records).await;
     for domain in domains {
-        // The attempt gets as far as the healthy host, for which this node has no address to send from.
+        // The attempt reaches the healthy host, for which this node has no source address.
         let sent = client.send(claimed_message(domain, &["ann"])).await;
         assert!(sent.is_err(), "{domain}: {sent:?}");
     }
@@ -633,7 +634,7 @@ async fn signed_records_and_cached_policies_set_the_tls_requirement() {
         ("_25._tcp.mx.plain.test", tlsa(3)),
         ("_25._tcp.mx.signed.test", tlsa(3)),
         ("_25._tcp.old.signed.test", tlsa(1)),
-        // The policy cannot be fetched, and the record of the other one is gone.
+        // The policy of one domain cannot be fetched, and the TXT record of the other domain is gone.
         ("_mta-sts.sts.test", text("v=STSv1; id=2")),
     ];
     let domains = [

@@ -1,6 +1,6 @@
 //! TLS to other sites: the certificate requirements, and the handshake that checks them.
 //!
-//! Invariant: only connections that check no certificate resume a session. Every other handshake is checked in full.
+//! Invariant: only connections that check no certificate resume a TLS session. Every other handshake is checked in full.
 
 use std::io;
 use std::sync::Arc;
@@ -30,12 +30,12 @@ pub(super) enum TlsRequirement {
     Encrypted,
     /// TLS with a certificate for the host's name, issued by a trusted CA.
     Verified,
-    /// TLS with a certificate that these records name.
+    /// TLS with a certificate that matches these TLSA records.
     Dane(Arc<Dane>),
 }
 
 impl TlsRequirement {
-    /// What a connection has after a handshake that met this demand.
+    /// Returns the protection of a connection whose handshake has met this requirement.
     pub(super) fn protection(&self) -> Protection {
         match self {
             Self::Opportunistic | Self::Encrypted => Protection::Encrypted,
@@ -76,13 +76,13 @@ impl Tls {
         Self { lenient, roots }
     }
 
-    /// The same, but it trusts `roots` and no other CA.
+    /// Returns a copy that trusts `roots` and no other CA.
     pub(super) fn trusting(&self, roots: RootCertStore) -> Self {
         let (lenient, roots) = (self.lenient.clone(), Arc::new(roots));
         Self { lenient, roots }
     }
 
-    /// Negotiates TLS with the host `name`. The error is readable text.
+    /// Negotiates TLS with the host `name`. The error is human-readable text.
     pub(super) async fn connect(
         &self,
         tcp: TcpStream,
@@ -98,7 +98,7 @@ impl Tls {
         let handshake = TlsConnector::from(self.config(requirement)).connect(name, tcp);
         match timeout(HANDSHAKE_WITHIN, handshake).await {
             Ok(finished) => finished.map_err(|error| describe_error(&error)),
-            Err(_) => Err("the TLS handshake does not end".to_owned()),
+            Err(_) => Err("the TLS handshake timed out".to_owned()),
         }
     }
 
@@ -139,8 +139,8 @@ struct Verifier {
 }
 
 impl Verifier {
-    /// A signature by an unverified key proves nothing. Checking it would only make servers with old certificates fall back to
-    /// clear text.
+    /// Whether handshake signatures go unchecked. A signature by an unverified key proves nothing, and checking it would only
+    /// make connections to servers with old certificates fall back to clear text.
     fn is_lenient(&self) -> bool {
         self.requirement.protection() == Protection::Encrypted
     }
@@ -188,7 +188,7 @@ impl ServerCertVerifier for Verifier {
         if self.is_lenient() {
             return Ok(HandshakeSignatureValid::assertion());
         }
-        // By the bare key: DANE allows certificates of version 1, which rustls does not read.
+        // Verify with the raw public key: DANE allows X.509 version 1 certificates, which rustls cannot parse.
         let key = public_key(own).ok_or(CertificateError::BadEncoding)?;
         verify_tls13_signature_with_raw_key(message, &key.into(), signature, &self.algorithms)
     }

@@ -1,7 +1,8 @@
-//! Access tokens for a smarthost that takes XOAUTH2: gets them from the token endpoint, and caches them (RFC 6749 4.4 and 6).
+//! Access tokens for a smarthost that accepts XOAUTH2: fetches them from the token endpoint, and caches them (RFC 6749 4.4 and
+//! 6).
 //!
 //! Invariants
-//! - A node has at most one request in flight per smarthost. Its connections share the token.
+//! - A node has at most one token request in flight per smarthost. All connections to that smarthost share the token.
 //! - Tokens are in memory only, and no error quotes a token or a secret.
 
 use std::path::PathBuf;
@@ -19,7 +20,8 @@ use tokio::time::{Instant, timeout};
 
 use super::limits::{TOKEN_ANSWER_BYTES_MAX, TOKEN_EXPIRY_MARGIN, TOKEN_LIFETIME_MAX, TOKEN_TIMEOUT};
 
-/// The error codes that are quoted (RFC 6749 5.2 and 4.1.2.1). Any other text of the endpoint may repeat a secret.
+/// The error codes that may be quoted in messages (RFC 6749 5.2 and 4.1.2.1). Any other text from the endpoint may repeat a
+/// secret.
 const ERRORS: [&str; 9] = [
     "invalid_request",
     "invalid_client",
@@ -38,21 +40,21 @@ pub(super) struct Tokens(Mutex<Cache>);
 
 #[derive(Default)]
 struct Cache {
-    /// With the time at which it is replaced.
+    /// The access token, and the time at which it must be replaced.
     access: Option<(Secret, Instant)>,
-    /// The refresh token in the file, and the one that the endpoint has issued in its place.
+    /// The refresh token from the file, and the refresh token that the endpoint has issued to replace it.
     rotated: Option<(Secret, Secret)>,
 }
 
 /// An access token.
 pub(super) struct Token {
     pub(super) secret: Secret,
-    /// Whether it was issued before this call, and so may have been revoked since.
+    /// Whether the token was issued before this call, and so may have been revoked since.
     pub(super) is_cached: bool,
 }
 
 impl Tokens {
-    /// A token that has not expired. Cancel safe.
+    /// Returns a token that has not expired. Cancel safe.
     pub(super) async fn get(&self, oauth: &SmarthostOauth) -> anyhow::Result<Token> {
         let get = async {
             let mut cache = self.0.lock().await;
@@ -68,7 +70,7 @@ impl Tokens {
         got.with_context(|| format!("failed to get a token from {}", oauth.token_url))
     }
 
-    /// The smarthost has refused `token`, so the next call gets another one.
+    /// Discards a token that the smarthost has refused, so that the next call fetches a new token.
     pub(super) async fn discard(&self, token: &Secret) {
         self.0.lock().await.access.take_if(|(cached, _)| cached == token);
     }
@@ -78,7 +80,7 @@ impl Cache {
     async fn renew(&mut self, oauth: &SmarthostOauth) -> anyhow::Result<Secret> {
         let client_secret = read(oauth.client_secret_file.clone()).await?;
         let in_file = read(oauth.refresh_token_file.clone()).await?;
-        // A new token in the file comes first.
+        // A new refresh token in the file takes precedence over a rotated one.
         self.rotated
             .take_if(|(replaced, _)| Some(&*replaced) != in_file.as_ref());
         let refresh_token = self.rotated.as_ref().map(|(_, issued)| issued).or(in_file.as_ref());
@@ -99,11 +101,11 @@ impl Cache {
             self.rotated.take_if(|_| text("error") == Some("invalid_grant"));
             let code = text("error").filter(|code| ERRORS.contains(code));
             let why = code.map(|code| format!(": {code}")).unwrap_or_default();
-            bail!("it answers {status}{why}");
+            bail!("the endpoint responded with {status}{why}");
         }
         let secret = |name: &str| text(name).map(|token| Secret::new(token.to_owned()));
         let access = secret("access_token").filter(|token| token.expose().bytes().all(|byte| byte.is_ascii_graphic()));
-        let access = access.context("its answer has no access token")?;
+        let access = access.context("the response has no access token")?;
         if let Some(rotated) = in_file.zip(secret("refresh_token")) {
             self.rotated = Some(rotated);
         }
@@ -119,7 +121,7 @@ impl Cache {
     }
 }
 
-/// Reads a file at each request, so that a new secret needs no restart.
+/// Reads a secret from a file. This is done for every request, so that a new secret needs no restart.
 async fn read(file: Option<PathBuf>) -> anyhow::Result<Option<Secret>> {
     Ok(spawn_blocking(move || file.as_deref().map(read_password).transpose()).await??)
 }

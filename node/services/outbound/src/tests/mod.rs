@@ -149,7 +149,7 @@ async fn claim_expiry_counts_from_the_request_and_stops_an_isolated_holder() {
 
 #[tokio::test(start_paused = true)]
 async fn what_was_sent_during_an_outage_of_its_group_is_not_sent_again() {
-    // Both nodes ask again and again. Either may be the first to find the group back.
+    // Both nodes poll the group repeatedly. Either node may be the first to find the group available again.
     for phase_ms in [100, 300] {
         let mut world = World::new().await;
         let _nodes = (world.sender(N1), world.sender(N2));

@@ -1,4 +1,4 @@
-//! Which forwarded mail is kept when it fails (DESIGN M16).
+//! Tests which forwarded mail is retained when its delivery fails (DESIGN M16).
 
 use mailstore::record::LocalCopy;
 use mailstore::testing::forwarded;
@@ -11,7 +11,7 @@ fn from(notices_to: DsnTarget) -> Outgoing {
     mail
 }
 
-/// The messages that are kept, once the queue is empty.
+/// Returns the retained messages, once the queue is empty.
 async fn retained(world: &World) -> Vec<Vec<u8>> {
     assert_eq!(world.queued().await, []);
     let (queue, mut texts) = (world.cluster.mailstore().outbound(TWO), Vec::new());
@@ -30,7 +30,7 @@ async fn m16_a_refused_message_is_kept_unless_it_is_bounced_or_in_a_mailbox() {
     never.recipients[0].dsn.notify = Some(Notify::default());
     let mut with_copy = from(DsnTarget::Unverified(carl.clone()));
     with_copy.recipients[0].forwarded.as_mut().unwrap().copy = LocalCopy::InMailbox;
-    // Whether the message is retained, and the DSNs of Ann and of the postmaster.
+    // The expected values are whether the message is retained, and the DSNs that Ann and the postmaster get.
     for (mail, expected) in [
         (from(DsnTarget::Unverified(carl)), (true, 0, 1)),
         (from(DsnTarget::Unverified(ann.clone())), (true, 1, 0)),

@@ -30,7 +30,7 @@ use crate::limits::{GATHER_FOR, SLEEP_MAX};
 use crate::message::{Attempt, ClaimedMessage, Form, NotTried, Protection, Remote, Verdict};
 use crate::sender_view::SenderView;
 
-/// Recipients that each node works on at a time.
+/// The number of recipients that each node may have claimed at a time.
 pub(super) const RECIPIENT_PERMITS: usize = 600;
 
 /// A node's request to its SMTP client to send a message.
@@ -41,7 +41,7 @@ pub(super) struct Call {
 }
 
 impl Call {
-    /// Gives this reply of the remote server to all recipients.
+    /// Completes the call with this reply from the remote server for all recipients.
     pub(super) fn reply(self, text: &str) {
         let (class, verdict) = match &text[..1] {
             "2" => (
@@ -238,7 +238,7 @@ impl World {
             .await;
     }
 
-    /// The calls that have come by now, or come within some milliseconds.
+    /// Returns the calls that have been made so far, or that are made within a few milliseconds.
     pub(super) async fn calls(&mut self) -> Vec<Call> {
         sleep(3 * GATHER_FOR).await;
         std::iter::from_fn(|| self.calls.1.try_recv().ok()).collect()
@@ -250,7 +250,7 @@ impl World {
         calls.remove(0)
     }
 
-    /// Log time and the clocks of the nodes go on together.
+    /// Advances the timestamps of the replicated log and the clocks of the nodes together.
     pub(super) async fn advance_clocks(&self, seconds: u64) {
         for _ in 0..seconds {
             self.pass_log_time(Duration::from_secs(1));
@@ -258,7 +258,7 @@ impl World {
         }
     }
 
-    /// A long time in which nothing happens.
+    /// Jumps ahead by a long period during which the nodes do no work.
     pub(super) async fn skip(&self, time: Duration) {
         sleep(3 * GATHER_FOR).await;
         self.pass_log_time(time);
@@ -270,7 +270,7 @@ impl World {
         self.cluster.advance_time(TWO, time);
     }
 
-    /// What is in the queue once the nodes have settled what they know.
+    /// Returns the queue entries after the nodes have settled all their finished attempts.
     pub(super) async fn queued(&self) -> Vec<OutboundEntry> {
         sleep(10 * GATHER_FOR).await;
         self.cluster.check(TWO, &[]);

@@ -1,4 +1,4 @@
-//! POP3 over a stream in memory, against a node in memory.
+//! Tests of POP3 over an in-memory stream, against an in-memory node.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -83,7 +83,7 @@ async fn inbox_of(account: &Account) -> MailboxId {
         .id
 }
 
-/// How many messages there are; the store's own check finds nothing wrong.
+/// Returns the number of messages in the account, and asserts that the store's consistency check passes.
 async fn remaining_messages(node: &TestNode) -> u64 {
     let account = account(&node.services).await;
     let report = account.check().await.expect("checks");
@@ -436,7 +436,7 @@ async fn a_client_that_is_locked_out_deletes_nothing() {
         .change(DisableAccount { account })
         .await
         .expect("disables");
-    // The node notices the change after an unspecified delay; QUIT comes after that.
+    // The node notices the change after an unspecified delay, so wait for that before sending QUIT.
     let refusal = "-ERR [AUTH] the owner or an administrator ended this session, log in again";
     let answer = loop {
         let answer = client.ask("NOOP").await;

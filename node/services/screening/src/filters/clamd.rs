@@ -1,4 +1,4 @@
-//! The protocol of clamd: `INSTREAM` and `PING`, as its manual page has them.
+//! The protocol of clamd: `INSTREAM` and `PING`, as its manual page describes them.
 
 use bytes::Bytes;
 use cluster_config::FilterHost;
@@ -8,8 +8,8 @@ use super::link::{exchange, piece, protocol_error};
 use super::{FilterResponse, Opinion};
 use crate::{Action, Content, Envelope, Ground};
 
-/// ClamAV guesses the type of a stream from its first bytes, and unpacks attachments only if it sees mail. Our trace fields come
-/// first, so that the sender has no say in that guess.
+/// Scans a message. ClamAV guesses the type of a stream from its first bytes, and unpacks attachments only if it detects mail.
+/// Our trace fields are sent first, so that the sender cannot influence that guess.
 pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Content) -> anyhow::Result<FilterResponse> {
     let chunks = piece(envelope.trace_fields())
         .chain(content.chunks(0))

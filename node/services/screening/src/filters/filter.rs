@@ -2,7 +2,8 @@
 //!
 //! Invariants
 //! - A request ends within the filter's timeout, whatever its hosts do.
-//! - A failing host is tried last, but it is tried: no message passes unchecked because an earlier message failed.
+//! - A failing host is tried last, but it is still tried: no message passes unchecked merely because the request for an earlier
+//!   message failed.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -27,14 +28,14 @@ pub(super) struct Filter {
     permits: Semaphore,
 }
 
-/// One of its hosts.
+/// One host of a filter.
 pub(super) struct Host {
     pub(super) address: FilterHost,
     last_error: Mutex<Option<String>>,
 }
 
 impl Host {
-    /// The error of the last request to this host, if it failed.
+    /// Returns the error of the last request to this host, if that request failed.
     pub(super) fn last_error(&self) -> Option<String> {
         self.last_error.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -62,8 +63,8 @@ impl Filter {
         self.config.domains.is_empty() || self.config.domains.contains(address.domain())
     }
 
-    /// Returns the first verdict from any host. The next host is tried when one fails or has used its share of the timeout; the
-    /// slow host may still answer.
+    /// Returns the first verdict from any host. The next host is tried when a host fails or has used its share of the timeout;
+    /// the slow host may still respond.
     pub(super) async fn ask(&self, envelope: &Envelope, content: &Content) -> Option<FilterResponse> {
         let end = Instant::now() + self.config.timeout;
         let _permit = timeout_at(end, self.permits.acquire()).await.ok()?;
@@ -84,7 +85,8 @@ impl Filter {
             match timeout_at(end.min(Instant::now() + share), scans.next()).await {
                 Ok(Some((at, answer))) => {
                     order[at].record_result(&answer);
-                    // A host that was asked after the one with the verdict has had less time.
+                    // Do not count as timed out a host that was queried later than the host with the verdict, because it has had
+                    // less time.
                     silent.retain(|other| *other < at || *other > at && answer.is_err());
                     verdict = answer.ok();
                 }
@@ -119,7 +121,7 @@ impl Filter {
         }
     }
 
-    /// Trains each of `learn_hosts`, and returns the errors.
+    /// Trains each host in `learn_hosts`, and returns the errors.
     pub(super) async fn learn(&self, content: &Content, is_spam: bool, address: &Address) -> Vec<String> {
         let config = &self.config;
         let requests = config.learn_hosts.iter().map(|host| async move {
@@ -141,7 +143,7 @@ impl Filter {
 
 const TIMED_OUT: &str = "no answer in time";
 
-/// The answer of a host, unless it takes longer than `time`.
+/// Returns the response of a host, or an error if it takes longer than `limit`.
 pub(super) async fn with_timeout<T>(
     time: Duration,
     answer: impl Future<Output = anyhow::Result<T>>,

@@ -23,7 +23,7 @@ pub(super) async fn connect(host: &FilterHost) -> anyhow::Result<Either<TcpStrea
     })
 }
 
-/// A chunk of a request.
+/// Returns a stream that yields `bytes` as one chunk of a request.
 pub(super) fn piece(bytes: impl Into<Bytes>) -> impl Stream<Item = io::Result<Bytes>> + Unpin {
     stream::iter([Ok(bytes.into())])
 }

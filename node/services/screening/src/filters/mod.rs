@@ -1,6 +1,7 @@
-//! Spam filters and virus scanners: other programs that are asked about each message.
+//! Spam filters and virus scanners: external programs that are queried about each message.
 //!
-//! `filter` asks the hosts of one filter, and `watch` probes them. `rspamd`, `spamd` and `clamd` have the protocols, over `link`.
+//! `filter` queries the hosts of one filter, and `watch` probes them. `rspamd`, `spamd` and `clamd` implement the protocols, on
+//! top of `link`.
 //!
 //! Invariants
 //! - Only a response that the protocol allows is a verdict. Timeouts, errors and invalid responses all count as an absent filter.
@@ -28,12 +29,12 @@ use self::filter::Filter;
 pub use self::watch::FilterWatch;
 use super::{Action, Content, Envelope, Finding, Ground, Scope, field};
 
-/// What a filter says of a message.
+/// The verdict of a filter on a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Opinion {
     action: Action,
     ground: Ground,
-    /// Its score and rules, or the name of the virus.
+    /// The score and the matching rules, or the name of the virus.
     details: String,
 }
 
@@ -45,7 +46,7 @@ enum FilterResponse {
     TooLarge,
 }
 
-/// The filters of the cluster file, as this node reaches them.
+/// The filters of the cluster file, with the state of their hosts as seen from this node.
 #[derive(Default)]
 pub struct Filters(Vec<Filter>);
 
@@ -65,11 +66,11 @@ impl Filters {
         self.0.iter().any(|filter| !filter.config.learn_hosts.is_empty())
     }
 
-    /// Trains every learning host for the owner of `address` with a message. It may take as long as the longest filter timeout. A
-    /// host that already knows the message is no error.
+    /// Trains every learning host for the owner of `address` with a message. This may take as long as the longest filter timeout.
+    /// It is not an error if a host has already learned the message.
     ///
     /// # Errors
-    /// Which hosts have not learned it, and why. The others have.
+    /// Names the hosts that have not learned the message, and the reasons. All other hosts have learned it.
     pub async fn learn(&self, content: &Content, is_spam: bool, address: &Address) -> Result<(), String> {
         let takes = |filter: &&Filter| filter.is_for(address) && content.size() <= filter.config.message_bytes_max;
         let requests = self
@@ -100,7 +101,7 @@ impl Filters {
     }
 }
 
-/// `None` if the filter is for none of the recipients.
+/// Queries one filter. Returns `None` if the filter applies to none of the recipients.
 async fn judge(filter: &Filter, envelope: &Envelope, content: &Content) -> Option<Finding> {
     let config = &filter.config;
     let indexes = envelope.recipients.iter().enumerate();
@@ -135,7 +136,7 @@ async fn judge(filter: &Filter, envelope: &Envelope, content: &Content) -> Optio
     })
 }
 
-/// Returns a label for the filter's result, and the action that the cluster file maps it to.
+/// Returns a label for the filter's result, and the action that the cluster file maps that result to.
 fn by_policy(config: &FilterConfig, response: Option<FilterResponse>) -> (&'static str, Opinion) {
     let without = |action, details: &str| Opinion {
         action,
@@ -161,5 +162,5 @@ fn by_policy(config: &FilterConfig, response: Option<FilterResponse>) -> (&'stat
     (opinion.action.name(), Opinion { action, ..opinion })
 }
 
-/// Recipients read this, so it names no host. `holdfast status` has the cause.
+/// The text for a message without a verdict. Recipients can read it, so it names no host. `holdfast status` shows the cause.
 const ABSENT: &str = "not checked, the filter gave no verdict";

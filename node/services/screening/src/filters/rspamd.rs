@@ -43,7 +43,7 @@ pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Conte
         ReversePath::Mailbox(mailbox) => format!("<{mailbox}>"),
     };
     let mut fields = vec![("Queue-Id", envelope.id.clone()), ("From", sender)];
-    // Without these, rspamd takes the client from the first Received field, which the relay in front has written.
+    // Without these fields, rspamd takes the client from the first Received field, which the upstream relay has written.
     if envelope.is_direct {
         fields.extend(envelope.client.map(|client| ("IP", client.to_string())));
         fields.extend(envelope.client_name.as_ref().map(|name| ("Hostname", name.to_string())));
@@ -54,7 +54,7 @@ pub(super) async fn scan(host: &FilterHost, envelope: &Envelope, content: &Conte
     fields.extend(named.map(|address| ("Rcpt", format!("<{address}>"))));
     let only = recipients.first().filter(|_| recipients.len() == 1);
     fields.extend(only.map(|address| ("Deliver-To", address.to_string())));
-    // A field with a control character is left out. As an error it would take the message past the filter.
+    // Omit a field that contains a control character. Treating it as an error would let the message bypass the filter.
     let values = fields
         .into_iter()
         .filter_map(|(name, value)| Some((name, HeaderValue::try_from(value).ok()?)));
@@ -79,7 +79,7 @@ pub(super) async fn learn(
         request = request.header("Password", password.expose());
     }
     let (status, answer) = send(host, request.header("Deliver-To", address.to_string()), content).await?;
-    // 204: the message is too short to learn from. 208, and 404 in some versions: it was learned before.
+    // Status 204 means that the message is too short to learn from. 208 (404 in some versions) means that it was already learned.
     let is_done = status.is_success() || answer.contains("has been already learned");
     is_done
         .then_some(())
@@ -97,7 +97,7 @@ async fn send(host: &FilterHost, request: Builder, content: &Content) -> anyhow:
     let request = request.header(HOST, "rspamd").header(CONTENT_LENGTH, content.size());
     let request = request.body(StreamBody::new(content.chunks(0).map_ok(Frame::data)).boxed_unsync())?;
     let (mut sender, connection) = http1::handshake(TokioIo::new(connect(host).await?)).await?;
-    // The connection ends when this drops its sender.
+    // The connection ends when this future drops `sender`.
     let answer = async move {
         let (head, body) = sender.send_request(request).await.context("ask it")?.into_parts();
         let body = Limited::new(body, FILTER_ANSWER_BYTES_MAX).collect().await;
@@ -115,10 +115,10 @@ pub(super) fn parse_response(answer: &str) -> Option<FilterResponse> {
         "no action" | "greylist" => Action::Pass,
         "soft reject" => Action::Defer,
         "reject" => Action::Refuse,
-        // No message is dropped, and none is changed.
+        // Holdfast never drops or rewrites a message, so these actions mean Junk.
         "add header" | "rewrite subject" | "quarantine" | "discard" => Action::Junk,
         "" => return None,
-        // One that the site has defined in `actions.conf`.
+        // A custom action that the site has defined in `actions.conf`.
         own => {
             details = format!("action {own}, {details}");
             Action::Junk

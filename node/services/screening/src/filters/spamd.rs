@@ -7,7 +7,7 @@ use super::link::{exchange, piece, protocol_error};
 use super::{FilterResponse, Opinion};
 use crate::{Action, Content, Envelope, Ground};
 
-/// The protocol has no envelope. spamd reads sender and client from our trace fields.
+/// Scans a message. The protocol has no envelope, so spamd reads the sender and the client from our trace fields.
 pub(super) async fn scan(
     host: &FilterHost,
     envelope: &Envelope,
@@ -36,7 +36,7 @@ async fn send(host: &FilterHost, head: &str, trace: &str, content: &Content) -> 
     exchange(host, piece(front).chain(content.chunks(0))).await
 }
 
-/// What follows a first line such as `SPAMD/1.1 0 EX_OK`.
+/// Returns the text after a successful status line such as `SPAMD/1.1 0 EX_OK`.
 fn after_success(answer: &str) -> Option<&str> {
     let (status, rest) = answer.strip_prefix("SPAMD/")?.split_once("\r\n")?;
     (status.split(' ').nth(1)? == "0").then_some(rest)

@@ -11,13 +11,13 @@ use tokio::net::{TcpListener, TcpStream};
 /// How the fake behaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Behavior {
-    /// It answers pings, and gives verdicts that depend on keywords in the request.
+    /// Responds to pings, and gives verdicts that depend on keywords in the request.
     Healthy,
-    /// It closes each connection at once.
+    /// Closes each connection at once.
     Dead,
-    /// It keeps the connection open and never gives a verdict.
+    /// Keeps the connection open and never gives a verdict.
     Hung,
-    /// It answers pings as it should, and nothing else.
+    /// Responds to pings correctly, but gives invalid verdicts.
     Garbled,
 }
 
@@ -72,13 +72,14 @@ impl FakeSpamd {
         stream.write_all(answer.as_bytes()).await
     }
 
-    /// Its address, as the cluster file has it.
+    /// Returns the server's address in the syntax of the cluster file.
     pub fn host(&self) -> String {
         format!("'127.0.0.1:{}'", self.port)
     }
 }
 
-/// `[inbound]` with one filter at these hosts, which refuses from 15 points on. `lines` are further keys of that filter.
+/// Returns an `[inbound]` section with one filter at these hosts, which refuses messages with 15 points or more. `lines` are
+/// further keys of that filter.
 pub fn inbound_with(hosts: &[&FakeSpamd], lines: &str) -> InboundConfig {
     let mut text = "[cluster]\nname = 'c'\n[service]\nnames = ['mail.demo.test']\n[[node]]\nname = 'n1'\nhost = 'h'\n\
                     state_dir = 's'\n[[node.shelf]]\nname = 'a'\npath = 'a'\n[inbound]\nresolvers = ['127.0.0.1:9']\n\
@@ -87,5 +88,5 @@ pub fn inbound_with(hosts: &[&FakeSpamd], lines: &str) -> InboundConfig {
     let hosts = Vec::from_iter(hosts.iter().map(|host| host.host())).join(", ");
     write!(text, "hosts = [{hosts}]\n{lines}").expect("writes");
     let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text);
-    config.expect("is legal").inbound.expect("is there")
+    config.expect("the cluster file is valid").inbound.expect("the cluster file has an inbound section")
 }

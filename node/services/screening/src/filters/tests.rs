@@ -1,4 +1,4 @@
-//! Answers of the three programs, and hosts that fail.
+//! Tests of the responses of the three filter programs, and of failing hosts.
 
 use std::time::Duration;
 
@@ -71,7 +71,7 @@ fn only_valid_protocol_responses_are_verdicts() {
 
 fn filters(hosts: &[&FakeSpamd], lines: &str) -> Filters {
     let mut config = inbound_with(hosts, lines).filters;
-    // Only a test that wants the end of this time waits for it.
+    // Use a short timeout only in tests that wait for it to expire.
     config[0].timeout = Duration::from_secs(if lines.contains("timeout_s") { 1 } else { 100 });
     Filters::new(config.iter())
 }

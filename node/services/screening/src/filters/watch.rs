@@ -15,7 +15,7 @@ use super::filter::{Filter, Host, with_timeout};
 use crate::limits::{FILTER_PONG_WITHIN, FILTER_PROBED_EVERY};
 use crate::{Content, Envelope, Screening};
 
-/// It names no domain, so the filter looks nothing up.
+/// The test message. It names no domain, so the filter makes no lookups.
 const PROBE: &[u8] = b"Subject: Holdfast probes this filter\r\n\r\nNobody gets this message.\r\n";
 
 /// The worker that probes the filter hosts.
@@ -69,7 +69,7 @@ impl FilterWatch {
     }
 }
 
-/// Pings a healthy host, or sends a test message to a failing one.
+/// Pings a healthy host, or sends a test message to a failing host.
 pub(super) async fn probe(filter: &Filter, host: &Host) -> anyhow::Result<()> {
     if host.last_error().is_some() {
         return scan(filter, host).await;

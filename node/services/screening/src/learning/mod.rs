@@ -6,10 +6,11 @@
 //! | Junk | anywhere but Junk and Trash | no spam |
 //!
 //! Invariants
-//! - A session only records its move. It never waits for training, and training cannot make it fail.
-//! - A copy is used only if its original is deleted, which is how older mail clients move.
+//! - A session only records its move. The session never waits for training, and training cannot make the session fail.
+//! - A copy is used only if its original is deleted, which is how older mail clients move messages.
 //! - One node trains in the order of the moves, so undoing a move corrects the training.
-//! - Pending moves are in memory. They are dropped at a limit, when the node stops, and when no filter accepts them.
+//! - Pending moves are held only in memory. They are dropped when a limit is reached, when the node stops, and when no filter
+//!   accepts them.
 
 pub mod limits;
 
@@ -33,15 +34,15 @@ use self::limits::{
 };
 use super::{Content, Screening};
 
-/// The moves that wait at one node.
+/// The pending moves of one node.
 #[derive(Default)]
 pub(super) struct Moves(Mutex<Waiting>);
 
 #[derive(Default)]
 struct Waiting {
-    /// The oldest first.
+    /// The pending moves, oldest first.
     moves: VecDeque<Move>,
-    /// How many of them each account has.
+    /// The number of pending moves of each account.
     counts: HashMap<AccountId, usize>,
 }
 
@@ -51,7 +52,7 @@ struct Move {
     account: Account,
     from: MailboxId,
     to: MailboxId,
-    /// Of each message, in `from` and in `to`.
+    /// The UID of each message in `from` and in `to`.
     uids: Vec<(Uid, Uid)>,
 }
 
@@ -75,7 +76,7 @@ impl Screening {
     }
 }
 
-/// The UIDs of each original and of its copy.
+/// Returns the UIDs of each original and of its copy, newest first.
 fn newest_first(step: &Copied) -> impl Iterator<Item = (Uid, Uid)> {
     let down = |range: &mailstore::UidRange| (range.first.get()..=range.last.get()).rev().filter_map(Uid::new);
     step.source
@@ -97,7 +98,7 @@ impl Moves {
         moves.push_back(new);
     }
 
-    /// The oldest move, if it is due.
+    /// Removes and returns the oldest move, if it is due.
     fn pop(&self, now: Instant) -> Option<Move> {
         let Waiting { moves, counts } = &mut *self.waiting();
         let oldest = moves.pop_front_if(|oldest| oldest.due <= now)?;
@@ -166,7 +167,7 @@ impl Worker for FilterTrainer {
 }
 
 impl FilterTrainer {
-    /// Works off what is due by `now`.
+    /// Trains with all moves that are due by `now`.
     pub async fn round(&self, now: Instant, counts: &mut TrainingCounts) {
         while let Some(moved) = self.0.0.moves.pop(now) {
             if let Err(error) = self.train(&moved, counts).await {

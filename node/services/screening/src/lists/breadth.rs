@@ -8,7 +8,7 @@ use mail_model::Domain;
 use super::Pattern;
 use super::limits::{LIST_IPV4_ADDRESSES_MAX, LIST_IPV6_SITES_MAX, RULE_LETTERS_MIN};
 
-/// Fields that most messages have, each with what it says in most of them.
+/// Header fields that most messages have, each with the text that it commonly contains.
 const COMMON_FIELDS: &[(&str, &str)] = &[
     ("received", "from by with esmtps id for tls"),
     ("from", "@ .com .net .org"),
@@ -25,7 +25,7 @@ const COMMON_FIELDS: &[(&str, &str)] = &[
     ("dkim-signature", "v=1; a=rsa-sha256; c=relaxed/relaxed;"),
 ];
 
-/// Why patterns match too many.
+/// Why patterns match too many senders.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TooBroad {
     #[error("{0} would match nearly everybody")]
@@ -34,7 +34,7 @@ pub enum TooBroad {
     Networks(&'static str, &'static str),
 }
 
-/// Checks one pattern. `own` are the names that mail for this site has in its header.
+/// Checks one pattern. `own_domains` are the names that appear in the header of mail for this site.
 pub(super) fn check_one(pattern: &Pattern, effect: RuleEffect, own: &[Domain]) -> Result<(), TooBroad> {
     let is_too_broad = match pattern {
         Pattern::Address(_) | Pattern::Network(_) => false,
@@ -57,15 +57,15 @@ pub(super) fn check_one(pattern: &Pattern, effect: RuleEffect, own: &[Domain]) -
     }
 }
 
-/// Whether anybody can get a domain below this one, as below `com` and `co.uk`.
+/// Whether anybody can register a domain below this one, as below `com` and `co.uk`.
 fn is_registry(domain: &Domain) -> bool {
     domain.as_str().split_once('.').is_none_or(|(first, top)| {
         top.len() == 2 && matches!(first, "ac" | "co" | "com" | "edu" | "gov" | "ne" | "net" | "or" | "org")
     })
 }
 
-/// Checks the networks among the patterns that have one effect in one list. Only addresses that hosts can have count: lists of
-/// bogons cover the rest.
+/// Checks the combined size of the networks among the patterns that have the same effect in one list. Only addresses that hosts
+/// can have are counted, because bogon lists cover all other addresses.
 pub(super) fn check_together<'p>(patterns: impl Iterator<Item = &'p Pattern>) -> Result<(), TooBroad> {
     let (mut v4, mut v6) = (Vec::new(), Vec::new());
     for pattern in patterns {
@@ -75,7 +75,7 @@ pub(super) fn check_together<'p>(patterns: impl Iterator<Item = &'p Pattern>) ->
             (IpAddr::V6(first), prefix) => v6.push((first.to_bits() >> 80, 1 << 48_u8.saturating_sub(prefix))),
         }
     }
-    // 1.0.0.0 up to multicast, and 2000::/3.
+    // Count from 1.0.0.0 up to the multicast range for IPv4, and 2000::/3 for IPv6.
     if covered(v4, 1 << 24, 224 << 24) > LIST_IPV4_ADDRESSES_MAX.into() {
         return Err(TooBroad::Networks("IPv4", "an eighth"));
     }
@@ -85,7 +85,7 @@ pub(super) fn check_together<'p>(patterns: impl Iterator<Item = &'p Pattern>) ->
     Ok(())
 }
 
-/// How many numbers from `start` up to `end` lie in these ranges. Each is its first number and its length.
+/// Returns how many numbers from `start` up to `end` lie in `ranges`. Each range is given as its first number and its length.
 fn covered(mut ranges: Vec<(u128, u128)>, mut start: u128, end: u128) -> u128 {
     ranges.sort_unstable();
     let mut sum = 0;

@@ -9,7 +9,7 @@ use super::Pattern;
 use super::breadth::{TooBroad, check_one, check_together};
 use super::limits::{ACCOUNT_RULES_MAX, FIELD_RULES_MAX, RULE_ATTEMPTS, SITE_RULES_MAX};
 
-/// Why a rule is not set, or may not be.
+/// Why a rule was not set, or may not have been set.
 #[derive(Debug, thiserror::Error)]
 pub enum SetRuleError {
     /// The pattern would match too much.
@@ -26,7 +26,7 @@ pub enum SetRuleError {
     Change(#[from] ChangeError),
 }
 
-/// Adds a rule to the list of an account or of the site, or replaces the one with its pattern.
+/// Adds a rule to the list of an account or of the site, or replaces the existing rule with the same pattern.
 pub async fn set_rule(
     directory: &Directory,
     owner: Option<AccountId>,
@@ -59,7 +59,7 @@ pub async fn set_rule(
     Err(ChangeError::Rejected(Rejection::ListsChanged).into())
 }
 
-/// Checks a new rule together with the others of its list.
+/// Checks a new rule together with the other rules of its list.
 fn check_with_others(
     others: &[(RuleName, ListRule)],
     owner: Option<AccountId>,

@@ -4,49 +4,49 @@ use std::time::Duration;
 
 use cluster_directory::limits::LIST_RULES_MAX;
 
-/// Rules in the list of the site. A longer list is a subscribed one.
+/// Maximum rules in the list of the site. Longer lists must be subscribed lists.
 pub const SITE_RULES_MAX: usize = 10_000;
 
-/// Rules in the list of one account.
+/// Maximum rules in the list of one account.
 pub const ACCOUNT_RULES_MAX: usize = 1_000;
 
-/// Rules of one list that look into the header. Each of them is tried on every message.
+/// Maximum rules of one list that match header fields. Each such rule is tested against every message.
 pub const FIELD_RULES_MAX: usize = 200;
 
-/// Bytes of the header fields of one message that rules look into.
+/// Maximum bytes of the header fields of one message that rules examine.
 pub const RULE_FIELDS_BYTES_MAX: usize = 64 << 10;
 
-/// Letters and digits that a rule must look for in a field that most messages have.
+/// Minimum number of letters and digits that a rule must match in a field that most messages have.
 pub const RULE_LETTERS_MIN: usize = 3;
 
-/// IPv4 addresses that the networks of one list may cover with one effect: an eighth of all.
+/// Maximum IPv4 addresses that the networks of one list may cover with one effect: an eighth of the address space.
 pub const LIST_IPV4_ADDRESSES_MAX: u64 = 1 << 29;
 
-/// The same for IPv6, in networks of /48: one /14. Nearly all hosts of the world are within six networks of /12.
+/// The corresponding limit for IPv6, counted in /48 networks: one /14. Nearly all hosts of the world are within six /12 networks.
 pub const LIST_IPV6_SITES_MAX: u64 = 1 << 34;
 
-/// How often a rule is tried again while others change the lists.
+/// Maximum attempts to set a rule while the lists are being changed concurrently.
 pub const RULE_ATTEMPTS: usize = 8;
 
 /// Interval at which a node reports its collected hits, if there are any.
 pub const HITS_EVERY: Duration = Duration::from_secs(10);
 
-/// How often a node looks whether the file of a subscribed list has changed.
+/// How often a node checks whether the file of a subscribed list has changed.
 pub const LIST_FILE_EVERY: Duration = Duration::from_secs(5);
 
-/// How often it downloads a subscribed list. Publishers ask for no more than this.
+/// How often a node downloads a subscribed list. Publishers ask not to be polled more often.
 pub const LIST_DOWNLOAD_EVERY: Duration = Duration::from_hours(1);
 
-/// How soon it tries again after a download has failed.
+/// The delay before a failed download is retried.
 pub const LIST_DOWNLOAD_RETRY: Duration = Duration::from_mins(5);
 
-/// Time for one download.
+/// Timeout for one download.
 pub const LIST_DOWNLOAD_WITHIN: Duration = Duration::from_mins(1);
 
-/// Characters of a wrong line that a warning quotes.
+/// Maximum number of characters of an invalid line that a warning quotes.
 pub const LIST_QUOTED_MAX: usize = 200;
 
-/// Rules that the administrator's page shows: those with the most hits.
+/// Maximum number of rules that the administrator's page shows. It shows the rules with the most hits.
 pub const RULES_SHOWN_MAX: usize = 100;
 
 const _: () = assert!(FIELD_RULES_MAX < ACCOUNT_RULES_MAX && ACCOUNT_RULES_MAX < SITE_RULES_MAX);

@@ -1,7 +1,8 @@
-//! The allow and deny lists: those of each person, that of the site, and those that the site subscribes to.
+//! The allow and deny lists: the personal list of each account, the list of the site, and the lists that the site subscribes to.
 //!
 //! Invariants
-//! - For each recipient the first list with a matching rule decides, in that order. Only that rule counts a hit, one for a message.
+//! - For each recipient, the first list with a matching rule decides, in that order. Only that rule counts a hit, once per
+//!   message.
 //! - No list matches everybody (incident i25).
 
 mod breadth;
@@ -44,20 +45,20 @@ use crate::Screening;
 pub struct Lists {
     /// This node's cache of the rules, and their unreported hits.
     pub rules: Rules,
-    /// In the order of the cluster file.
+    /// The subscribed lists, in the order of the cluster file.
     subscribed: Vec<Arc<Subscribed>>,
 }
 
 /// Which list a rule is in.
 #[derive(Clone, Copy)]
 enum Source<'l> {
-    /// That of an account, or of the site.
+    /// The list of an account, or with `None` the list of the site.
     Own(Option<AccountId>),
     Subscribed(&'l Subscribed),
 }
 
 impl Lists {
-    /// Blocks.
+    /// Opens the subscribed lists. Blocks.
     pub fn open<'c>(subscriptions: impl Iterator<Item = &'c Subscription>, state_dir: &Path) -> Self {
         let dir = &state_dir.join("lists");
         let open = |config: &Subscription| Arc::new(Subscribed::open(config.clone(), dir));
@@ -67,7 +68,7 @@ impl Lists {
         }
     }
 
-    /// Whether it is certain that no message matches anything.
+    /// Whether it is certain that no rule can match any message.
     pub(super) fn is_idle(&self) -> bool {
         self.subscribed.is_empty() && self.rules.is_empty()
     }
@@ -108,7 +109,7 @@ impl Lists {
             .iter()
             .filter_map(|(source, table)| Some((*source, table.decide(&input, now_ms)?)));
         let mut decisions = Vec::from_iter(decisions);
-        // Personal lists come first. Forwarded mail passes several of them, and the strictest decides.
+        // Personal lists come first. Forwarded mail passes through several personal lists, and the strictest one decides.
         decisions.sort_by_key(|(source, (_, effect))| match (source, effect) {
             (Source::Own(Some(_)), RuleEffect::Deny) => 0,
             (Source::Own(Some(_)), RuleEffect::Junk) => 1,

@@ -15,9 +15,9 @@ use mail_model::{Address, Domain};
 pub enum Pattern {
     /// The sender or an author is this address, with any `+detail`.
     Address(Address),
-    /// The sender or an author is in this domain, or in one below it.
+    /// The sender or an author is in this domain or in a subdomain of it.
     Domain(Domain),
-    /// The sender's own host connects from there.
+    /// The sender's own host connects from this network.
     Network(Network),
     /// A header field of this name contains the text. Both are in lower case; the text may be empty.
     Field {
@@ -28,7 +28,7 @@ pub enum Pattern {
     },
 }
 
-/// Why a text is no pattern.
+/// Why a text is not a valid pattern.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidPattern {
     #[error("{0:?} would match everybody")]
@@ -44,7 +44,7 @@ pub enum InvalidPattern {
 }
 
 impl Pattern {
-    /// Specificity: of several matching patterns, the one with the highest rank wins.
+    /// Returns the specificity: of several matching patterns, the one with the highest rank wins.
     pub(super) fn rank(&self) -> (u8, usize) {
         match self {
             Self::Address(address) => (3, address.local().len()),
@@ -54,7 +54,7 @@ impl Pattern {
         }
     }
 
-    /// Reads a word that names senders: no header field.
+    /// Parses a word that names an address, a domain or a network, but not a header field.
     pub(super) fn of_word(word: &str) -> Result<Self, InvalidPattern> {
         let other = || InvalidPattern::Other(word.to_owned());
         if let Some(odd) = describe_lookalike(word) {
@@ -86,7 +86,7 @@ impl Pattern {
         }
         let domain = Domain::new(name.unwrap_or(bare)).map_err(|_| other())?;
         let top = domain.as_str().rsplit('.').next().unwrap_or_default();
-        // A date, a mistyped IP address and any single word are domains by their syntax.
+        // Syntactically, a date, a mistyped IP address and any single word are all valid domains, so reject them here.
         let is_meant = top.starts_with(char::is_alphabetic) && (name.is_some() || top != domain.as_str());
         is_meant.then_some(Self::Domain(domain)).ok_or_else(other)
     }

@@ -1,5 +1,5 @@
-//! Parses a subscribed list in the formats that people and programs write: one address, domain or network per line, among
-//! comments and columns.
+//! Parses a subscribed list in the formats that people and programs write: one address, domain or network per line, possibly with
+//! comments and further columns.
 //!
 //! Invariant: an ambiguous line is skipped and counted, never guessed.
 
@@ -18,7 +18,7 @@ use super::table::{Entry, Table};
 #[derive(Debug, Default)]
 pub(super) struct Entries {
     pub(super) table: Table,
-    /// How many lines were left out, and why the first one was.
+    /// A text that says how many lines were skipped, and why the first of them was skipped.
     pub(super) skipped: Option<String>,
 }
 
@@ -33,10 +33,10 @@ pub(super) enum Unusable {
     TooBroad(#[from] TooBroad),
 }
 
-/// Blocks for a moment: a list may have some hundred thousand lines.
+/// Parses a list file. Blocks for a moment, because a list may have several hundred thousand lines.
 pub(super) fn read(bytes: &[u8], effect: RuleEffect) -> Result<Entries, Unusable> {
-    // Only UTF-16 has zero bytes. Lossy decoding keeps a comment in a legacy charset harmless, because no pattern has the
-    // replacement character.
+    // Only UTF-16 text has zero bytes. For other text, lossy decoding makes a comment in a legacy charset harmless, because no
+    // pattern contains the replacement character.
     let text = match bytes.contains(&0) {
         true => text::read(bytes)?,
         false => text::read(String::from_utf8_lossy(bytes).as_bytes())?,
@@ -45,7 +45,7 @@ pub(super) fn read(bytes: &[u8], effect: RuleEffect) -> Result<Entries, Unusable
     for (line, number) in text.lines().zip(1..) {
         match entry(line, effect) {
             Ok(pattern) => patterns.extend(pattern),
-            // A title, or the names of the columns.
+            // Ignore a title line or a line of column names.
             Err(_) if patterns.is_empty() && !line.contains(['.', '@', ':', '<', '*']) => {}
             Err(why) => {
                 wrong += 1;
@@ -69,11 +69,11 @@ pub(super) fn read(bytes: &[u8], effect: RuleEffect) -> Result<Entries, Unusable
     Ok(Entries { table, skipped })
 }
 
-/// The pattern in a line; `None` if the line says nothing.
+/// Parses one line. Returns `None` if the line is empty or only a comment.
 fn entry(line: &str, effect: RuleEffect) -> Result<Option<Pattern>, String> {
     // A JSON key ends with these characters.
     let line = without_comment(trimmed(line)).replace("\":", ",");
-    // Each word is paired with whether it may be an entry: it is first in its column, or in angle brackets.
+    // Each word is paired with whether it may be an entry, that is, whether it is first in its column or in angle brackets.
     let mut words = Vec::new();
     for column in line.split([',', ';', '\t', '|']) {
         let all = column
@@ -85,7 +85,7 @@ fn entry(line: &str, effect: RuleEffect) -> Result<Option<Pattern>, String> {
                 .map(|(place, word)| (place == 0 || word.starts_with('<'), word)),
         );
     }
-    // A hosts file maps each name to one of these.
+    // A hosts file maps each name to one of these addresses.
     if let [(_, "0.0.0.0" | "127.0.0.1"), (_, name), ..] = words[..]
         && !line.contains([',', ';', '|'])
         && matches!(Pattern::of_word(name), Ok(Pattern::Domain(_)))
@@ -93,7 +93,7 @@ fn entry(line: &str, effect: RuleEffect) -> Result<Option<Pattern>, String> {
         words.remove(0);
         words[0].0 = true;
     }
-    // Free text may have such a word, too.
+    // A word such as "allow" may also occur in free text, where it is not a verdict.
     let is_verdict = |is_first: bool, word: &str| is_first || words.len() == 2 || !word.contains(char::is_lowercase);
     let mut verdicts = words.iter().filter(|(is_first, word)| is_verdict(*is_first, word));
     if let Some((_, word)) = verdicts.find(|(_, word)| contradicts(word, effect)) {
@@ -112,7 +112,7 @@ fn entry(line: &str, effect: RuleEffect) -> Result<Option<Pattern>, String> {
     }
 }
 
-/// A comment begins a line, or follows a blank.
+/// Strips a comment. A comment starts at the beginning of a line or after whitespace.
 fn without_comment(line: &str) -> &str {
     let begins_comment = |at: &usize| {
         let (before, rest) = line.split_at(*at);
@@ -132,7 +132,7 @@ fn is_quote(letter: char) -> bool {
     )
 }
 
-/// Whether a word is the opposite of the effect, as in an access table of Postfix that has both.
+/// Whether a word means the opposite of `effect`, as in a Postfix access table that has both allow and deny entries.
 fn contradicts(word: &str, effect: RuleEffect) -> bool {
     let opposites: &[&str] = match effect {
         RuleEffect::Allow => &["reject", "deny", "block", "discard", "defer", "dunno"],

@@ -1,8 +1,9 @@
 //! The rules of the site and its users: a node's cached copy of the directory's rows, and the hits that it reports back.
 //!
 //! Invariants
-//! - A message costs no read of the directory and no entry of its log. Hits go there every [`HITS_EVERY`], all in one entry.
-//! - A hit is counted at most once. Those of a report that fails, or of a node that crashes, are lost.
+//! - A message causes neither a read of the directory nor an entry in its log. Hits are reported to the directory every
+//!   [`HITS_REPORT_INTERVAL`], all in one log entry.
+//! - A hit is counted at most once. Hits are lost if their report fails or their node crashes.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -20,11 +21,11 @@ use super::limits::HITS_EVERY;
 use super::table::{Entry, Table};
 use crate::Screening;
 
-/// All lists of the directory at one moment.
+/// A snapshot of all lists of the directory.
 pub struct Tables {
-    /// How often they had changed by then.
+    /// The number of changes to the lists at the time of the snapshot.
     changes: u64,
-    /// `None` is the site. No table is empty.
+    /// The table of each owner. The key `None` is the site. No table is empty.
     pub(super) by_owner: HashMap<Option<AccountId>, Table>,
 }
 
@@ -33,14 +34,14 @@ pub struct Tables {
 pub struct Rules {
     /// `None` before the first read.
     cache: watch::Sender<Option<Arc<Tables>>>,
-    /// Only one task reads at a time, so that an older copy never replaces a newer one.
+    /// Only one task refreshes at a time, so that an older copy never replaces a newer one.
     reading: tokio::sync::Mutex<()>,
     /// The hits that are not reported yet.
     hits: Mutex<HashMap<RuleName, u64>>,
 }
 
 impl Rules {
-    /// Whether the copy says that there is no rule.
+    /// Whether the cache is loaded and contains no rule.
     pub(super) fn is_empty(&self) -> bool {
         self.cache
             .borrow()
@@ -81,7 +82,7 @@ impl Rules {
                     .insert(pattern, Entry { effect, expires_ms }),
                 Err(error) => tracing::warn!(%error, "failed to parse a list rule, it matches nothing"),
             }
-            // There may be a hundred thousand.
+            // Yield, because there may be a hundred thousand rules.
             tokio::task::consume_budget().await;
         }
         let changes = all.changes;
@@ -97,7 +98,7 @@ impl Rules {
         *hits.entry(RuleName { owner, pattern }).or_default() += 1;
     }
 
-    /// Tells the directory of the hits since the last report.
+    /// Reports the hits since the last report to the directory.
     pub async fn report_hits(&self, directory: &Directory) {
         let hits = Vec::from_iter(self.hits.lock().unwrap_or_else(PoisonError::into_inner).drain());
         for hits in hits.chunks(LIST_HITS_AT_ONCE_MAX).map(<[_]>::to_vec) {
@@ -108,7 +109,7 @@ impl Rules {
     }
 }
 
-/// Keeps the copy up to date, and reports the hits.
+/// The worker that keeps the rule cache up to date, and reports the hits.
 pub struct RuleFollower(pub Screening, pub Directory, pub NodeReplicator);
 
 impl Worker for RuleFollower {
@@ -123,7 +124,7 @@ impl Worker for RuleFollower {
                 if let Err(error) = rules.refresh(directory).await {
                     tracing::debug!(%error, "failed to read the lists from the directory, will retry");
                 }
-                // A script that adds rule after rule gets half of a core at most.
+                // Sleep as long as the refresh took, so that a script that keeps adding rules uses at most half of a CPU core.
                 sleep(began.elapsed()).await;
                 let _ = timeout(HITS_EVERY, replicator.wait_applied_beyond(GroupId::SYSTEM, applied)).await;
             }

@@ -33,7 +33,7 @@ use super::shown_effect;
 /// One subscribed list and its refresh state.
 pub(super) struct Subscribed {
     pub(super) config: Subscription,
-    /// The list itself, or the copy of its download.
+    /// The list file itself, or the local copy of a downloaded list.
     file: PathBuf,
     state: watch::Sender<State>,
     pub(super) hits: AtomicU64,
@@ -42,9 +42,9 @@ pub(super) struct Subscribed {
 #[derive(Default)]
 struct State {
     entries: Arc<Entries>,
-    /// When their publisher changed them; `None` before any were read.
+    /// When the publisher last changed the entries; `None` before the first successful read.
     changed: Option<SystemTime>,
-    /// Time and size of the file when it was last read, and what was wrong with it.
+    /// The modification time and size of the file when it was last read, and the result of that read.
     seen: Option<((SystemTime, u64), Result<(), String>)>,
     /// Why the last read or download failed.
     failure: Option<String>,
@@ -83,7 +83,7 @@ impl Subscribed {
         }
     }
 
-    /// Keeps the list up to date, for ever.
+    /// Keeps the list up to date. Runs forever.
     pub(super) async fn follow(self: Arc<Self>) {
         loop {
             self.refresh().await;
@@ -96,7 +96,7 @@ impl Subscribed {
         }
     }
 
-    /// Gets the list from its source.
+    /// Reloads the list from its source.
     pub(super) async fn refresh(self: &Arc<Self>) {
         let list = self.clone();
         let outcome = async {
@@ -142,7 +142,8 @@ impl Subscribed {
         Ok(())
     }
 
-    /// Uses a download, and saves it. The copy is not synced: each start downloads the list again. Blocks.
+    /// Applies a downloaded list, and saves a copy. The copy is not synced, because the list is downloaded again at each startup.
+    /// Blocks.
     fn apply_and_save(&self, bytes: &[u8], changed: SystemTime) -> anyhow::Result<()> {
         self.apply(bytes, changed)?;
         let save = || {
@@ -189,7 +190,8 @@ impl Subscribed {
     }
 }
 
-/// The list at `url`, and when it changed: now, unless its server says otherwise.
+/// Downloads the list at `url`. Also returns its modification time, which is the current time unless the server reports an
+/// earlier one.
 async fn download(url: &str, root: Option<PathBuf>) -> anyhow::Result<(Bytes, SystemTime)> {
     let (fields, body) = http::download(url, root, FILE_BYTES_MAX as usize).await?;
     let changed = fields.get(LAST_MODIFIED);
@@ -221,7 +223,7 @@ mod tests {
         Arc::new(Subscribed::open(config, dir))
     }
 
-    /// Entries and warning, so many days from now.
+    /// Returns the number of entries and the warning as they would be shown `days` days from now.
     fn shown(list: &Subscribed, days: u32) -> String {
         let row = list.row("n1", SystemTime::now() + days * DAY);
         format!("{} {}", row.entries, row.warning.unwrap_or_default())

@@ -1,8 +1,8 @@
-//! One list in memory, and the rule of it that decides a message.
+//! One list in memory, and the selection of the rule that decides a message.
 //!
 //! Invariants
-//! - The most specific rule decides: an address before a domain, before a network, before a field; the longer before the shorter.
-//!   Among equals the stricter one decides.
+//! - The most specific rule decides: an address takes precedence over a domain, a domain over a network, and a network over a
+//!   field; a longer pattern over a shorter one. Among equally specific rules the stricter one decides.
 //! - An address or a domain that may be forged matches no allow rule.
 
 use std::collections::HashMap;
@@ -21,7 +21,7 @@ use super::limits::RULE_FIELDS_BYTES_MAX;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Entry {
     pub(super) effect: RuleEffect,
-    /// In milliseconds since 1970.
+    /// When the rule expires, in milliseconds since 1970.
     pub(super) expires_ms: Option<u64>,
 }
 
@@ -35,9 +35,9 @@ pub(super) struct Table {
 /// The properties of one message that rules can match.
 #[derive(Default)]
 pub(super) struct MatchInput {
-    /// Every pattern that matches its senders and its client, and whether that is certain.
+    /// Every pattern that matches the message's senders or its client, each with whether that identity is confirmed.
     senders: Vec<(Pattern, bool)>,
-    /// Names and texts, in lower case.
+    /// The names and values of header fields, in lower case.
     fields: Vec<(String, String)>,
 }
 
@@ -60,7 +60,7 @@ impl MatchInput {
             .extend(networks.map(|network| (Pattern::Network(network), true)));
     }
 
-    /// Adds the fields of these names.
+    /// Adds the header fields that have one of these names.
     pub(super) fn add_fields(&mut self, header: &[u8], names: &[&str]) {
         let mut reader = FieldReader::new(names, RULE_FIELDS_BYTES_MAX);
         reader.push(header);
@@ -92,7 +92,7 @@ impl Table {
         self.senders.len() + self.fields.len()
     }
 
-    /// The names of the header fields that it looks into.
+    /// Returns the names of the header fields that the rules examine.
     pub(super) fn field_names(&self) -> impl Iterator<Item = &str> {
         self.fields.iter().filter_map(|(pattern, _)| match pattern {
             Pattern::Field { name, .. } => Some(name.as_str()),
@@ -100,7 +100,7 @@ impl Table {
         })
     }
 
-    /// The rule that decides a message at this time, in milliseconds since 1970.
+    /// Returns the rule that decides a message at time `now_ms`, in milliseconds since 1970.
     pub(super) fn decide(&self, input: &MatchInput, now_ms: u64) -> Option<(&Pattern, RuleEffect)> {
         let by_sender = input.senders.iter().filter_map(|(pattern, is_certain)| {
             let found = self.senders.get_key_value(pattern);
@@ -119,7 +119,7 @@ impl Table {
 mod tests {
     use super::*;
 
-    /// Rules that begin with `+` allow. All expire at 10.
+    /// Returns the deciding rule. Rules that begin with `+` are allow rules. All rules expire at 10 ms.
     fn decided(rules: &str, is_confirmed: bool, now_ms: u64) -> String {
         let (mut table, mut traits) = (Table::default(), MatchInput::default());
         for rule in rules.split('|') {

@@ -1,5 +1,5 @@
-//! ARC (RFC 8617): whether a forwarder that the site lists has seen the message pass DMARC, before it changed the message or
-//! the sender.
+//! ARC (RFC 8617): checks whether a forwarder that the site lists saw the message pass DMARC before the forwarder changed the
+//! message or the sender.
 //!
 //! Invariants
 //! - A forwarder is trusted only if the whole chain is valid, and all later hops are listed too.
@@ -15,17 +15,17 @@ use super::outcome::{CheckResult, Outcome};
 use super::results::statements;
 use super::signature::{BodyClaim, BodyHashes, Signature};
 
-/// The fields of a set, in the order in which a seal covers them.
+/// The header fields of an ARC set, in the order in which a seal covers them.
 const SET: [&str; 3] = ["ARC-Authentication-Results", "ARC-Message-Signature", SEAL];
 const SEAL: &str = "ARC-Seal";
 
-/// The result of a chain.
+/// The result of verifying an ARC chain.
 #[derive(Clone, Debug)]
 pub(super) struct Chain {
     pub(super) checked: CheckResult,
     /// The domain of the newest seal.
     pub(super) forwarder: Domain,
-    /// Whether listed forwarders say that the author's domain has passed DMARC. It counts only if the chain passes.
+    /// Whether listed forwarders attest that the author's domain has passed DMARC. This counts only if the chain passes.
     pub(super) is_author_claimed: bool,
 }
 
@@ -36,7 +36,7 @@ pub(super) struct PendingChain {
     is_author_claimed: bool,
 }
 
-/// Checks the chain in `header`, if one of `listed` has sealed it last.
+/// Checks the chain in `header`, if its newest seal is from one of `trusted_forwarders`.
 pub(super) async fn begin(
     lookups: Lookups<'_>,
     header: &[Field<'_>],
@@ -61,7 +61,7 @@ pub(super) async fn begin(
 }
 
 impl PendingChain {
-    /// The form in which it needs the hash of the body, if it still does.
+    /// Returns the canonicalization in which the body hash is needed, or `None` if the chain has already failed.
     pub(super) fn form(&self) -> Option<Form> {
         Some(self.claim.as_ref().ok()?.form)
     }
@@ -75,7 +75,7 @@ impl PendingChain {
     }
 }
 
-/// Section 5.2. The signatures of the message in older sets do not count.
+/// Verifies the chain (section 5.2). The message signatures of older sets are not checked.
 async fn verify(
     lookups: Lookups<'_>,
     header: &[Field<'_>],
@@ -106,7 +106,7 @@ const BROKEN: CheckResult = CheckResult {
     reason: "the chain is broken or too long",
 };
 
-/// The sets, the oldest first. `None` unless each instance from 1 on has each field once.
+/// Returns the ARC sets, oldest first, or `None` unless every instance from 1 upward has each field exactly once.
 fn sets<'a>(header: &[Field<'a>]) -> Option<Vec<[Field<'a>; 3]>> {
     let [results, signatures, seals] = SET.map(|name| {
         let called = header.iter().filter(|field| field.is(name));

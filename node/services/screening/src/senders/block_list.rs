@@ -1,8 +1,8 @@
-//! Asks DNS block lists about a client, and probes their test entries (RFC 5782).
+//! Queries DNS block lists about a client, and probes their test entries (RFC 5782).
 //!
 //! Invariants
 //! - Only an answer code that the site has configured is a hit.
-//! - A hit counts only if the list then reports 127.0.0.1 as not listed. So a list that starts to list every address blocks
+//! - A hit counts only if the list also reports 127.0.0.1 as not listed. Hence a list that starts to list every address blocks
 //!   nobody, even before its next probe.
 //! - Private addresses are never sent to a list.
 
@@ -24,12 +24,12 @@ use super::lookups::{LookupFailed, Lookups};
 const ALWAYS_LISTED: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
 const NEVER_LISTED: Ipv4Addr = Ipv4Addr::LOCALHOST;
 
-/// What a block list says of a client.
+/// The response of a block list for a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Listing {
     Miss,
     Hit(IpAddr),
-    /// An answer that is no hit, or none at all.
+    /// An answer code that is not a configured hit, or `None` if the query failed.
     Error(Option<IpAddr>),
 }
 
@@ -66,21 +66,21 @@ pub(super) async fn listing(lookups: Lookups<'_>, list: &BlockList, client: IpAd
     }
 }
 
-/// What the list answers for an address (sections 2.1 and 2.4).
+/// Returns the answer codes of the list for an address (sections 2.1 and 2.4).
 async fn codes(lookups: Lookups<'_>, list: &BlockList, address: IpAddr) -> Result<Vec<IpAddr>, LookupFailed> {
     let reverse = text_of(&Name::from(address));
     let digits = reverse.trim_end_matches("in-addr.arpa").trim_end_matches("ip6.arpa");
     lookups.addresses(&format!("{digits}{}", list.zone), false).await
 }
 
-/// What is wrong with the test entries of a list, as the end of a sentence.
+/// Probes the test entries of a list. Returns the problem, if any, as a phrase that follows the name of the list.
 async fn probe(lookups: Lookups<'_>, list: &BlockList) -> Result<Option<String>, LookupFailed> {
     if let Some(code) = codes(lookups, list, NEVER_LISTED.into()).await?.first() {
         return Ok(Some(format!(
             "answers {code} for {NEVER_LISTED}, which no list may have: its hits are ignored"
         )));
     }
-    // A list of IPv6 addresses has only the second form.
+    // A list of IPv6 addresses has only the IPv4-mapped test entry.
     for entry in [IpAddr::V4(ALWAYS_LISTED), IpAddr::V6(ALWAYS_LISTED.to_ipv6_mapped())] {
         if !codes(lookups, list, entry).await?.is_empty() {
             return Ok(None);
@@ -91,7 +91,7 @@ async fn probe(lookups: Lookups<'_>, list: &BlockList) -> Result<Option<String>,
     )))
 }
 
-/// Probes each block list, so that `holdfast status` names one that is broken.
+/// Probes each block list, so that `holdfast status` can report a broken list.
 pub struct BlockListProbe(pub Senders);
 
 impl Worker for BlockListProbe {

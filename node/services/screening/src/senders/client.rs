@@ -13,21 +13,21 @@ use super::lookups::{LookupFailed, Lookups};
 use super::outcome::{CheckResult, Outcome};
 use super::spf;
 
-/// The results for one client and sender.
+/// The check results for one client and sender.
 #[derive(Clone, Debug)]
 pub(super) struct Client {
     pub(super) address: IpAddr,
     pub(super) spf: CheckResult,
     pub(super) spf_of: SpfIdentity,
-    /// Whether a name in its PTR records leads back to it (RFC 8601 section 3).
+    /// Whether a name in the client's PTR records resolves back to its address (RFC 8601 section 3).
     pub(super) ptr: Outcome,
-    /// Whether the name in its HELO leads to it.
+    /// Whether the client's HELO name resolves to its address.
     pub(super) hello: Outcome,
-    /// For each block list, in the order of the cluster file.
+    /// The result from each block list, in the order of the cluster file.
     pub(super) listings: Vec<Listing>,
 }
 
-/// The domain that SPF has checked. `None` for an address literal, and for a HELO that is no name.
+/// The domain that SPF has checked. `None` for an address literal, and for a HELO argument that is not a domain name.
 #[derive(Clone, Debug)]
 pub(super) enum SpfIdentity {
     MailFrom(Option<Domain>),
@@ -36,7 +36,7 @@ pub(super) enum SpfIdentity {
 }
 
 impl Client {
-    /// Sends the confirmed name of the client to `named` as soon as it is known.
+    /// Runs all checks. Sends the confirmed name of the client to `name_tx` as soon as the name is known.
     pub(super) async fn check(
         lookups: Lookups<'_>,
         lists: &[BlockList],
@@ -80,7 +80,7 @@ impl Client {
         };
         let ptr = async {
             let (outcome, name) = ptr(lookups, address).await;
-            // The message may have been given up.
+            // The receiver is gone if the message has been aborted.
             let _ = named.send(name);
             outcome
         };
@@ -96,7 +96,7 @@ impl Client {
         }
     }
 
-    /// Whether the DNS has answered, and neither PTR nor HELO gives a name that leads to the client.
+    /// Whether the DNS has responded, and neither PTR nor HELO yields a name that resolves to the client.
     pub(super) fn is_nameless(&self) -> bool {
         matches!(self.ptr, Outcome::Fail | Outcome::PermError) && self.hello == Outcome::Fail
     }
@@ -117,7 +117,7 @@ fn outcome_of(leads_back: Result<bool, LookupFailed>) -> Outcome {
     }
 }
 
-/// The result, and the name that leads back to the address if that is a legal host name.
+/// Checks the PTR records. Returns the outcome, and the name that resolves back to the address if that name is a valid host name.
 async fn ptr(lookups: Lookups<'_>, address: IpAddr) -> (Outcome, Option<Domain>) {
     let Ok(names) = lookups.claimed_names(address).await else {
         return (Outcome::TempError, None);

@@ -1,4 +1,5 @@
-//! Verifies the DKIM signatures of a message (RFC 6376 section 6): first their header, and then the body for those that are left.
+//! Verifies the DKIM signatures of a message (RFC 6376 section 6): first against the header, and then against the body for the
+//! signatures that have not failed.
 
 use dkim::canonical::{Field, Form};
 use futures::{StreamExt, stream};
@@ -13,17 +14,17 @@ use super::signature::{BodyClaim, BodyHashes, MALFORMED, Signature};
 #[derive(Clone, Debug)]
 pub(super) struct SignatureResult {
     pub(super) checked: CheckResult,
-    /// Domain and selector; `None` if the field does not give them.
+    /// The domain and the selector; `None` if the field does not specify them.
     pub(super) by: Option<(Domain, Domain)>,
 }
 
-/// A signature whose header is checked.
+/// A signature that has been verified against the header, but not yet against the body.
 pub(super) struct PendingSignature {
     claim: Result<BodyClaim, CheckResult>,
     by: Option<(Domain, Domain)>,
 }
 
-/// Checks the header for the first [`SIGNATURES_MAX`] signatures.
+/// Verifies the first [`SIGNATURES_MAX`] signatures against the header.
 pub(super) async fn begin(lookups: Lookups<'_>, header: &[Field<'_>], now_s: u64) -> Vec<PendingSignature> {
     let fields = header.iter().filter(|field| field.is("DKIM-Signature"));
     let begin = |field| PendingSignature::of(lookups, field, header, now_s);
@@ -45,7 +46,7 @@ impl PendingSignature {
         Self { claim, by }
     }
 
-    /// The form in which it needs the hash of the body, if it still does.
+    /// Returns the canonicalization in which the body hash is needed, or `None` if the signature has already failed.
     pub(super) fn form(&self) -> Option<Form> {
         Some(self.claim.as_ref().ok()?.form)
     }
@@ -57,14 +58,15 @@ impl PendingSignature {
 }
 
 impl SignatureResult {
-    /// Its domain, if its result is `outcome`.
+    /// Returns the signing domain if the signature's result is `outcome`.
     pub(super) fn domain_if(&self, outcome: Outcome) -> Option<&Domain> {
         let (domain, _) = self.by.as_ref()?;
         (self.checked.outcome == outcome).then_some(domain)
     }
 }
 
-/// Checks the tags `v=` and `i=`, which ARC does not have in this sense.
+/// Checks the tags `v=` and `i=`, which have a different meaning in ARC. Returns whether the identity is in a subdomain of the
+/// signing domain.
 fn is_of_subdomain(signature: &Signature<'_>) -> Result<bool, CheckResult> {
     if signature.tag("v").as_deref() != Some("1") {
         return Err(MALFORMED);

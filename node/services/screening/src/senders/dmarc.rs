@@ -1,8 +1,8 @@
-//! DMARC (RFC 9989): whether SPF or DKIM has confirmed the domain in From, and what that domain asks for if not. The tree walk
-//! takes the place of the public suffix list. No reports are sent.
+//! DMARC (RFC 9989): checks whether SPF or DKIM has confirmed the domain in From, and which policy that domain requests
+//! otherwise. The DNS tree walk replaces the public suffix list. No reports are sent.
 //!
-//! Invariant: only names at or above the author's domain, and names within its organization, are looked up. A forger's own
-//! name servers have no say in the result.
+//! Invariant: only names at or above the author's domain, and names within its organization, are looked up. A forger's own name
+//! servers cannot influence the result.
 
 use std::collections::BTreeMap;
 use std::iter::successors;
@@ -15,7 +15,7 @@ use super::limits::DMARC_LABELS_MAX;
 use super::lookups::{LookupFailed, Lookups, is_within};
 use super::outcome::{CheckResult, Outcome};
 
-/// What a domain asks for mail that fails.
+/// The handling that a domain requests for mail that fails DMARC.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Policy {
     #[default]
@@ -24,15 +24,15 @@ pub(super) enum Policy {
     Reject,
 }
 
-/// The result for a message.
+/// The DMARC result for a message.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Dmarc {
     pub(super) checked: CheckResult,
-    /// [`Policy::None`] also if it is not known.
+    /// The policy; also [`Policy::None`] if the policy is unknown.
     pub(super) policy: Policy,
 }
 
-/// A domain that SPF or DKIM has confirmed, or could not check for now.
+/// A domain that SPF or DKIM has confirmed, or could not check because of a temporary error.
 #[derive(Clone, Copy)]
 pub(super) struct Identifier<'a> {
     pub(super) domain: &'a Domain,
@@ -71,7 +71,7 @@ impl Policy {
         all.into_iter().find(|policy| policy.name() == name)
     }
 
-    /// What applies while a domain tests this policy.
+    /// Returns the policy that applies while a domain has this policy in test mode.
     fn milder(self) -> Self {
         match self {
             Self::Reject => Self::Quarantine,
@@ -83,16 +83,17 @@ impl Policy {
 /// The relevant tags of a record (section 4.7).
 #[derive(Clone, Copy, Debug)]
 struct Record {
-    /// For the domain, for names below it, and for names below it that do not exist. `None` if DMARC does not apply.
+    /// The policies for the domain itself, for its subdomains, and for its non-existent subdomains. `None` if DMARC does not
+    /// apply.
     policies: Option<[Policy; 3]>,
-    /// `None` unless it has `psd=y` or `psd=n`.
+    /// `None` unless the record has `psd=y` or `psd=n`.
     is_public_suffix: Option<bool>,
     is_spf_strict: bool,
     is_dkim_strict: bool,
 }
 
 impl Record {
-    /// `None` unless exactly one of the texts is a DMARC record.
+    /// Returns `None` unless exactly one of the texts is a DMARC record.
     fn parse(texts: &[String]) -> Option<Self> {
         let [text] = Vec::from_iter(texts.iter().filter(|text| is_dmarc(text)))[..] else {
             return None;
@@ -140,8 +141,8 @@ impl<'a> Tree<'a> {
         matches!(self.cache.get(name), Some(Err(LookupFailed)))
     }
 
-    /// The last record that the walk from `domain` finds, with its name (section 4.10). A failure of the DNS above a record ends
-    /// the walk there: a broken top-level domain must not switch off the policies below it.
+    /// Returns the last record that the tree walk from `domain` finds, with its name (section 4.10). A DNS failure above a record
+    /// ends the walk at that record, because a broken top-level domain must not disable the policies below it.
     async fn top(&mut self, domain: &'a str) -> Result<Option<(&'a str, Record)>, LookupFailed> {
         let mut top = None;
         for name in walk(domain) {
@@ -159,7 +160,7 @@ impl<'a> Tree<'a> {
         Ok(top)
     }
 
-    /// Section 4.10.2.
+    /// Returns the organizational domain of `domain` (section 4.10.2).
     async fn organization(&mut self, domain: &'a str) -> Result<&'a str, LookupFailed> {
         Ok(match self.top(domain).await? {
             Some((suffix, record)) if record.is_public_suffix == Some(true) => {
@@ -171,7 +172,8 @@ impl<'a> Tree<'a> {
         })
     }
 
-    /// The record of the author's domain, else that of its organization, else that of its public suffix (section 4.10.1).
+    /// Returns the record and policy of the author's domain, else those of its organization, else those of its public suffix
+    /// (section 4.10.1).
     async fn policy_for(&mut self, author: &'a str) -> Result<Option<(Record, Policy)>, LookupFailed> {
         if let Some(record) = self.record(author).await? {
             return Ok(record.policies.map(|[own, ..]| (record, own)));
@@ -194,7 +196,7 @@ impl<'a> Tree<'a> {
     }
 
     async fn alignment(&mut self, author: &'a Domain, record: Record, identifiers: &[Identifier<'a>]) -> CheckResult {
-        // The usual case needs no walk.
+        // The common case needs no tree walk.
         if identifiers.iter().any(|it| it.is_confirmed && it.domain == author) {
             return Outcome::Pass.into();
         }
@@ -229,7 +231,8 @@ impl<'a> Tree<'a> {
             let is_cut = upwards(domain).any(|name| is_within(name, organization) && self.has_failed(name));
             return if is_cut { Err(LookupFailed) } else { Ok(false) };
         }
-        // A record that the walk could not get might join the two. One of a top-level domain would not.
+        // A record that the walk failed to fetch might put both domains into one organization. A record of a top-level domain
+        // would not.
         let is_open = upwards(organization).any(|name| name.contains('.') && self.has_failed(name));
         let is_related = upwards(organization).any(|name| name.contains('.') && is_within(domain, name));
         if is_open && is_related {
@@ -240,12 +243,12 @@ impl<'a> Tree<'a> {
     }
 }
 
-/// `domain` and every name above it.
+/// Returns `domain` and every name above it.
 fn upwards(domain: &str) -> impl Iterator<Item = &str> {
     successors(Some(domain), |name| Some(name.split_once('.')?.1))
 }
 
-/// The names at which a walk looks: eight at most.
+/// Returns the names that a tree walk queries: eight at most.
 fn walk(domain: &str) -> Vec<&str> {
     let is_visited = |name: &&str| *name == domain || name.split('.').count() <= DMARC_LABELS_MAX;
     upwards(domain).filter(is_visited).collect()

@@ -1,4 +1,4 @@
-//! Runs the checks that need the message, and holds the results of all.
+//! Runs the checks that need the message content, and holds the results of all checks.
 
 use ::dkim::canonical::{Body, Field, Form, fields};
 use futures::TryStreamExt;
@@ -23,7 +23,7 @@ pub(super) struct Evidence {
     /// `None` if the client is not the sender's own host.
     pub(super) client: Option<Client>,
     pub(super) author: Author,
-    /// Those that pass come first.
+    /// The DKIM results. Signatures that pass come first.
     pub(super) signatures: Vec<SignatureResult>,
     /// `None` unless a listed forwarder has sealed the message.
     pub(super) chain: Option<Chain>,
@@ -33,9 +33,9 @@ pub(super) struct Evidence {
 /// The author according to the From field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Author {
-    /// The first of addresses that have one domain.
+    /// The first address in From, when all addresses have the same domain.
     Address(Address),
-    /// It is missing, or names no domain, as in `From: Mail Delivery System`.
+    /// From is missing, or names no domain, as in `From: Mail Delivery System`.
     Nobody,
     /// A mail client may show a domain that we have not checked. The text says why.
     Unclear(&'static str),
@@ -81,7 +81,7 @@ impl Author {
 }
 
 impl Evidence {
-    /// Checks a message, while the checks of its `client` may still run.
+    /// Checks a message. The `client` checks may still be running.
     pub(super) async fn gather(
         dns: &dyn Dns,
         forwarders: &[Domain],
@@ -92,7 +92,7 @@ impl Evidence {
         let author = Author::of(content, &header);
         let signed = signatures(dns, forwarders, &author, &header, content);
         let (client, (signatures, chain)) = join(client, signed).await;
-        // As with a second From, the reader would see something that the domain has not signed.
+        // As with a second From field, a second Subject would show the reader something that the domain has not signed.
         let author = match signatures.iter().any(|signed| signed.checked == SECOND_SUBJECT) {
             true => Author::Unclear(SECOND_SUBJECT.reason),
             false => author,
@@ -113,7 +113,7 @@ impl Evidence {
         signatures.any(|signed| signed.domain_if(Outcome::Pass) == Some(domain))
     }
 
-    /// The result of SPF, if it was checked for exactly this domain.
+    /// Returns the SPF result, if SPF was checked for exactly this domain.
     pub(super) fn spf_of(&self, domain: &Domain) -> Option<Outcome> {
         let client = self.client.as_ref()?;
         (client.spf_of.domain() == Some(domain)).then_some(client.spf.outcome)
@@ -152,7 +152,7 @@ async fn signatures(
     (signatures, chain.map(|chain| chain.finish(&hashes)))
 }
 
-/// Reads the body once, however many signatures there are, and not at all without one.
+/// Computes the body hashes. Reads the body once, however many signatures there are, and not at all if there is no signature.
 async fn body_hashes(content: &Content, forms: Vec<Form>) -> std::io::Result<BodyHashes> {
     if forms.is_empty() {
         return Ok(BodyHashes::new());
@@ -186,7 +186,7 @@ async fn dmarc(dns: &dyn Dns, author: &Author, client: Option<&Client>, signatur
         })
     }));
     let dmarc = dmarc::check(Lookups::new(dns, RECORDS_FOUND_WITHIN), author, &identifiers).await;
-    // Behind a relay no policy applies: SPF might have passed.
+    // Behind a relay no policy applies, because SPF might have passed for the original client.
     match (client, dmarc.checked.outcome) {
         (None, Outcome::Fail) => without_policy(Outcome::None.because("SPF cannot be checked behind a relay")),
         (None, Outcome::TempError) => without_policy(dmarc.checked),

@@ -1,9 +1,9 @@
 //! Removes Authentication-Results fields with our name from an incoming message stream (RFC 8601 section 5). Mail clients and
-//! scripts trust such a field, so only we may write one.
+//! scripts trust such a field, so only we may write it.
 //!
 //! Invariants
-//! - Every other byte passes as it came, however the message is cut into pieces.
-//! - It holds back at most [`RESULTS_NAMED_WITHIN_BYTES`].
+//! - Every other byte passes unchanged, however the message is split into chunks.
+//! - The filter buffers at most [`RESULTS_LOOKAHEAD_BYTES`].
 
 use std::borrow::Cow;
 
@@ -41,7 +41,7 @@ impl ForgedResultsFilter {
         }
     }
 
-    /// Takes the next bytes, with CR and LF only as a pair, and gives those that are known to stay.
+    /// Processes the next bytes, in which CR and LF occur only as a pair. Returns the bytes that are known to be retained.
     pub fn push<'a>(&mut self, bytes: &'a [u8]) -> Cow<'a, [u8]> {
         if self.state == FilterState::Body {
             return Cow::Borrowed(bytes);
@@ -115,7 +115,7 @@ impl ForgedResultsFilter {
             let statements = statements(value);
             let first = statements.iter().flatten().next();
             let is_named = statements.iter().rev().skip(1).any(|words| !words.is_empty());
-            // OpenDKIM puts the id of the transaction behind a slash.
+            // OpenDKIM appends a slash and the transaction id to the name.
             let name = first.and_then(|word| Domain::new(word.split('/').next()?.trim()).ok());
             name.as_ref() == Some(&self.our_name) || is_cut && !is_named
         })

@@ -14,19 +14,19 @@ use super::outcome::Outcome;
 
 const RESOLVER_FAILS: &str = "the DNS gave no answer about the senders of the latest messages: look at the resolver";
 
-/// Counts results, and errors in a row.
+/// Counts check results and consecutive errors.
 pub(super) struct Health {
-    /// Messages for which the DNS gave no answer about the author.
+    /// The number of consecutive messages for which the DNS lookup of the author failed.
     resolver: AtomicU32,
-    /// In the order of the cluster file.
+    /// The health of each block list, in the order of the cluster file.
     lists: Vec<ListHealth>,
 }
 
 struct ListHealth {
     name: String,
-    /// Messages in a row for which it has failed.
+    /// The number of consecutive messages for which the list has failed.
     errors: AtomicU32,
-    /// What its last probe has found wrong.
+    /// The problem that the last probe found.
     fault: Mutex<Option<String>>,
 }
 
@@ -73,7 +73,8 @@ impl Health {
         *list.fault.lock().unwrap_or_else(PoisonError::into_inner) = fault;
     }
 
-    /// One line for each that has failed its probe, or has failed for the last [`ERRORS_IN_A_ROW_MAX`] messages.
+    /// Returns one line for each block list that has failed its probe, and for each block list or resolver that has failed for
+    /// the last [`CONSECUTIVE_ERRORS_MAX`] messages.
     pub(super) fn problems(&self) -> Vec<String> {
         let fails = |errors: &AtomicU32| errors.load(Relaxed) >= ERRORS_IN_A_ROW_MAX;
         let resolver = fails(&self.resolver).then(|| RESOLVER_FAILS.to_owned());

@@ -1,4 +1,4 @@
-//! Turns the check results into findings, and into the identity that other steps may trust. Pure.
+//! Turns the check results into findings, and into the identity that other steps may trust. Does no I/O.
 //!
 //! | DMARC | the domain asks for | action |
 //! |---|---|---|
@@ -38,7 +38,7 @@ pub(super) fn identity(evidence: &Evidence, sender: &ReversePath) -> Identity {
     }
 }
 
-/// The finding about the sender, and one about its host if that is known.
+/// Returns the finding about the sender, and a finding about the sender's host if that host is known.
 pub(super) fn findings(evidence: &Evidence, our_name: &Domain, lists: &[BlockList]) -> Vec<Finding> {
     let (action, reason) = by_dmarc(evidence);
     let sender = Finding {
@@ -80,7 +80,8 @@ fn by_dmarc(evidence: &Evidence) -> (Action, String) {
     }
 }
 
-/// A mailing list or a forwarder breaks DMARC too. It has a name, and is in no block list.
+/// Returns a reason to suspect the client. Mailing lists and forwarders break DMARC too, but their hosts have a name and are in
+/// no block list.
 fn suspicion(client: &Client) -> Option<&'static str> {
     if client.listings.iter().any(|listing| matches!(listing, Listing::Hit(_))) {
         return Some("the client is in a block list");

@@ -5,33 +5,33 @@ use std::time::Duration;
 use mail_model::limits::DOMAIN_BYTES_MAX;
 use net::limits::QUESTION_WITHIN;
 
-/// Time for the look-ups of SPF, PTR, HELO and block lists, which run side by side (RFC 7208 section 4.6.4).
+/// Timeout for the lookups of SPF, PTR, HELO and block lists, which run concurrently (RFC 7208 section 4.6.4).
 pub const CLIENT_CHECKED_WITHIN: Duration = Duration::from_secs(20);
-/// Time for the look-ups of the keys of one message, and again for those of DMARC.
+/// Timeout for the key lookups of one message, and separately for its DMARC lookups.
 pub const RECORDS_FOUND_WITHIN: Duration = Duration::from_secs(20);
 
-/// Names in the PTR answer for a client whose addresses are looked up.
+/// Maximum number of names from a client's PTR answer whose addresses are looked up.
 pub const PTR_NAMES_MAX: usize = 3;
 
-/// DKIM signatures of a message that are verified, from the top.
+/// Maximum number of DKIM signatures of a message that are verified, counted from the top of the header.
 pub const SIGNATURES_MAX: usize = 8;
-/// Keys of one message that are looked up at once, for DKIM and again for ARC.
+/// Maximum concurrent key lookups for one message, for DKIM and separately for ARC.
 pub const KEYS_AT_ONCE: usize = 4;
-/// Sets of an ARC chain. A longer chain fails.
+/// Maximum number of sets in an ARC chain. A longer chain fails.
 pub const ARC_SETS_MAX: usize = 10;
-/// Labels of the longest name above a domain at which DMARC looks for a record (RFC 9989 section 4.10).
+/// The number of labels of the longest name above a domain at which DMARC looks for a record (RFC 9989 section 4.10).
 pub const DMARC_LABELS_MAX: usize = 7;
 
-/// Bytes of our Authentication-Results field. It leaves out the signatures that do not fit.
+/// Maximum size of our Authentication-Results field. Signatures that do not fit are omitted.
 pub const RESULTS_BYTES_MAX: usize = 2_560;
-/// Bytes within which a foreign Authentication-Results field must name its server. Otherwise it is removed.
+/// A foreign Authentication-Results field must name its server within this many bytes. Otherwise the field is removed.
 pub const RESULTS_NAMED_WITHIN_BYTES: usize = 2_048;
 
-/// Messages in a row for which the resolver or a block list fails, until `holdfast status` says so.
+/// The number of consecutive messages for which the resolver or a block list must fail before `holdfast status` reports it.
 pub const ERRORS_IN_A_ROW_MAX: u32 = 5;
 /// Time between two probes of the test entries of a block list.
 pub const BLOCK_LIST_PROBE_INTERVAL: Duration = Duration::from_secs(300);
-/// The same after a probe has failed.
+/// The probe interval after a probe has failed.
 pub const BLOCK_LIST_RETRY_INTERVAL: Duration = Duration::from_secs(30);
 
 // One query that times out leaves time for the others.

@@ -1,7 +1,7 @@
 //! The DNS queries of one check, under one deadline.
 //!
-//! Invariant: each check has a deadline of its own. So the slow name servers of a forger cannot use up the time in which we
-//! find the policy of the forged domain.
+//! Invariant: each check has its own deadline. Hence the slow name servers of a forger cannot use up the time needed to find the
+//! policy of the forged domain.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -55,13 +55,13 @@ impl<'a> Lookups<'a> {
         Ok(self.ask(name, RecordType::TXT).await?.texts().collect())
     }
 
-    /// The A records of `name`, or its AAAA records.
+    /// Returns the A records of `name`, or with `is_ipv6` its AAAA records.
     pub(super) async fn addresses(self, name: &str, is_ipv6: bool) -> Result<Vec<IpAddr>, LookupFailed> {
         let kind = if is_ipv6 { RecordType::AAAA } else { RecordType::A };
         Ok(self.ask(name, kind).await?.addresses().collect())
     }
 
-    /// The hosts that the MX records of `name` give.
+    /// Returns the hosts in the MX records of `name`.
     pub(super) async fn exchanges(self, name: &str) -> Result<Vec<String>, LookupFailed> {
         Ok(hosts(&self.ask(name, RecordType::MX).await?))
     }
@@ -86,7 +86,7 @@ fn hosts(answer: &Answer) -> Vec<String> {
     answer.records.iter().filter_map(host).collect()
 }
 
-/// Whether `name` is `domain`, or below it. Both are in lower case, without a final dot.
+/// Whether `name` is `domain` or a subdomain of it. Both are in lower case, without a final dot.
 pub(super) fn is_within(name: &str, domain: &str) -> bool {
     let before = name.strip_suffix(domain);
     before.is_some_and(|before| before.is_empty() || before.ends_with('.'))

@@ -8,7 +8,7 @@
 //! | | what follows from that | `judgement`, `results`, `health` |
 //!
 //! Invariants
-//! - A DNS failure makes no check fail. By itself it leads neither to Junk nor to a refusal.
+//! - A DNS failure makes no check fail. By itself, a DNS failure leads neither to Junk nor to a refusal.
 //! - `limits` bounds the lookups and the time per message. The body is read at most once.
 //! - The verifiers of `mail_auth` are not used: they need the whole message in memory, and their own DNS client.
 //!
@@ -51,7 +51,7 @@ use self::limits::CLIENT_CHECKED_WITHIN;
 use self::lookups::{Dns, Lookups};
 use super::{Content, Envelope, Finding};
 
-/// The checks of one node. Cheap to clone.
+/// The sender checks of one node. Cheap to clone.
 #[derive(Clone)]
 pub struct Senders(Arc<Site>);
 
@@ -64,7 +64,7 @@ struct Site {
     health: Health,
 }
 
-/// The checks of a client, which run while its message arrives. They end when this is dropped.
+/// The checks of a client, which run while its message arrives. Dropping this value aborts them.
 #[derive(Default)]
 pub struct Pending {
     checks: Option<AbortOnDropHandle<Client>>,
@@ -72,7 +72,8 @@ pub struct Pending {
 }
 
 impl Pending {
-    /// The name in the client's PTR record, if it leads back to the client. Waits for no other check. Only the first call gets it.
+    /// Returns the name in the client's PTR record, if that name resolves back to the client. Waits for no other check. Only the
+    /// first call returns the name.
     pub fn client_name(&mut self) -> impl Future<Output = Option<Domain>> + use<> {
         let name = self.name.take();
         async move { name?.await.ok()? }
@@ -84,9 +85,9 @@ impl Pending {
 pub struct Identity {
     /// `None` unless From clearly names one domain.
     pub author: Option<Address>,
-    /// Whether DMARC, SPF or DKIM confirms that domain, or a listed forwarder.
+    /// Whether DMARC, SPF, DKIM or a listed forwarder confirms the author's domain.
     pub(crate) is_author_confirmed: bool,
-    /// Whether SPF or DKIM confirms the domain of the reverse path, and SPF does not speak against it.
+    /// Whether SPF or DKIM confirms the domain of the reverse path, and SPF does not contradict that.
     pub is_sender_confirmed: bool,
 }
 
@@ -107,7 +108,7 @@ impl Senders {
         }))
     }
 
-    /// Returns the filter that removes forged results from one message on its way to the store.
+    /// Returns the filter that removes forged Authentication-Results fields from one message before it is stored.
     pub fn forgeries(&self) -> ForgedResultsFilter {
         ForgedResultsFilter::new(self.0.name.clone())
     }
@@ -133,7 +134,7 @@ impl Senders {
     /// Finishes the checks for a complete message.
     pub async fn judge(&self, pending: Pending, envelope: &Envelope, content: &Content) -> (Identity, Vec<Finding>) {
         let site = &*self.0;
-        // Without its results the client would pass for a relay.
+        // Panic if the client checks fail to finish: without their results the client would be treated as a relay.
         let client = async { Some(pending.checks?.await.expect("the checks of a client end with a result")) };
         let evidence = Box::pin(Evidence::gather(&*site.dns, &site.forwarders, client, content)).await;
         if !envelope.is_trial {

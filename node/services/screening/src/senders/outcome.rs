@@ -11,13 +11,13 @@ pub(super) enum Outcome {
     Fail,
     SoftFail,
     Neutral,
-    /// The DNS gave no answer. Another attempt may have another result.
+    /// The DNS lookup failed. Another attempt may have a different result.
     TempError,
-    /// A record or a field is malformed, or beyond a limit.
+    /// A record or a field is malformed, or exceeds a limit.
     PermError,
 }
 
-/// A result, and its reason where the result does not say all.
+/// An outcome, with a reason if the outcome alone does not explain it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct CheckResult {
     pub(super) outcome: Outcome,

@@ -1,4 +1,4 @@
-//! The field Authentication-Results (RFC 8601): writes ours, and reads those of others.
+//! The Authentication-Results header field (RFC 8601): writes our field, and parses the fields of other servers.
 
 use std::mem::take;
 

@@ -1,4 +1,4 @@
-//! One signature in a header field, and its key: what DKIM (RFC 6376, 8301, 8463) and ARC (RFC 8617) have in common.
+//! A signature in a header field, and its key: the parts that DKIM (RFC 6376, 8301, 8463) and ARC (RFC 8617) have in common.
 //!
 //! Invariant: a signature passes only if it covers From and the whole body. `l=` is ignored, since anybody could append to a body
 //! whose end is not signed. A signature does not pass if a second Subject, To or similar field was added above the signed one.
@@ -16,7 +16,7 @@ use mail_model::Domain;
 use super::lookups::Lookups;
 use super::outcome::{CheckResult, Outcome};
 
-/// The SHA-256 of a body in each form that some signature needs.
+/// The SHA-256 hash of the body in each canonicalization that some signature needs.
 pub(super) type BodyHashes = BTreeMap<Form, Vec<u8>>;
 
 /// A field with the tags `a=`, `b=`, `d=` and `s=`.
@@ -27,7 +27,7 @@ pub(super) struct Signature<'a> {
     pub(super) selector: Domain,
 }
 
-/// The body hash that a signature claims. It counts once the header signature is verified.
+/// The body hash that a signature claims. The claim is meaningful only after the header signature is verified.
 pub(super) struct BodyClaim {
     pub(super) form: Form,
     hash: Vec<u8>,
@@ -50,7 +50,8 @@ impl<'a> Signature<'a> {
         tag(self.tags, name)
     }
 
-    /// Verifies a signature of the fields that its `h=` names. `is_of_subdomain` says that it claims to sign for one.
+    /// Verifies the signature over the fields that its `h=` tag names. `has_subdomain_identity` is true if the signature claims
+    /// to sign for a subdomain.
     pub(super) async fn verify_header(
         &self,
         lookups: Lookups<'_>,
@@ -77,7 +78,7 @@ impl<'a> Signature<'a> {
         Ok(BodyClaim { form, hash })
     }
 
-    /// Verifies a signature of `fields`, followed by its own field.
+    /// Verifies the signature over `fields`, followed by the signature's own field.
     pub(super) fn verify(&self, key: &Key, fields: &[Field<'_>], form: Form) -> Result<(), CheckResult> {
         let signature = base64_of(self.tag("b")).ok_or(MALFORMED)?;
         let value = self.without_signature();
@@ -97,7 +98,7 @@ impl<'a> Signature<'a> {
         verified.map_err(|_| Outcome::Fail.because("the signature does not match the header"))
     }
 
-    /// Its value with an empty `b=`.
+    /// Returns the field's value with an empty `b=` tag.
     fn without_signature(&self) -> String {
         let emptied = |tag: &'a str| match tag.split_once('=') {
             Some((name, _)) if name.trim() == "b" => &tag[..=name.len()],
@@ -106,7 +107,7 @@ impl<'a> Signature<'a> {
         Vec::from_iter(self.tags.split(';').map(emptied)).join(";")
     }
 
-    /// Looks up its key (RFC 6376 section 6.1.2).
+    /// Looks up the signature's public key (RFC 6376 section 6.1.2).
     pub(super) async fn key(&self, lookups: Lookups<'_>, is_of_subdomain: bool) -> Result<Key, CheckResult> {
         let flaw = |reason| Outcome::PermError.because(reason);
         let algorithm = match self.tag("a").ok_or(MALFORMED)?.to_ascii_lowercase().as_str() {
@@ -129,7 +130,8 @@ impl<'a> Signature<'a> {
             None => Err(flaw("the key is malformed")),
             Some(public) if public.is_empty() => Err(flaw("the key is revoked")),
             Some(_) if !is_fit => Err(flaw("the key is not for such a signature")),
-            // RFC 6376 section 3.6.1: such a message counts as unsigned. An ARC chain would break instead.
+            // RFC 6376 section 3.6.1: a message signed with a testing key counts as unsigned. This is not applied to ARC, where
+            // it would break the chain.
             Some(_) if self.field.is("DKIM-Signature") && lists("t", &["y"]).unwrap_or(false) => {
                 Err(Outcome::Neutral.because("the key is for testing"))
             }
@@ -159,16 +161,17 @@ pub(super) const MALFORMED: CheckResult = CheckResult {
     reason: "the signature is malformed",
 };
 
-/// A second Subject stands above the one that is signed.
+/// The result if an unsigned second Subject appears above the signed Subject.
 pub(super) const SECOND_SUBJECT: CheckResult = CheckResult {
     outcome: Outcome::PermError,
     reason: "a second Subject is not signed",
 };
 
-/// Fields that may stand once, and decide what a reader sees.
+/// Header fields that may appear only once, and that determine what a reader sees.
 const DISPLAYED: [&str; 7] = ["subject", "from", "to", "cc", "reply-to", "date", "content-type"];
 
-/// A signature covers the lowest fields of a name, and mail clients show the topmost (RFC 6376 section 8.15).
+/// Fails if a displayed field appears more often than it is signed. A signature covers the bottommost fields of a name, whereas
+/// mail clients show the topmost (RFC 6376 section 8.15).
 fn check_repeated_fields(header: &[Field<'_>], names: &str) -> Result<(), CheckResult> {
     let is_repeated = |name: &&str| {
         let signed = names.split(':').filter(|signed| signed == name).count();
@@ -181,7 +184,8 @@ fn check_repeated_fields(header: &[Field<'_>], names: &str) -> Result<(), CheckR
     }
 }
 
-/// The fields for the lower-case names of `h=`: of several with one name, the lowest first (RFC 6376 section 5.4.2).
+/// Selects the fields for the lower-case names of `h=`. Of several fields with the same name, the bottommost is selected first
+/// (RFC 6376 section 5.4.2).
 fn named<'a>(header: impl Iterator<Item = &'a Field<'a>>, names: &str) -> Vec<Field<'a>> {
     let mut left: HashMap<_, Vec<_>> = HashMap::new();
     for field in header {

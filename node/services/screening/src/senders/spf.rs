@@ -1,4 +1,4 @@
-//! Runs the SPF check of the crate `spf` on our look-ups, and gives its result in the words of RFC 8601.
+//! Runs the SPF check of the crate `spf` with our DNS lookups, and converts its result to the terms of RFC 8601.
 
 use std::net::IpAddr;
 

@@ -1,4 +1,4 @@
-//! A zone in place of the DNS.
+//! A test zone that replaces the DNS.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -16,14 +16,14 @@ use super::Senders;
 use super::lookups::{Dns, is_within};
 
 impl Senders {
-    /// With the lines of a [`Zone`] as all of the DNS.
+    /// Creates the sender checks with the lines of a [`Zone`] as the only DNS records.
     pub fn in_zone(lines: &str, config: &InboundConfig, name: Domain) -> Self {
         Self::with(Box::new(Zone::new(lines)), config, name)
     }
 }
 
-/// Lines of name, type and data. For a name of the type `FAIL` the server fails, and for one of the type `HANG` it never answers.
-/// For one of the type `SLOW` it answers after so many seconds.
+/// A zone given as lines of name, type and data. Three pseudo-types inject faults: for `FAIL` the server fails, for `HANG` it
+/// never responds, and for `SLOW` it responds after the given number of seconds.
 #[derive(Clone)]
 pub(super) struct Zone {
     lines: String,

@@ -1,4 +1,4 @@
-//! The replies to a sender that has used up a budget.
+//! Tests of the replies to a sender that has exhausted a budget.
 
 use std::time::Duration;
 
@@ -136,7 +136,7 @@ async fn a_network_that_guesses_addresses_waits_after_each_refusal() {
     tokio::time::pause();
     while node.services.budgets.senders.count_refused(unauthenticated_client()) < REFUSED_PAUSE_MAX {}
     let begun = Instant::now();
-    // An address literal needs no directory, which would let the stopped clock jump.
+    // Use an address literal: a directory lookup would let the paused clock advance.
     client.run("C: RCPT TO:<nobody@[192.0.2.1]>\nS: 550 …").await;
     assert_eq!(begun.elapsed(), Duration::ZERO);
     client.run("C: NOOP\nS: 250 …").await;

@@ -1,4 +1,4 @@
-//! Messages that arrive whole.
+//! Tests of messages that arrive completely.
 
 use delivery::log::LoggedOutcome;
 use node_testing::node_with_accounts;

@@ -1,4 +1,4 @@
-//! Groups that fail while others do not (DESIGN M13, P6).
+//! Tests in which some groups fail while others do not (DESIGN M13, P6).
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use smtp_wire::limits::FINAL_REPLY_TIME_MAX;
 
 use super::*;
 
-/// Two accounts in different groups, and the group of the second.
+/// Asserts that the two accounts are in different groups, and returns the group of the second account.
 pub(super) async fn two_groups(node: &FaultyNode) -> GroupId {
     let one = account(&node.services, "user1").await.group();
     let two = account(&node.services, "user2").await.group();
@@ -126,7 +126,7 @@ async fn lmtp_answers_each_recipient_by_its_own_group() {
     assert!(reply.starts_with("250 2.0.0 delivered as "), "{reply}");
     client.run("S: 451 4.3.0 not stored for now, try later").await;
     node.groups.set(group, None);
-    // It is sent again to whom it was refused, and was there already.
+    // The message is resent to the recipient for whom it was refused, and turns out to be stored already.
     let second = deliver(&mut client, &BOTH[1..], MESSAGE).await;
     assert_eq!(second, format!("250 2.0.0 delivered before as {}", id_of(&reply)));
     for name in ["user1", "user2"] {
@@ -148,7 +148,7 @@ async fn a_group_that_hangs_makes_the_reply_451_in_time() {
         "RCPT does not wait for the group"
     );
     client.run("C: DATA\nS: 354 …\nC: x").await;
-    // From here on nothing waits for anything but the clock.
+    // From here on, the test waits only for timers.
     tokio::time::pause();
     let begun = tokio::time::Instant::now();
     client.run("C: .\nS: 451 4.3.0 not stored for now, try later").await;

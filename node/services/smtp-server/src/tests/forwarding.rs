@@ -1,4 +1,4 @@
-//! Forwarded mail keeps its origin: personal lists, the original recipient, full members, and SRS addresses.
+//! Tests that forwarded mail keeps its origin: personal lists, the original recipient, members over quota, and SRS addresses.
 
 use cluster_directory::{AddAlias, RuleEffect, SetForwarding, SetQuota};
 use mailstore::record::LocalCopy;
@@ -35,7 +35,8 @@ async fn alias(node: &TestNode, name: &str, targets: Vec<Target>) {
         .unwrap();
 }
 
-/// The site calls `club.example` Junk. Ann allows one sender there, denies `ads@`, and calls `more@` Junk.
+/// The site's list classifies `club.example` as Junk. Ann allows one sender in that domain, denies `ads@`, and classifies `more@`
+/// as Junk.
 async fn node_with_rules() -> TestNode {
     let node = node_at_forwarding_level(2).await;
     for (owner, effect, pattern) in [
@@ -78,7 +79,7 @@ async fn denied_mail_that_cannot_be_refused_stays_in_the_forwarders_junk() {
     let rows = queued(&node, &reply).await;
     assert_eq!(recipients(&rows), ["two@far.example"]);
     assert_eq!(rows[0].row.recipients[0].copy(), Some(LocalCopy::Missing));
-    // Of more than one piece, so that her group needs it while it arrives.
+    // The message is larger than one piece, so Ann's group must receive it while it arrives.
     let large = format!("Subject: 2\r\n\r\n{}", "some text\r\n".repeat(30_000));
     let both = ["<user1@demo.test>", "<user2@demo.test>"];
     assert!(
@@ -167,12 +168,12 @@ async fn a_full_member_does_not_stop_an_alias_for_its_members_elsewhere() {
         .iter()
         .map(|delivery| (delivery.row().account, delivery.row().enforces_quota));
     assert_eq!(Vec::from_iter(waiting), [(bob, true); 2]);
-    // Ann's own forwarding depends on her copy.
+    // Ann's own forwarding requires that her local copy is stored.
     let reply = send(&mut client, "<a@a.example>", &["<user1@demo.test>"], "Subject: 3").await;
     assert!(reply.starts_with("552 5.2.2 "), "{reply}");
 }
 
-/// The reverse path with which mail of `sender` is forwarded.
+/// Returns the reverse path with which mail from `sender` is forwarded.
 async fn rewritten(node: &TestNode, client: &mut Client, sender: &str) -> String {
     let reply = send(client, &format!("<{sender}>"), &["<team@demo.test>"], "Subject: x").await;
     let path = queued(node, &reply).await[0].message.envelope.sender.to_string();
@@ -198,7 +199,7 @@ async fn an_srs_address_passes_sender_verification_and_takes_only_bounces() {
         .await;
     let reply = client.ask("Subject: spam\r\n\r\n.").await;
     assert_eq!(reply, "550 5.7.1 this address accepts only bounces");
-    // Another recipient must not be refused with it.
+    // Another recipient must not be refused together with the SRS address.
     assert!(
         reply_to_rcpt(&mut client, "eve@far.example", BOB)
             .await

@@ -1,4 +1,4 @@
-//! The allow and deny lists, as senders and recipients meet them.
+//! Tests of the allow and deny lists, as senders and recipients experience them.
 
 use ::screening::lists::{SetRuleError, set_rule};
 use cluster_config::{InboundConfig, ListKind, ListSource, Subscription};
@@ -68,7 +68,7 @@ async fn a_persons_list_decides_before_the_sites_and_only_for_that_person() {
         [(1, 0), (0, 1)]
     );
     assert!(inbox(services, BOTH[0]).await[0].contains("the recipient's list says allow"));
-    // Behind LMTP the client is not the sender's host.
+    // With LMTP, the client is not the sender's host.
     let mut client = greeted(services, Profile::Lmtp).await;
     assert!(deliver(&mut client, &BOTH[1..], "\r\n3").await.starts_with("250 "));
     set(services, None, RuleEffect::Junk, "eve@far.example").await.unwrap();
@@ -91,7 +91,7 @@ async fn i25_no_rule_allows_everybody_and_each_counts_its_hits() {
             "{pattern}"
         );
     }
-    // Each of them passes alone, and two administrators set them at the same time.
+    // Each rule is acceptable alone, and two administrators set them at the same time.
     let (one, other) = tokio::join!(allow("32.0.0.0/3"), allow("64.0.0.0/3"));
     assert!(matches!(
         (one, other),

@@ -1,4 +1,4 @@
-//! What LMTP has of its own (RFC 2033).
+//! Tests of the behavior that is specific to LMTP (RFC 2033).
 
 use node_testing::node_with_accounts;
 use smtp_wire::Profile;

@@ -1,4 +1,4 @@
-//! SMTP, LMTP and submission over a stream in memory, against a node in memory.
+//! Tests of SMTP, LMTP and submission over an in-memory stream, against an in-memory node.
 
 mod budgets;
 mod deliveries;
@@ -29,7 +29,7 @@ use smtp_wire::Profile;
 use super::serve;
 use crate::SmtpContext;
 
-/// A client far away.
+/// The address of a remote client.
 const ELSEWHERE: [u8; 4] = [192, 0, 2, 7];
 
 fn connect(services: &TestServices, profile: Profile) -> Client {
@@ -64,7 +64,7 @@ async fn deliver(client: &mut Client, recipients: &[&str], message: &str) -> Str
     client.ask(&format!("{message}\r\n.")).await
 }
 
-/// The id that a reply names.
+/// Returns the id in a reply.
 fn id_of(reply: &str) -> &str {
     reply.rsplit(' ').next().expect("a word")
 }
@@ -76,7 +76,7 @@ async fn account(services: &TestServices, name: &str) -> Account {
     services.store.account(user.account, user.group)
 }
 
-/// The messages in the INBOX of an account, oldest first; the store's own check finds nothing wrong with it.
+/// Returns the messages in the INBOX of an account, oldest first, and asserts that the store's consistency check passes.
 async fn inbox(services: &TestServices, name: &str) -> Vec<String> {
     let account = account(services, name).await;
     let report = account.check().await.expect("checks");

@@ -1,4 +1,4 @@
-//! Mail for other sites: who may send it, and what is queued.
+//! Tests of mail for other sites: who may send it, and what is queued.
 
 use cluster_directory::{AddAlias, Allowance, SetAllowance, SetCatchAll, SetForwarding, SetQuota};
 use dkim::Dkim;
@@ -13,7 +13,8 @@ use super::*;
 const NOT_RELAYED: &str = "550 5.7.1 mail to other sites is not accepted here";
 const UNAUTHENTICATED_IP: &str = "192.0.2.7";
 
-/// A client that has said its name, and what it was offered. For submission it has logged in as `user1`.
+/// Returns a client that has sent its greeting, and the extensions that it was offered. For submission, the client is logged in
+/// as `user1`.
 async fn client(node: &TestNode, profile: Profile, from: &str) -> (Client, String) {
     let mut client = connect_from(&node.services, profile, Peer::Ip(from.parse().unwrap()), None);
     client.run("S: 220 …").await;
@@ -44,7 +45,7 @@ pub(super) async fn reply_to_rcpt(client: &mut Client, sender: &str, recipient: 
     client.ask(&format!("RCPT TO:<{recipient}>")).await
 }
 
-/// The reply to a message. Each path has its brackets and parameters.
+/// Sends a message and returns the final reply. Each path includes its angle brackets and parameters.
 pub(super) async fn send(client: &mut Client, sender: &str, recipients: &[&str], header: &str) -> String {
     client.run(&format!("C: MAIL FROM:{sender}\nS: 250 …")).await;
     for recipient in recipients {
@@ -54,7 +55,7 @@ pub(super) async fn send(client: &mut Client, sender: &str, recipients: &[&str],
     client.ask(&format!("{header}\r\n\r\ntext\r\n.")).await
 }
 
-/// The rows of the message that a reply names.
+/// Returns the queue rows of the message whose id is in `reply`.
 pub(super) async fn queued(node: &TestNode, reply: &str) -> Vec<OutboundEntry> {
     assert!(reply.starts_with("250 2.0.0 queued as "), "{reply}");
     let mut rows = all_queued(node).await;
@@ -90,7 +91,7 @@ async fn node_that_forwards() -> TestNode {
     with_forwards(node_with_outbound(2).await).await
 }
 
-/// `user1` is forwarded to `one@far.example` with a copy, and `team` leads to `two@far.example`.
+/// Forwards `user1` to `one@far.example` with a local copy, and makes `team` an alias for `two@far.example`.
 pub(super) async fn with_forwards(node: TestNode) -> TestNode {
     let far = |text| vec![Target::Remote(address(text))];
     let forwarding = SetForwarding {
@@ -120,7 +121,7 @@ async fn only_users_and_relay_hosts_may_relay_and_are_offered_dsn() {
         (Profile::Smtp, "::ffff:192.0.2.7", false),
         (Profile::Smtp, "::10.1.2.3", false),
         (Profile::Smtp, "64:ff9b::10.1.2.3", false),
-        // A balancer that names no client.
+        // A load balancer that names no client.
         (Profile::Smtp, "10.1.0.9", false),
         (Profile::Smtp, "::ffff:10.1.0.9", false),
         (Profile::Lmtp, "10.1.2.3", false),
@@ -248,7 +249,7 @@ async fn forwarded_mail_gets_an_srs_sender_that_accepts_only_bounces() {
         );
     }
 
-    // A forged sender of ours does not pass as such, and one recipient does not learn of the other.
+    // A forged sender in our domain is not trusted as ours, and neither recipient learns of the other.
     let both = ["<user1@demo.test>", "<team@demo.test>"];
     let reply = send(
         &mut unauthenticated_client(&node).await,

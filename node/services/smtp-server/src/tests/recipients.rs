@@ -1,4 +1,4 @@
-//! Whom a recipient stands for, and who is refused.
+//! Tests of how recipients resolve to accounts, and of which recipients are refused.
 
 use cluster_directory::{AddAlias, DisableAccount, SetCatchAll, SetQuota};
 use delivery::log::LoggedOutcome;
@@ -43,7 +43,7 @@ async fn aliases_details_and_the_catch_all_lead_to_accounts_once() {
             messages[0]
         );
     }
-    // One line for each recipient and account.
+    // The log has one line for each pair of recipient and account.
     assert_eq!(logged(services, id_of(&reply)).await.len(), 5);
 }
 
@@ -141,7 +141,8 @@ async fn full_mailbox_is_reported_at_rcpt() {
     assert_eq!(reply, too_large, "who did not say so before hears it now");
     let reply = deliver(&mut client, &["user1@demo.test"], &"x".repeat(1_500)).await;
     assert!(reply.starts_with("250 "), "{reply}");
-    // Team members with free quota get the mail at once, and it is held for the others. A single full mailbox is reported.
+    // Team members with free quota get the mail at once, and the mail is held for the other members. If the only recipient is
+    // full, that is reported.
     let script = "C: MAIL FROM:<ann@example.org> SIZE=1000
         S: 250 …
         C: RCPT TO:<user1@demo.test>
@@ -155,7 +156,7 @@ async fn full_mailbox_is_reported_at_rcpt() {
     let reply = client.ask(&format!("{large}\r\n.")).await;
     assert!(reply.starts_with("250 2.0.0 queued as "), "{reply}");
     assert_eq!(inbox(services, "user2").await.len(), 1);
-    // Without SIZE it is known once the message is there.
+    // Without SIZE, the quota is checked only after the message has arrived.
     let reply = deliver(&mut client, &["user1@demo.test"], &large).await;
     assert_eq!(reply, "452 4.2.2 the recipient's mailbox is full");
     let reply = deliver(&mut client, &["user1@demo.test", "user2@demo.test"], &large).await;

@@ -1,4 +1,4 @@
-//! The same message sent again (DESIGN M14).
+//! Tests of sending the same message again (DESIGN M14).
 
 use delivery::log::LoggedOutcome;
 use net::connection::Connection;
@@ -23,7 +23,7 @@ async fn retry_after_a_lost_reply_is_deduplicated() {
         .await;
     client.run("C: DATA\nS: 354 …").await;
     client.send(format!("{MESSAGE}\r\n.\r\n").as_bytes()).await;
-    // The connection is cut before the reply, and the message is stored all the same.
+    // The connection drops before the reply, but the message is stored anyway.
     drop(client);
     let first = loop {
         if let Some(record) = logged(services, "same@example.org").await.pop() {
@@ -34,7 +34,7 @@ async fn retry_after_a_lost_reply_is_deduplicated() {
     for _ in 0..2 {
         let mut again = greeted(services, Profile::Smtp).await;
         let reply = deliver(&mut again, &ONE, MESSAGE).await;
-        // Cut again, before the client says anything more.
+        // The connection drops again, before the client sends another command.
         drop(again);
         assert_eq!(reply, format!("250 2.0.0 delivered before as {}", first.id));
     }
@@ -66,7 +66,7 @@ async fn retry_by_another_route_is_deduplicated() {
     }
     let reply = cut("2001:db8::7", &ONE, MESSAGE).await;
     assert!(reply.starts_with("250 2.0.0 delivered before as "), "{reply}");
-    // Servers split and join what waits for the same domain.
+    // Servers split and merge the recipients of mail that is queued for the same domain.
     let reply = cut("192.0.2.7", &["user1@demo.test", "user2@demo.test"], MESSAGE).await;
     assert!(reply.starts_with("250 2.0.0 delivered as "), "{reply}");
     assert_eq!(inbox(services, "user1").await.len(), 2);
@@ -96,7 +96,7 @@ async fn identical_message_after_a_seen_reply_is_delivered_again() {
     let reply = deliver(&mut client, &ONE, MESSAGE).await;
     assert!(reply.starts_with("250 2.0.0 delivered as "), "{reply}");
     client.run("C: QUIT\nS: 221 …\nS!").await;
-    // Deliveries are closed in the background, once a second; until then the same is a repetition.
+    // Deliveries are closed in the background, once a second. Until then an identical message counts as a duplicate.
     loop {
         let mut other = greeted(services, Profile::Smtp).await;
         let again = deliver(&mut other, &ONE, MESSAGE).await;
@@ -109,7 +109,7 @@ async fn identical_message_after_a_seen_reply_is_delivered_again() {
     assert_eq!(inbox(services, "user1").await.len(), 2);
 }
 
-/// A session over TCP that waits for the end of its message, and a second handle to the client's socket.
+/// Returns a session over TCP that waits for the end of its message, and a second handle to the client's socket.
 async fn before_the_end(
     services: &TestServices,
     tls: Option<&TestTls>,

@@ -1,4 +1,4 @@
-//! Verdicts of a filter, as senders and recipients meet them.
+//! Tests of the verdicts of a filter, as senders and recipients experience them.
 
 use ::screening::filters::testing::{Behavior, FakeSpamd, inbound_with};
 use cluster_directory::AddDomain;
@@ -9,7 +9,7 @@ use super::*;
 
 const BOTH: &[&str] = &["user1@demo.test", "bob@other.test"];
 
-/// A node with a filter that is not for Bob.
+/// Starts a node with a filter that does not apply to Bob.
 async fn node_with(spamd: &FakeSpamd, lines: &str) -> TestNode {
     let inbound = inbound_with(&[spamd], &format!("domains = ['demo.test']\n{lines}"));
     let node = node_that_screens(inbound, 1).await;

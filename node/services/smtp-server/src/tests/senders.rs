@@ -1,4 +1,4 @@
-//! How sender checks affect outgoing mail: Junk is not forwarded, and DSNs go only to verified senders.
+//! Tests of how sender checks affect outgoing mail: Junk is not forwarded, and DSNs go only to verified senders.
 
 use mailstore::record::DsnTarget;
 use node_testing::{TestNode, node_that_checks_senders};

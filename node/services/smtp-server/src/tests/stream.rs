@@ -1,4 +1,4 @@
-//! Large messages.
+//! Tests of large messages.
 
 use std::time::Duration;
 
@@ -8,13 +8,13 @@ use smtp_wire::Profile;
 use super::faults::two_groups;
 use super::*;
 
-/// What a piece of a body holds.
+/// The size of one piece of a message body.
 const PIECE: usize = 256 << 10;
-/// 20 MB in lines.
+/// The number of lines in a message of 20 MB.
 const LINES: usize = 20_000_000 / 80;
 
 fn line(number: usize) -> String {
-    // Not to be compressed away: the pieces that are counted should have their size.
+    // Make the line incompressible, so that the counted pieces have their full size.
     let hash = (number as u128 + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835);
     format!(
         "{hash:032x}{:032x}{number:014}\r\n",
@@ -45,7 +45,7 @@ async fn a_message_of_twenty_megabytes_streams_into_both_groups() {
     for number in 0..LINES {
         client.send(line(number).as_bytes()).await;
     }
-    // Before its end all of it is durable but the last piece or two, in each group.
+    // Before the message ends, all of it except the last one or two pieces is durable in each group.
     let pieces = LINES * 80 / PIECE;
     let arrived = tokio::time::timeout(Duration::from_secs(60), async {
         while node.groups.total().blobs < 2 * (pieces - 1) {
@@ -54,7 +54,7 @@ async fn a_message_of_twenty_megabytes_streams_into_both_groups() {
     });
     arrived.await.expect("the pieces are stored while the message comes");
     client.run("C: .\nS: 250 2.0.0 delivered as …").await;
-    // What was on its way at a time: three pieces for each group.
+    // At most three pieces for each group were in flight at a time.
     let in_flight = node.groups.total().in_flight_bytes_max;
     assert!(in_flight > PIECE / 2, "the pieces were counted: {in_flight}");
     assert!(in_flight <= 2 * 3 * (PIECE + 4_096), "{in_flight}");

@@ -14,7 +14,7 @@ pub(super) fn plain(authzid: &str, name: &str, password: &str) -> String {
     STANDARD.encode(format!("{authzid}\0{name}\0{password}"))
 }
 
-/// A client on this machine, which may send its password in clear.
+/// Returns a logged-in client on this machine, which may send its password in clear text.
 async fn logged_in(services: &TestServices) -> Client {
     let mut client = connect_from(services, Profile::Submission, LOCAL, None);
     client.run("S: 220 …\nC: EHLO pc.example\nS# 8").await;
@@ -82,7 +82,7 @@ async fn submission_requires_the_correct_password() {
 async fn i20_auth_is_offered_only_where_it_can_succeed() {
     let node = node_with_accounts(1).await;
     let tls = TestTls::new();
-    // Between servers nobody logs in, with TLS or without.
+    // Server-to-server SMTP has no login, with or without TLS.
     let mut client = connect_from(&node.services, Profile::Smtp, LOCAL, Some(&tls));
     let script = "S: 220 …
         C: EHLO pc.example
@@ -97,7 +97,7 @@ async fn i20_auth_is_offered_only_where_it_can_succeed() {
         C: AUTH PLAIN AHgAeA==
         S: 5…";
     client.run(script).await;
-    // From elsewhere, before TLS, it could not succeed.
+    // From a remote client before TLS, AUTH could not succeed.
     let mut client = connect_from(
         &node.services,
         Profile::Submission,
@@ -107,7 +107,7 @@ async fn i20_auth_is_offered_only_where_it_can_succeed() {
     client.run("S: 220 …\nC: EHLO pc.example\nS# 7\nS: 250 STARTTLS").await;
     client.run("C: STARTTLS\nS: 220 2.0.0 ready for TLS").await;
     let mut client = client.start_tls(&tls).await;
-    // Once offered, it works.
+    // Once AUTH is offered, it works.
     client.run("C: EHLO pc.example\nS# 7\nS: 250 AUTH PLAIN LOGIN").await;
     let reply = client
         .ask(&format!("AUTH PLAIN {}", plain("", "user1", PASSWORD)))
@@ -149,7 +149,7 @@ async fn i32_cleartext_password_from_a_remote_client_is_refused() {
         assert!(reply.starts_with('5'), "{reply}");
         client.run("C: MAIL FROM:<user1@demo.test>\nS: 530 5.7.0 …").await;
     }
-    // Loopback is named in the settings of the test node.
+    // The settings of the test node allow plaintext passwords from loopback.
     logged_in(&node.services).await;
 }
 
@@ -168,15 +168,15 @@ async fn a_removed_account_submits_no_more_over_an_open_connection() {
         .await;
 }
 
-/// The test node is at level 0, where a foreign From field passes.
+/// The test node is at level 0, where a foreign From field is accepted.
 #[tokio::test]
 async fn completed_message_is_deduplicated_after_a_lost_reply() {
     let node = node_with_accounts(2).await;
     node_base::testing::spawn(delivery::CloseWorker::new(node.services.store.clone()));
-    // Without its own id, each message counts: automated senders repeat identical messages.
+    // A message without a Message-ID is never deduplicated, because automated senders repeat identical messages.
     let alarm = "Subject: door open\r\n\r\ntext";
     let sent = "Message-ID: <1@a>\r\nFrom: boss@demo.test\r\nBcc: user2@demo.test\r\n\r\ntext";
-    // What counts is what the client sent, also if the completed messages are equal.
+    // Deduplication compares what the client sent, even if the completed messages are equal.
     let other = sent.replace("Bcc", "BCC");
     let huge = format!("X: {}\r\n\r\n", "x".repeat(600_000));
     let mut replies = Vec::new();

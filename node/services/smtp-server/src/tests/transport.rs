@@ -1,4 +1,4 @@
-//! STARTTLS, the end of connections, and the end of the node.
+//! Tests of STARTTLS, of disconnects, and of node shutdown.
 
 use node_testing::node_with_accounts;
 use smtp_wire::Profile;
@@ -10,7 +10,7 @@ async fn starttls_resets_the_session_and_discards_cleartext_input() {
     let node = node_with_accounts(1).await;
     let tls = TestTls::new();
     let mut client = connect_from(&node.services, Profile::Smtp, Peer::Ip(ELSEWHERE.into()), Some(&tls));
-    // A command that somebody put behind STARTTLS in clear is never answered.
+    // A plaintext command that is pipelined after STARTTLS is never answered.
     let script = "S: 220 …
         C: EHLO client.example
         S# 7

@@ -22,7 +22,7 @@ use crate::limits::{OWNERS_CHANGE_WITHIN, OWNERS_LIST_WITHIN};
 pub(super) struct Owner {
     pub(super) state: AccountPageState,
     pub(super) user: LoggedIn,
-    /// As it was before the change.
+    /// The account as it was before the change.
     pub(super) account: Account,
     pub(super) client: IpAddr,
     /// Whether the cluster's level supports app passwords.
@@ -51,7 +51,7 @@ impl Owner {
         self.page(Some(notice), account)
     }
 
-    /// Without an account, the notice appears above the sign-in form.
+    /// Renders the page. Without an account, the notice appears above the sign-in form.
     fn page(&self, notice: Option<Notice>, account: Option<Account>) -> Page {
         let signed_in = account.map(|account| SignedIn {
             has_app_passwords: self.has_app_passwords,
@@ -84,7 +84,8 @@ impl Owner {
             }
             .into()
         } else {
-            // This command would overwrite a reset that came while the password was hashed.
+            // `SetCredentials` would overwrite a password reset that happened while the password was being hashed, so confirm the
+            // login again.
             auth.confirm(&self.user, Read::Fresh)
                 .await
                 .map_err(|error| refusal(&error))?;
@@ -136,7 +137,8 @@ impl Owner {
         ))
     }
 
-    /// Commits `command`, and logs `what` unless the change certainly had no effect. `name` is the name of the app password.
+    /// Commits `command`, and logs `description` unless the change certainly had no effect. `name` is the name of the app
+    /// password.
     async fn commit(&self, command: DirectoryCommand, what: &str, name: Option<&str>) -> Result<(), Notice> {
         let (account, client) = (&self.user.address, self.client);
         match timeout(OWNERS_CHANGE_WITHIN, self.state.context.directory.change(command)).await {

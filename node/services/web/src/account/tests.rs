@@ -1,4 +1,4 @@
-//! The page against a node in memory.
+//! Tests of the account page against an in-memory node.
 
 use axum::body::{Body, to_bytes};
 use axum::http::Request;
@@ -12,7 +12,8 @@ use super::*;
 const CLIENT: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(192, 0, 2, 1));
 const GOOD: &str = "kettle-on-a-blue-moor";
 
-/// Status and text of the answer to a form of `user1`, which a browser sends from `site`. Weak passwords are refused.
+/// Posts a form of `user1` as a browser would from `site`, and returns the status and text of the response. Weak passwords are
+/// refused.
 async fn post_from(site: &str, services: &TestServices, password: &str, fields: &str) -> (u16, String) {
     let request = Request::post("/account")
         .header("content-type", "application/x-www-form-urlencoded")

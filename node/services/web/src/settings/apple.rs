@@ -26,12 +26,13 @@ struct Profile<'a> {
     address: String,
     incoming: &'a Server,
     outgoing: &'a Server,
-    /// The CA in base 64, if the device needs it.
+    /// The CA certificate in Base64, if the device needs it.
     authority: Option<String>,
 }
 
 impl Profile<'_> {
-    /// The UUID of one part. It is stable across nodes and time, so that a profile replaces its older version.
+    /// Returns the UUID of one part of the profile. The UUID is stable across nodes and time, so that a profile replaces its
+    /// older version.
     fn uuid(&self, part: &str) -> String {
         let hex = blake3::hash(format!("{} {part} {}", self.name, self.address).as_bytes()).to_hex();
         // In version 8, the other digits are application-defined (RFC 9562).

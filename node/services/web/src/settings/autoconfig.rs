@@ -1,4 +1,4 @@
-//! Autoconfig, version 1.1: what Thunderbird, K-9 Mail and Evolution ask for.
+//! Autoconfig, version 1.1: the format that Thunderbird, K-9 Mail and Evolution request.
 
 use std::sync::Arc;
 
@@ -35,7 +35,7 @@ pub(super) async fn handle(
         Some(text) => address(&text)?.domain().clone(),
         None => requested_host(&uri, &headers).map_or_else(|| site.name().clone(), without_label),
     };
-    // A client that omits the address and was redirected from HTTP can only ask with the service's name.
+    // A client that omits the address and was redirected from HTTP can only send the service's name as the host.
     if !site.local.config.service.all_names().contains(&domain) {
         ensure_served(&site, &domain).await?;
     }

@@ -1,4 +1,4 @@
-//! Autodiscover in plain XML (MS-OXDSCLI): what Outlook asks for.
+//! Autodiscover in plain XML (MS-OXDSCLI): the format that Outlook requests.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use crate::{ErrorPage, Site, rendered};
 #[derive(Template)]
 #[template(path = "autodiscover.xml")]
 struct Answer<'a> {
-    /// The log-in name, or the protocol's code and a text.
+    /// The login name, or the protocol's error code with a text.
     outcome: Result<String, (u16, String)>,
     servers: &'a [Server],
 }
@@ -46,7 +46,7 @@ async fn login(site: &Site, body: &[u8]) -> Result<String, ErrorPage> {
     Ok(address.to_string())
 }
 
-/// The text of the first element of this name. Custom entities are not expanded.
+/// Returns the text of the first element with this name. Custom entities are not expanded.
 fn element(xml: &str, name: &str) -> Option<String> {
     let mut reader = Reader::from_str(xml);
     loop {

@@ -1,7 +1,7 @@
 //! Signs a document with a TLS key, as CMS SignedData with the document embedded (RFC 5652).
 //!
-//! Invariant: the key signs only two attributes, which contain the document only as a hash. A visitor cannot pass that off as
-//! part of a TLS handshake.
+//! Invariant: the key signs only two attributes, which contain the document only as a hash. A visitor cannot pass such a
+//! signature off as part of a TLS handshake.
 
 use aws_lc_rs::digest::{self, digest};
 use rustls::SignatureScheme;
@@ -22,7 +22,8 @@ const RSA: Oid = &[1, 2, 840, 113_549, 1, 1, 1];
 const ECDSA_SHA_256: Oid = &[1, 2, 840, 10_045, 4, 3, 2];
 const ECDSA_SHA_384: Oid = &[1, 2, 840, 10_045, 4, 3, 3];
 
-/// The kinds of keys that public CAs sign: each with its hash, and the names of that hash and of the signature.
+/// The signature schemes for the key types that public CAs sign, each with its hash algorithm, the OID of that hash, and the OID
+/// of the signature.
 const SCHEMES: [(SignatureScheme, &digest::Algorithm, Oid, Oid); 3] = [
     (
         SignatureScheme::ECDSA_NISTP256_SHA256,
@@ -39,7 +40,7 @@ const SCHEMES: [(SignatureScheme, &digest::Algorithm, Oid, Oid); 3] = [
     (SignatureScheme::RSA_PKCS1_SHA256, &digest::SHA256, SHA_256, RSA),
 ];
 
-/// The document with its signature and the chain, in DER. `None` for a key of another kind.
+/// Returns the document with its signature and the chain, in DER, or `None` for an unsupported key type.
 pub(super) fn sign(document: &[u8], key: &CertifiedKey) -> Option<Vec<u8>> {
     let chosen = |scheme: &'static (SignatureScheme, _, _, _)| Some((key.key.choose_scheme(&[scheme.0])?, *scheme));
     let (signer, (_, hash, hash_name, signature_name)) = SCHEMES.iter().find_map(chosen)?;
@@ -81,7 +82,7 @@ fn oid(numbers: Oid) -> ObjectIdentifier {
     ObjectIdentifier::from_slice(numbers)
 }
 
-/// A sequence that begins with an object identifier.
+/// Encodes a sequence that begins with an object identifier.
 fn oid_sequence(name: Oid, rest: impl FnOnce(&mut yasna::DERWriterSeq<'_>)) -> Vec<u8> {
     construct_der(|out| {
         out.write_sequence(|parts| {
@@ -91,7 +92,7 @@ fn oid_sequence(name: Oid, rest: impl FnOnce(&mut yasna::DERWriterSeq<'_>)) -> V
     })
 }
 
-/// Only RSA has a parameter, which is null (RFC 5754).
+/// Encodes an algorithm identifier. Only RSA has a parameter, which is null (RFC 5754).
 fn algorithm(name: Oid) -> Vec<u8> {
     oid_sequence(name, |parts| {
         if name == RSA {

@@ -44,7 +44,8 @@ pub(super) struct Server {
     pub(super) is_tls: bool,
 }
 
-/// One server each for IMAP, POP3 and submission, in this order. Of several, Evolution would take the last and Thunderbird the first.
+/// Returns one server each for IMAP, POP3 and submission, in this order. Only one is listed per protocol, because Evolution would
+/// use the last of several and Thunderbird the first.
 pub(super) fn servers(config: &ServiceConfig, node: &NodeConfig) -> Vec<Server> {
     let server = |service: Service| {
         let (clear, secure) = service.listeners();
@@ -68,7 +69,7 @@ impl Server {
         self.service == Service::Submission
     }
 
-    /// The protocol name in the configuration formats, which differ only in letter case.
+    /// Returns the protocol name for the configuration formats, whose names differ only in letter case.
     fn protocol(&self) -> &'static str {
         match self.service {
             Service::Imap => "imap",

@@ -1,9 +1,12 @@
-//! A place in an S3 bucket. `object_store` signs and retries requests and parses listings; `transport` sends the requests.
+//! A backup destination in an S3 bucket. `object_store` signs and retries requests and parses listings; `transport` sends the
+//! requests.
 //!
 //! Invariants
-//! - The access key comes from the credential. The library always has one, so it never queries the instance metadata service.
+//! - The access key comes from the credential. The library is always given a key, so it never queries the instance metadata
+//!   service.
 //! - Every write sends `If-None-Match: *`, so it overwrites nothing.
-//! - Every write sends the SHA-256 of its bytes, which Object Lock requires, unless the server accepts only writes without it.
+//! - Every write sends the SHA-256 of its bytes, which Object Lock requires, unless the server accepts only writes without a
+//!   checksum.
 
 mod transport;
 
@@ -31,7 +34,7 @@ use crate::limits::{
     LINE_STEP_BYTES, PLACE_CALL_WITHIN, PLACE_CALLS_AT_ONCE, S3_AGAIN_AFTER, S3_AGAIN_WITHIN, S3_RETRIES,
 };
 
-/// A [`Place`] in an S3 bucket.
+/// A [`Destination`] in an S3 bucket.
 pub(super) struct S3 {
     address: S3Address,
     store: AmazonS3,
@@ -54,7 +57,7 @@ impl S3 {
         })
     }
 
-    /// The key of a name in the bucket.
+    /// The object key for a file name.
     fn path(&self, name: &str) -> Path {
         self.address.prefix.split('/').chain(name.split('/')).collect()
     }

@@ -1,7 +1,7 @@
 //! The HTTP transport to an S3 server, with timeouts and size limits. It follows no redirects.
 //!
-//! It maps every error response to a [`PlaceError`] itself. The library would mistake a missing bucket for a missing file, and a
-//! conflict between concurrent writes for an existing file.
+//! The transport itself maps every error response to a [`DestinationError`]. The `object_store` library would mistake a missing
+//! bucket for a missing file, and a conflict between concurrent writes for an existing file.
 
 use std::io;
 use std::sync::Arc;

@@ -1,9 +1,10 @@
-//! One connection to `holdfast backup serve`. A task owns it, and ends with it or with its last handle.
+//! One connection to `holdfast backup serve`. A task owns the connection, and exits when the connection ends or the last handle
+//! is dropped.
 //!
 //! Invariants
-//! - Only the task writes, and it writes whole frames. So a cancelled call does not affect others.
-//! - At most [`PLACE_CALLS_AT_ONCE`] requests are in flight.
-//! - When the connection ends, every call gets the same cause.
+//! - Only the task writes, and it writes whole frames. So a cancelled call does not affect other calls.
+//! - At most [`DESTINATION_CALL_CONCURRENCY`] requests are in flight.
+//! - When the connection ends, every call fails with the same cause.
 
 use std::collections::HashMap;
 use std::io;
@@ -28,7 +29,7 @@ type Outgoing = Box<dyn AsyncWrite + Send + Unpin>;
 pub(in crate::place) struct Link {
     pub(in crate::place) from: Incoming,
     pub(in crate::place) to: Outgoing,
-    /// Files that are needed only during login.
+    /// A temporary directory with the files that are needed only during login.
     pub(in crate::place) login: Option<TempDir>,
     /// Resolves to the error output of the transport process when it exits. Dropping it kills the process.
     pub(in crate::place) stderr_tail: BoxFuture<'static, String>,
@@ -55,7 +56,7 @@ struct Disconnect {
 impl SshConnection {
     /// Accepts calls immediately, and sends them once the server has opened `dir`.
     pub(super) fn start(link: io::Result<Link>, dir: String) -> Self {
-        // When it is full, callers wait.
+        // Callers wait while the channel is full.
         let (calls, mut queue) = mpsc::channel(PLACE_CALLS_AT_ONCE);
         let end = Arc::new(OnceLock::new());
         let ended = end.clone();
@@ -81,7 +82,7 @@ impl SshConnection {
     pub(super) fn should_reconnect(&self) -> bool {
         match self.end.get() {
             Some(end) => end.reconnect_at <= Instant::now(),
-            // Its runtime may be gone.
+            // The task's runtime may have shut down without recording a disconnect.
             None => self.calls.is_closed(),
         }
     }
@@ -164,7 +165,8 @@ impl Task {
 
     async fn send(&self, mut to: Outgoing, queue: &mut mpsc::Receiver<Call>) -> io::Result<()> {
         let (permits, mut number) = (Arc::new(Semaphore::new(PLACE_CALLS_AT_ONCE)), 0_u32);
-        // A call stays queued until a permit is free. If it were dropped here, its caller would wake before the cause is known.
+        // A call stays queued until a permit is free. If the call were dequeued and dropped here, its caller would wake before
+        // the cause is known.
         while let Ok(permit) = permits.clone().acquire_owned().await
             && let Some(Call { mut request, reply }) = queue.recv().await
         {
@@ -184,7 +186,7 @@ impl Task {
         while let Some(reply) = Frame::read(&mut from, &self.idle_timer).await? {
             let call = self.in_flight().remove(&reply.number);
             let (caller, _permit) = call.ok_or_else(|| invalid("the server replied to an unknown request"))?;
-            // The caller may have gone.
+            // The caller may have cancelled the call.
             let _ = caller.send(reply);
         }
         Ok(())

@@ -1,5 +1,5 @@
-//! A place on another machine. The system's `ssh` (`program`) starts `holdfast backup serve` there (`serve`), and one connection
-//! (`connection`) carries all calls as frames (`wire`).
+//! A backup destination on another machine. The system's `ssh` (module `program`) starts `holdfast backup serve` on that machine
+//! (`serve`), and one connection (`connection`) carries all calls as frames (`wire`).
 
 mod connection;
 mod program;
@@ -21,7 +21,7 @@ use self::wire::{Frame, Op, Request};
 use super::{Credential, Listing, Operation, Place, PlaceError, PlaceErrorKind, SshAddress};
 use crate::limits::PLACE_CALL_WITHIN;
 
-/// A [`Place`] in a directory on another host, reached over SSH.
+/// A [`Destination`] in a directory on another host, reached over SSH.
 pub(super) struct Ssh {
     address: SshAddress,
     dial: Box<dyn Fn() -> io::Result<Link> + Send + Sync>,
@@ -39,7 +39,7 @@ impl Ssh {
         Ok(Self::with_dialer(address, move || program::start(&to, &credential)))
     }
 
-    /// Creates a place that uses `dial` to connect.
+    /// Creates a destination that uses `dial` to connect.
     pub(super) fn with_dialer(
         address: &SshAddress,
         dial: impl Fn() -> io::Result<Link> + Send + Sync + 'static,

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - `ssh` never prompts, and rejects a host whose key is unknown.
-//! - With a key in the credential, `ssh` reads no user or system configuration. So it behaves the same for the tool and for a
+//! - With a key in the credential, `ssh` reads no user or system configuration. So `ssh` behaves the same for the tool and for a
 //!   node.
 //! - The key is on disk only during login, in a directory that no other user can enter.
 
@@ -88,7 +88,7 @@ fn command(address: &SshAddress, credential: &Credential, login: &Path) -> io::R
     Ok(command)
 }
 
-/// Writes a text into a file that only its owner reads, and returns the option that names the file.
+/// Writes `text` to a file that only its owner can read, and returns the `ssh` option that names the file.
 fn file_option(option: &str, dir: &Path, text: &str) -> io::Result<String> {
     let path = dir.join(option);
     let mut file = OpenOptions::new()

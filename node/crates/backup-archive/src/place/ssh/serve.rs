@@ -1,8 +1,8 @@
-//! The server side of a place over SSH. It serves the files of one directory.
+//! The server side of a backup destination over SSH. It serves the files of one directory.
 //!
 //! Invariants
-//! - It trusts no request. [`Dir`] lets no name leave the directory, and replaces no file.
-//! - If it is append-only, no request removes anything.
+//! - The server trusts no request. [`Dir`] rejects names outside the directory, and never replaces a file.
+//! - If the server is append-only, no request removes anything.
 
 use std::io;
 use std::path::{Path, absolute};
@@ -16,7 +16,7 @@ use crate::limits::PLACE_CALLS_AT_ONCE;
 use crate::place::idle_timer::IdleTimer;
 use crate::place::{Dir, Place, PlaceError, PlaceErrorKind};
 
-/// Serves a directory until `from` ends.
+/// Serves a directory until `reader` reaches end of file.
 ///
 /// # Errors
 /// If the connection breaks, or the client asks for another directory or violates the protocol.
@@ -34,7 +34,8 @@ pub async fn serve(
     };
     let open = first.request().filter(|request| request.op == Op::Open);
     let requested_dir = open.ok_or_else(|| invalid("the client has named no directory"))?.name;
-    // A forced command overrides the client's directory. Without this check, two addresses would silently share one archive.
+    // A forced command in `authorized_keys` overrides the client's directory. Without this check, two addresses would silently
+    // share one archive.
     if absolute(requested_dir).ok().as_ref() != Some(&root) {
         return Err(invalid(format!("this key reaches only {}", root.display())));
     }

@@ -1,7 +1,8 @@
 //! The wire protocol between `holdfast backup serve` and its client.
 //!
-//! Each side begins with `holdfast place\n` and one byte, the highest version that it knows. Both then speak the lower one. In version
-//! 1 the client sends frames with a [`Request`], first [`Op::Open`]. The server answers each with a [`Reply`], in any order.
+//! Each side begins with `holdfast place\n` and one byte, the highest version that it supports. Both then use the lower version.
+//! In version 1 the client sends frames with a [`Request`], starting with [`Op::Open`]. The server answers each request with a
+//! [`Reply`], in any order.
 //!
 //! | bytes | field of a frame |
 //! |---|---|
@@ -59,19 +60,19 @@ pub(in crate::place) struct Request {
     pub(in crate::place) op: Op,
     #[n(1)]
     pub(in crate::place) name: String,
-    /// The first byte to read, and the one after the last.
+    /// The byte range to read: start (inclusive) and end (exclusive).
     #[n(2)]
     pub(in crate::place) range: Option<(u64, u64)>,
 }
 
 #[derive(Encode, Decode)]
 struct Reply {
-    /// The position of its kind in [`KINDS`], and its text.
+    /// The index of the error's kind in [`KINDS`], and the error text.
     #[n(0)]
     error: Option<(u8, String)>,
 }
 
-/// Append new kinds at the end. A client treats an unknown kind as the first.
+/// The error kinds, indexed by their wire number. Append new kinds at the end. A client treats an unknown kind as the first one.
 const KINDS: [PlaceErrorKind; 5] = [
     PlaceErrorKind::Other,
     PlaceErrorKind::NotFound,

@@ -78,7 +78,7 @@ async fn hung_mount_blocks_a_bounded_number_of_threads_and_callers_time_out() {
     for outcome in outcomes {
         assert!(outcome.unwrap_err().text.ends_with("does not answer"));
     }
-    // The later call never got a thread, so the name is free.
+    // The later call never got a thread, so it did not create the file.
     label(&place).await;
     drop(writer);
 }

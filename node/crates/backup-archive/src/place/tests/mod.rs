@@ -1,4 +1,4 @@
-//! A conformance suite for every kind of place. Tests specific to one kind have their own file.
+//! A conformance suite for every kind of backup destination. Tests specific to one kind have their own file.
 
 mod dir;
 mod s3;
@@ -29,12 +29,12 @@ fn kind<T>(outcome: Result<T, PlaceError>) -> Option<PlaceErrorKind> {
     outcome.err().map(|error| error.kind)
 }
 
-/// Gives an empty place a label.
+/// Writes a label to an empty destination.
 async fn label(place: &dyn Place) {
     place.create(LABELS[0], Bytes::from_static(b"label")).await.unwrap();
 }
 
-/// Checks the contract of [`Place`], starting from an empty place.
+/// Checks the contract of [`Destination`], starting from an empty destination.
 async fn assert_conforms(place: &dyn Place) {
     assert_eq!(place.list("").await, Ok(Listing::default()));
     label(place).await;

@@ -25,7 +25,7 @@ const PAGE: usize = 7;
 #[derive(Default)]
 struct Bucket {
     files: BTreeMap<String, Bytes>,
-    /// Status and code of the next answers.
+    /// The HTTP status and S3 error code of each of the next responses.
     refusals: VecDeque<(u16, &'static str)>,
     /// Whether the server rejects a write without a checksum, as with a default retention of Object Lock.
     has_lock: bool,
@@ -34,7 +34,7 @@ struct Bucket {
     conditions: Conditions,
 }
 
-/// What a server does with `If-None-Match`.
+/// How the server handles `If-None-Match`.
 #[derive(Clone, Copy, Default, PartialEq)]
 enum Conditions {
     #[default]

@@ -1,4 +1,4 @@
-//! `serve` and its client over pipes. The tests of the tool have a real `sshd`.
+//! Tests of `serve` and its client over pipes. The tool's tests use a real `sshd`.
 
 use std::fs;
 use std::path::Path;

@@ -16,16 +16,16 @@ use crate::{key, rows};
 /// Registers a node with its empty shelves.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddNode {
-    /// The id in its certificate.
+    /// The node id, as in the node's certificate.
     #[n(0)]
     pub node: NodeId,
-    /// Its name in the cluster file.
+    /// The node's name in the cluster file.
     #[n(1)]
     pub name: String,
-    /// Its address.
+    /// The node's address.
     #[n(2)]
     pub address: NodeAddress,
-    /// At least one.
+    /// The node's shelves, at least one.
     #[n(3)]
     pub shelves: Vec<AddedShelf>,
     /// A node that is removed in the same step. Its replicas are retired.
@@ -63,7 +63,7 @@ impl AddNode {
     /// Checks the new node against the cluster.
     ///
     /// # Errors
-    /// When its id, name or address is taken, or it exceeds a limit.
+    /// When the node's id, name or address is already in use, or a limit is exceeded.
     pub fn check(&self, topology: &Topology) -> Result<(), Rejection> {
         if let Some(removed) = topology.removed_nodes.iter().find(|removed| removed.id == self.node) {
             return Err(Rejection::MachineRemoved {
@@ -102,7 +102,7 @@ pub struct SetAddress {
     /// The node.
     #[n(0)]
     pub node: NodeId,
-    /// The address from its own cluster file.
+    /// The address from the node's own cluster file.
     #[n(1)]
     pub address: NodeAddress,
 }

@@ -1,4 +1,4 @@
-//! AddShelf: a node gets another shelf, or a shelf gets other labels or another weight.
+//! AddShelf: adds a shelf to a node, or changes the labels or weight of a shelf.
 
 use mail_model::{NodeId, ShelfId};
 use minicbor::{Decode, Encode};
@@ -15,13 +15,13 @@ use crate::{key, rows};
 /// A shelf, as a command describes it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddedShelf {
-    /// The id on its disk.
+    /// The shelf id, as stored on the disk.
     #[n(0)]
     pub id: ShelfId,
-    /// Its name on its node.
+    /// The shelf's name on its node.
     #[n(1)]
     pub name: String,
-    /// Its labels and weight.
+    /// The shelf's labels and weight.
     #[n(2)]
     pub attributes: ShelfAttributes,
 }
@@ -29,7 +29,7 @@ pub struct AddedShelf {
 /// Registers a shelf. If the node has it already, only its attributes change.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AddShelf {
-    /// The node that has it.
+    /// The node that owns the shelf.
     #[n(0)]
     pub node: NodeId,
     /// The shelf.
@@ -90,7 +90,7 @@ impl AddedShelf {
     }
 }
 
-/// Refuses shelves whose ids were ever used, or whose names `node` uses.
+/// Rejects shelves whose ids were ever used, or whose names are in use on `node`.
 pub(super) fn ensure_new(topology: &Topology, node: NodeId, shelves: &[AddedShelf]) -> Result<(), Rejection> {
     let lifetime_count = topology.shelves.len() + topology.removed_shelves.len();
     ensure_at_most(

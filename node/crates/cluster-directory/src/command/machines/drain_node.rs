@@ -1,4 +1,4 @@
-//! DrainNode: drains all shelves of a node in one step, so that no replica moves from one of them to another.
+//! DrainNode: drains all shelves of a node in one step, so that no replica moves between shelves of that node.
 
 use mail_model::NodeId;
 use minicbor::{Decode, Encode};
@@ -17,7 +17,7 @@ pub struct DrainNode {
     /// `true` starts the drain, `false` cancels it.
     #[n(1)]
     pub drained: bool,
-    /// Its replicas may move to shelves where they are less safe.
+    /// Whether the node's replicas may move to shelves where they are less safe.
     #[n(2)]
     pub accept_risk: bool,
 }

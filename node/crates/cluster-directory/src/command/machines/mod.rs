@@ -1,4 +1,4 @@
-//! The commands that change nodes and shelves. `docs/developer/directory.md` has their states.
+//! The commands that change nodes and shelves. `docs/developer/directory.md` describes their states.
 //!
 //! Invariants
 //! - A removed id is never reused. Every node has a shelf. Names are unique.
@@ -28,7 +28,8 @@ use crate::record::Node;
 use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
 
-/// The cluster before a command. Refuses below [`mail_model::Level::GROWTH`], where older programs cannot read the command.
+/// Returns the topology before a command. Rejects the command below [`mail_model::Level::GROWTH`], where older releases cannot
+/// decode it.
 fn load_topology(txn: &StateTxn<'_>, at: &AppliedAt) -> Result<Topology, CommandError> {
     ensure_growth_level(at)?;
     Ok(query::topology(txn)?.ok_or(Rejection::NotBootstrapped)?)

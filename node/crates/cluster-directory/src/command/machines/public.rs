@@ -20,7 +20,7 @@ pub struct SetPublicEndpoints {
     /// The node.
     #[n(0)]
     pub node: NodeId,
-    /// The values derived from its own cluster file.
+    /// The endpoints derived from the node's own cluster file.
     #[n(1)]
     pub public: PublicEndpoints,
 }
@@ -50,7 +50,7 @@ impl SetPublicEndpoints {
 /// Begins the next term of the floating addresses.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetFloatingHolder {
-    /// The term after the one that the sender has read.
+    /// The new term, which must directly follow the term that the sender has read.
     #[n(0)]
     pub next: FloatingTerm,
 }

@@ -19,7 +19,7 @@ pub struct RemoveNode {
     /// The node.
     #[n(0)]
     pub node: NodeId,
-    /// Allows retiring the voters that it still holds.
+    /// Allows retiring the voters that the node still holds.
     #[n(1)]
     pub give_up: bool,
     /// See [`RemovedNode::is_refused`].
@@ -48,7 +48,7 @@ pub struct RemoveShelf {
     /// The shelf.
     #[n(0)]
     pub shelf: ShelfId,
-    /// Allows retiring the voters that it still holds.
+    /// Allows retiring the voters that the shelf still holds.
     #[n(1)]
     pub give_up: bool,
 }

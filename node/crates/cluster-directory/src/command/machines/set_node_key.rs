@@ -1,6 +1,6 @@
-//! SetNodeKey: a node registers its first key, a renewed one, or one from a new certificate of the CA.
+//! SetNodeKey: a node registers its first key, a renewed key, or the key of a new certificate from the CA.
 //!
-//! Invariant: a node's key is only replaced by a later one, and only by a sender that knows the current one.
+//! Invariant: a node's key is only replaced by a later key, and only by a sender that knows the current key.
 
 use mail_model::NodeId;
 use minicbor::{Decode, Encode};
@@ -18,7 +18,7 @@ pub struct SetNodeKey {
     /// The node.
     #[n(0)]
     pub node: NodeId,
-    /// The current key in its row.
+    /// The key that the node's row is expected to contain.
     #[n(1)]
     pub replaces: Option<NodeKey>,
     /// The new key.

@@ -1,8 +1,8 @@
-//! Runs transcripts of `C:` and `S:` lines against the machine, with a session of three messages behind it.
+//! Runs transcripts of `C:` and `S:` lines against the state machine, backed by a test session with three messages.
 //!
-//! - `C: text` sends a line with CRLF; `C= text` sends octets without it, `\r`, `\n` and `\0` written so.
-//! - `S: text` expects the next reply line; all that is sent has to be expected before the next `C`.
-//! - `S! closed` expects that the connection was closed after the lines before.
+//! - `C: text` sends a line with CRLF. `C= text` sends octets without CRLF, and understands the escapes `\r`, `\n` and `\0`.
+//! - `S: text` expects the next reply line. Every line that the server sends must be expected before the next `C`.
+//! - `S! closed` expects that the connection was closed after the preceding lines.
 //!
 //! The test session is minimal, but it builds its responses from the parsed commands, using the real response writers.
 

@@ -1,4 +1,4 @@
-//! The session behind the transcripts: three equal messages with UIDs 11 to 13, and a handful of mailbox names.
+//! The test session for the transcripts: three identical messages with UIDs 11 to 13, and a handful of mailbox names.
 
 use bytes::{BufMut as _, BytesMut};
 use imap_wire::command::{
@@ -15,9 +15,9 @@ use mail_model::{
 const HEADER: &str = "Subject: x\r\n\r\n";
 const TEXT: &str = "hello\r\n";
 const NAMES: [&str; 4] = ["INBOX", "Sent", "Sent/2024", "Entw\u{fc}rfe"];
-/// Largest message that the session takes by APPEND.
+/// The largest message that the session accepts by APPEND.
 const APPEND_MAX: u64 = 1_000;
-/// Messages of one APPEND, after which its quota is used up.
+/// The number of messages in one APPEND after which the session's quota is exhausted.
 const APPEND_MESSAGES: usize = 3;
 
 pub(super) struct Session {

@@ -5,7 +5,7 @@ use mail_message::{
     append_body_structure, append_envelope, limits,
 };
 
-/// The structure of `message`, fed in pieces of `cut` bytes.
+/// Returns the structure of `message`, fed in chunks of `chunk_size` bytes.
 pub(crate) fn read(message: &[u8], cut: usize) -> Structure {
     let mut reader = StructureReader::new();
     for chunk in message.chunks(cut.max(1)) {

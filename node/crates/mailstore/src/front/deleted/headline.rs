@@ -33,7 +33,7 @@ impl Account {
         self.headlines(bodies, fits).await
     }
 
-    /// Maps the headline of each body through `make`, in order. A body that is gone has an empty headline.
+    /// Maps the sender and subject of each body through `map`, in order. Both are empty for a body that no longer exists.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -60,7 +60,7 @@ impl Account {
         Ok(made)
     }
 
-    /// Returns the headline of an unreadable body. It is empty if the message's structure was too large to store.
+    /// Returns the sender and subject of an unreadable body. Both are empty if the message's structure was too large to store.
     pub async fn headline_if_known(&self, body: LogIndex) -> Headline {
         let headlines = self.headlines(&[body], |headline| headline).await;
         headlines.ok().and_then(|mut one| one.pop()).unwrap_or_default()

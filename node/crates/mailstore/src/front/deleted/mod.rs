@@ -25,11 +25,12 @@ use crate::record::{Amount, DeletedItemId};
 /// The progress of a bulk operation on deleted messages.
 #[derive(Debug)]
 pub struct StepProgress {
-    /// The messages that it has changed.
+    /// The count and size of the messages that the operation has changed.
     pub done: Amount,
-    /// The entries that took effect.
+    /// The number of log entries that took effect.
     pub steps: usize,
-    /// Whether the deadline passed with work remaining, or the error of the last step.
+    /// `Ok(true)` if the deadline passed before all messages were processed, and `Ok(false)` if the operation finished. `Err`
+    /// holds the error of the step that failed.
     pub has_more: Result<bool, StoreError>,
 }
 
@@ -56,8 +57,8 @@ impl Mailstore {
         Ok(self.query(group, Token::default(), GetOldestDeleted {}).await?.0)
     }
 
-    /// Purges a group's oldest deleted mail, in at most [`SWEEPS_PER_TURN`] entries. Returns what was purged, and the error that
-    /// stopped it, if any. Cancel safe.
+    /// Purges a group's oldest deleted mail, in a bounded number of log entries. Returns what was purged, and the error that
+    /// stopped the purge, if any. Cancel safe.
     pub async fn purge_deleted(&self, group: GroupId, goal: PurgeDeleted) -> (PurgeOutcome, Result<(), StoreError>) {
         let mut all = PurgeOutcome::default();
         for _ in 0..SWEEPS_PER_TURN {
@@ -95,7 +96,7 @@ impl Account {
         }
     }
 
-    /// Recovers what [`Account::select_deleted`] found. Starts no further step after `until`. Cancel safe.
+    /// Recovers what [`Account::select_deleted`] found. Starts no further step after `deadline`. Cancel safe.
     pub async fn undelete(&self, selection: &DeletedSelection, until: Instant) -> StepProgress {
         let account = self.id();
         let step = |folder: &DeletedFolder, names| Undelete {
@@ -106,7 +107,7 @@ impl Account {
         self.in_steps(selection, until, step).await
     }
 
-    /// Permanently purges what [`Account::select_to_forget`] found, in steps like [`Account::undelete`].
+    /// Permanently purges what [`Account::select_to_purge`] found, in steps like [`Account::undelete`].
     pub async fn forget_deleted(&self, selection: &DeletedSelection, until: Instant) -> StepProgress {
         let account = self.id();
         let step = |_: &DeletedFolder, names| ForgetDeleted { account, names };

@@ -13,14 +13,14 @@ use crate::rejection::Rejection;
 /// One message that is retained for undelete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DeletedMail {
-    /// When it was deleted, in milliseconds since 1970.
+    /// When the message was deleted, in milliseconds since 1970.
     pub deleted_ms: u64,
-    /// It was deleted with its mailbox.
+    /// Whether the message was deleted together with its mailbox.
     pub is_mailbox_deletion: bool,
     /// The message.
     pub message: DeletedMessage,
     pub(super) deletion: ModSeq,
-    /// Its index in [`RetainedMail::places`].
+    /// The index of the message's mailbox in [`RetainedMail::locations`].
     pub(super) place: usize,
 }
 
@@ -28,7 +28,7 @@ pub struct DeletedMail {
 pub(super) struct MailboxDeletion {
     pub(super) deletion: ModSeq,
     pub(super) deleted_ms: u64,
-    /// Its index in [`RetainedMail::places`].
+    /// The index of the mailbox in [`RetainedMail::locations`].
     pub(super) place: usize,
 }
 

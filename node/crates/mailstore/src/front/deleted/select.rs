@@ -1,7 +1,8 @@
 //! Selects deleted mail for an administrator, and determines its target folder.
 //!
 //! Invariants
-//! - A selection for undelete has one copy of a message, and none if the account still has one.
+//! - A selection for undelete has at most one copy of each message, and no copy if the account still has that message in a
+//!   mailbox.
 //! - Deleted mail is read before the mailboxes, so a message that a concurrent undelete recovers is seen in one of the two.
 
 use std::cmp::Reverse;
@@ -34,7 +35,7 @@ pub struct DeletedFilter {
     pub with_drafts: bool,
     /// A copy counts as a duplicate only if it is in the same folder.
     pub with_copies: bool,
-    /// The mail goes here instead of into `folder`. Without a `folder`, all folders go below this one.
+    /// The mail goes to this folder instead of `folder`. If `folder` is not set, all folders are recovered below this folder.
     pub to: Option<MailboxName>,
 }
 
@@ -54,16 +55,16 @@ pub struct DeletedSelection {
 pub struct DeletedFolder {
     /// Its current name, or the name under which it is recreated.
     pub name: MailboxName,
-    /// Whether the account has it.
+    /// Whether the folder exists in the account.
     pub exists: bool,
-    /// Modseq and time, in milliseconds since 1970, of each selected DELETE of it.
+    /// The modseq and time, in milliseconds since 1970, of each selected DELETE of this folder.
     pub removals: Vec<(ModSeq, u64)>,
-    /// In their original order.
+    /// The selected messages, in their original order.
     pub mail: Vec<DeletedMail>,
 }
 
 impl DeletedSelection {
-    /// All its messages.
+    /// Returns the count and size of all selected messages.
     #[must_use]
     pub fn amount(&self) -> Amount {
         let mail = self.folders.iter().flat_map(|folder| &folder.mail);
@@ -95,7 +96,7 @@ struct FolderTarget {
 /// The deleted mail, with the folder information that a selection needs.
 struct SelectionContext {
     retained: RetainedMail,
-    /// One for each of the places.
+    /// One target for each entry of [`RetainedMail::locations`].
     targets: Vec<FolderTarget>,
     list: MailboxList,
 }
@@ -153,7 +154,7 @@ impl Account {
         })
     }
 
-    /// Selects the mail for [`Account::forget_deleted`]: all matches, including drafts, and every other deleted copy of them.
+    /// Selects the mail for [`Account::purge_selection`]: all matches, including drafts, and every other deleted copy of them.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -291,7 +292,8 @@ fn latest_names(list: &MailboxList, retained: &RetainedMail) -> BTreeMap<Mailbox
     names
 }
 
-/// Returns a mailbox's name in `names`. If it has none, returns its old name under the nearest ancestor that has one.
+/// Returns a mailbox's name in `names`. If the mailbox is not in `names`, returns its old name under the nearest ancestor that
+/// is.
 fn current_name(place: &MailboxLocation, names: &BTreeMap<MailboxId, String>) -> MailboxName {
     let leaves: Vec<_> = place.name.split(SEPARATOR).collect();
     let ids = place.ancestors.iter().chain([&place.mailbox]);
@@ -304,7 +306,7 @@ fn current_name(place: &MailboxLocation, names: &BTreeMap<MailboxId, String>) ->
     name.unwrap_or_else(MailboxName::inbox)
 }
 
-/// What follows `folder` in `name`, if that is the folder or lies below it.
+/// Returns the part of `name` after `folder`, if `name` is that folder or one of its descendants.
 fn strip_folder_prefix<'n>(name: &'n str, folder: &str) -> Option<&'n str> {
     let rest = name.strip_prefix(folder)?;
     (rest.is_empty() || rest.starts_with(SEPARATOR)).then_some(rest)

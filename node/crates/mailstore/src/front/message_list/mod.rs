@@ -5,7 +5,7 @@
 //!
 //! Invariants
 //! - UIDs ascend. A change to one list never shows in a clone.
-//! - A chunk has 1 to [`LIST_CHUNK_MESSAGES`] messages. Two neighbours together have more than half of that.
+//! - A chunk has 1 to [`LIST_CHUNK_MESSAGES`] messages. Two adjacent chunks together have more than half of that number.
 //!
 //! Must not know: groups, sessions.
 
@@ -130,7 +130,7 @@ impl Chunk {
         }
     }
 
-    /// How many messages from `at` on equal those of `other` from `other_at` on.
+    /// Returns how many consecutive messages, starting at `start`, equal the messages of `other` starting at `other_start`.
     fn common(&self, at: usize, other: &Self, other_at: usize) -> usize {
         if std::ptr::eq(self, other) && at == other_at {
             return self.len() - at;
@@ -161,7 +161,7 @@ pub struct MessageList {
 }
 
 impl MessageList {
-    /// Merges small neighbours, and numbers the messages.
+    /// Builds a list from slots: merges adjacent small chunks, and computes the start position of each slot.
     fn of_slots(mut slots: Vec<Slot>) -> Self {
         slots.dedup_by(|next, slot| {
             let are_small = slot.chunk.len() + next.chunk.len() <= LIST_CHUNK_MESSAGES / 2;
@@ -195,7 +195,8 @@ impl MessageList {
     #[must_use]
     pub fn get(&self, at: usize) -> Option<ViewEntry<'_>> {
         let behind = self.len.checked_sub(at)?.checked_sub(1)?;
-        // The messages before and after it each need a minimum number of chunks. With full chunks, one or two candidates remain.
+        // The messages before and after `position` each need a minimum number of chunks. With full chunks, one or two candidate
+        // slots remain.
         let slots = &self.slots[at / LIST_CHUNK_MESSAGES..self.slots.len() - behind / LIST_CHUNK_MESSAGES];
         let slot = &slots[slots[1..].partition_point(|slot| slot.start <= at)];
         Some(slot.chunk.entry(at - slot.start))
@@ -287,7 +288,7 @@ impl MessageList {
     }
 }
 
-/// The slot that has a UID, or would get it.
+/// Returns the index of the slot that contains `uid`, or into which `uid` would be inserted.
 fn slot_for(slots: &[Slot], uid: Uid) -> usize {
     slots
         .partition_point(|slot| slot.chunk.uids[0] <= uid)
@@ -332,7 +333,7 @@ fn remove(slots: &mut Vec<Slot>, uid: Uid) {
     }
 }
 
-/// The remainder of a list, starting at message `at` of the first slot.
+/// The remainder of a list, starting at message `offset` of the first slot.
 struct Cursor<'a> {
     slots: &'a [Slot],
     at: usize,

@@ -52,7 +52,7 @@ fn read_batches(messages: &[Details], is_chosen: impl Fn(usize) -> bool) -> Vec<
 }
 
 impl Account {
-    /// Prepares the bodies of messages of `past` for a command of this account. `None` for a body that the backup lacks.
+    /// Prepares the bodies of messages from `backup` for a command of this account. `None` for a body that the backup lacks.
     pub(super) async fn sources(
         &self,
         past: &Account,
@@ -65,7 +65,7 @@ impl Account {
             for (wanted, plain) in run.iter().zip(past.read_batch(&run).await?) {
                 match uploads[wanted.message].zip(plain) {
                     Some((upload, plain)) => pieces.push(self.upload_piece(upload, *wanted, plain)),
-                    // Sweeps free the pieces that came before.
+                    // Sweeps free the pieces that were already uploaded.
                     None => uploads[wanted.message] = None,
                 }
             }
@@ -98,7 +98,7 @@ impl Account {
         self.query(Freshness::Latest, HasBodies { bodies }).await
     }
 
-    /// Reads the bodies of the messages that the group `has`, and returns which are intact.
+    /// Reads the bodies for which `is_present` is true, and returns which bodies are intact.
     pub(super) async fn verify_bodies(
         &self,
         messages: &[Details],

@@ -1,8 +1,8 @@
 //! Restores the metadata entries (RFC 5464) of the selected folders and of the server.
 //!
 //! Invariants
-//! - An entry that the account has today keeps its value.
-//! - Entries of restored folders leave a part of the account's limits free for its own.
+//! - An entry that the live account already has keeps its value.
+//! - Entries of restored folders leave part of the account's limits free for the entries of its ordinary folders.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -55,7 +55,8 @@ impl Account {
             match if fits { with_retries(add).await } else { Ok(false) } {
                 Ok(true) => outcome.done += 1,
                 Ok(false) => outcome.skipped += 1,
-                // The owner has deleted it meanwhile, or it was only a level in the names of folders that are elsewhere now.
+                // The owner has deleted the mailbox in the meantime, or the mailbox was only a parent of folders that have since
+                // moved elsewhere.
                 Err(StoreError::Rejected(Rejection::NoSuchMailbox)) => {}
                 Err(error) => return Err(error),
             }

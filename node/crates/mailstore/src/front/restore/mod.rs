@@ -56,8 +56,8 @@ impl Mailstore {
 }
 
 impl Account {
-    /// Restores what [`Account::select_to_restore`] found in `past`. Calls `progress` after each entry, including one that only
-    /// creates a folder. Cancel safe.
+    /// Restores what [`Account::select_to_restore`] found in `backup`. Calls `progress` after each entry, including an entry that
+    /// only creates a folder. Cancel safe.
     ///
     /// # Errors
     /// See [`StoreError`]; `OtherRestore` if another restore has added messages since the selection, `NoSpace` if `space`
@@ -114,7 +114,8 @@ impl Account {
         Ok(())
     }
 
-    /// Fetches details for a prefix of `left`, and advances `left`. It must hold at most [`DETAILS_PER_QUERY`] ascending UIDs.
+    /// Fetches details for a prefix of `remaining_uids`, and advances that slice. The slice must hold at most
+    /// [`DETAILS_PER_QUERY`] ascending UIDs.
     async fn next_details(
         &self,
         mailbox: MailboxId,

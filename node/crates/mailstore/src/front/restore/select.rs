@@ -1,7 +1,7 @@
 //! Compares a past state of an account with a live account, and decides which messages to restore into which folder.
 //!
-//! Invariant: each live message matches one past message with its EMAILID, preferably one from the same folder. So a moved
-//! message stays where it is, and of two copies the deleted one is restored.
+//! Invariant: each live message matches one past message with its EMAILID, preferably a message from the same folder. So a moved
+//! message stays where it is, and if one of two copies was deleted, that copy is restored.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -20,7 +20,7 @@ use crate::state::TOP;
 /// A filter on the mail in the backup. All conditions must match.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RestoreFilter {
-    /// Mail of these folders and those below them, by the names that they had then. All folders if this is empty.
+    /// Mail of these folders and their subfolders, by their names in the backup. All folders if this is empty.
     pub folders: Vec<MailboxName>,
     /// A substring of the From field, ignoring case.
     pub from: Option<String>,
@@ -33,13 +33,14 @@ pub struct RestoreFilter {
 /// Where the mail goes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RestoreMode {
-    /// Below a restored top folder. If the account has one for the same past state, it is that one.
+    /// Below a restored top-level folder. If the account already has such a folder for the same past state, that folder is
+    /// reused.
     Beside {
         /// The name for a new top folder. A number is appended if the name is taken.
         top: String,
         /// Its lifetime in milliseconds.
         lifetime_ms: u64,
-        /// Whether wildcards match it.
+        /// Whether LIST wildcards match the folder.
         is_visible: bool,
     },
     /// Into the original folders, skipping mail that the account still has.
@@ -87,7 +88,7 @@ pub struct RestoreFolder {
     pub name: String,
     /// The folder that gets its mail.
     pub into: MailboxName,
-    /// Whether the account has that folder.
+    /// Whether the target folder exists in the account.
     pub exists: bool,
     /// The messages to restore.
     pub missing: Amount,
@@ -131,7 +132,7 @@ struct Instance {
 type Copies = HashMap<EmailId, Vec<MailboxId>>;
 
 impl Account {
-    /// Selects the mail for [`Account::restore`] from `past`. Reads the rows of the selected messages. For an in-place restore,
+    /// Selects the mail for [`Account::restore`] from `backup`. Reads the rows of the selected messages. For an in-place restore,
     /// reads the rows of all messages of both accounts.
     ///
     /// # Errors
@@ -280,8 +281,9 @@ impl RestoreFilter {
         self.folders.is_empty() || self.folders.iter().any(has)
     }
 
-    /// Selects the mailboxes whose metadata is restored; none for a search for single messages. Server metadata cannot be
-    /// restored beside the account's own, so it is restored only with the whole account in place.
+    /// Selects the mailboxes whose metadata is restored; none if the filter searches for individual messages. Server metadata
+    /// cannot be restored next to the account's current server metadata, so it is restored only when the whole account is
+    /// restored in place.
     fn metadata_targets(
         &self,
         mailboxes: &[&MailboxInfo],
@@ -335,7 +337,7 @@ impl RestoreMode {
     }
 }
 
-/// Hashes the state of an account's ordinary mailboxes. A restore beside them does not change the hash.
+/// Hashes the state of an account's ordinary mailboxes. A restore into a separate top-level folder does not change the hash.
 fn snapshot(past: &Account, mailboxes: &[&MailboxInfo]) -> Snapshot {
     let mut hasher = blake3::Hasher::new();
     hasher.update(&past.id().0.to_be_bytes());
@@ -362,7 +364,7 @@ fn current_name(info: &MailboxInfo, then: &MailboxList, now: &MailboxList) -> St
     nearest.unwrap_or_else(|| info.name.clone())
 }
 
-/// Takes one copy of a message that lies in a mailbox that `fits`.
+/// Removes one copy of a message whose mailbox satisfies `is_match`, and returns that mailbox.
 fn take_copy(copies: &mut Copies, email: EmailId, fits: impl Fn(MailboxId) -> bool) -> Option<MailboxId> {
     let mailboxes = copies.get_mut(&email)?;
     let at = mailboxes.iter().position(|mailbox| fits(*mailbox))?;

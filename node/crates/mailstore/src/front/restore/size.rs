@@ -1,4 +1,5 @@
-//! How many bytes a restore adds to each replica of its group. Bodies count uncompressed, and not at all if the group has them.
+//! How many bytes a restore adds to each replica of its group. Bodies count with their uncompressed size, or as zero if the group
+//! already has them.
 
 use mail_model::GroupId;
 
@@ -9,7 +10,7 @@ use crate::query::Details;
 
 /// Decides whether the shelves of a group have space for the next entry of a restore.
 pub trait RestoreSpace: Send {
-    /// Reserves `bytes` on each of them. The error is a sentence for the administrator, and ends the restore.
+    /// Reserves `bytes` on each shelf of the group. The error is a sentence for the administrator, and ends the restore.
     fn reserve(&mut self, group: GroupId, bytes: u64) -> impl Future<Output = Result<(), String>> + Send;
 }
 

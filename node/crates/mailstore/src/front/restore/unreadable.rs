@@ -1,4 +1,5 @@
-//! Finds the messages of an account that are intact on no replica. A new cluster has some if its backup had lost files.
+//! Finds the messages of an account that are intact on no replica. A cluster restored from a backup has such messages if that
+//! backup had lost files.
 
 use mail_model::{MailboxId, Uid};
 
@@ -10,7 +11,7 @@ use crate::rejection::Rejection;
 /// What one step of [`Account::find_unreadable`] has found.
 #[derive(Debug, Default)]
 pub struct Unreadable {
-    /// Each with the name of its mailbox.
+    /// The unreadable messages, each with the name of its mailbox.
     pub messages: Vec<(String, Summary)>,
     /// The mailbox and the UID at which the next step begins. `None` after the last one.
     pub next: Option<(MailboxId, u32)>,

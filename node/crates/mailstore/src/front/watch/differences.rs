@@ -31,7 +31,8 @@ pub(super) fn between(old: &MailboxesSnapshot, new: &MailboxesSnapshot) -> Vec<C
     changes
 }
 
-/// Deleted names, renamed ones, and then new ones with the parents of all: a name is free before another mailbox takes it.
+/// Returns name changes in this order: deleted names, renamed names, and then new names together with the parents of deleted and
+/// new ones. So a name is freed before another mailbox takes it.
 fn name_changes(old: &MailboxesSnapshot, new: &MailboxesSnapshot) -> Vec<Change> {
     let is_gone = |info: &&MailboxInfo| new.mailbox(info.id).is_none();
     let deleted: BTreeSet<_> = old.list.mailboxes.iter().filter(is_gone).filter_map(name_of).collect();
@@ -79,7 +80,7 @@ pub(super) fn changed_entries(
         .collect()
 }
 
-/// `None` without names, and for a mailbox that is gone.
+/// Returns `None` if `names` is empty, or if the mailbox no longer exists.
 pub(super) fn entries_change(seen: &MailboxesSnapshot, id: MailboxId, names: BTreeSet<EntryName>) -> Option<Change> {
     if names.is_empty() {
         return None;

@@ -55,7 +55,7 @@ pub enum Change {
     },
 }
 
-/// `None` until the first reading has succeeded.
+/// `None` until the first read has succeeded.
 type SharedTracker = AsyncMutex<Option<Tracker>>;
 
 /// The trackers of one account while watches use them: without metadata, and with it.
@@ -72,7 +72,7 @@ impl Trackers {
     }
 }
 
-/// The timeout prevents many sessions from waiting in sequence for a group that is down.
+/// Locks a tracker. The timeout prevents many sessions from waiting in sequence for a group that is down.
 async fn lock(tracker: &SharedTracker) -> Result<MutexGuard<'_, Option<Tracker>>, StoreError> {
     let locked = timeout(READ_WITHIN, tracker.lock()).await;
     locked.map_err(|_| StoreError::Unavailable("timeout while another session reads the mailboxes".to_owned()))
@@ -86,14 +86,14 @@ pub struct AccountWatch {
     snapshot: Arc<MailboxesSnapshot>,
     /// Every change of the account up to this modseq is in `snapshot`.
     through: ModSeq,
-    /// The latest event after that.
+    /// The latest event after `synced_modseq`.
     latest_event: Option<AccountEvent>,
     may_lack_events: bool,
 }
 
 impl Account {
     /// Starts a watch that reflects everything that any node acknowledged before. `with_metadata` needs
-    /// [`Account::has_metadata`].
+    /// [`Account::supports_metadata`].
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -125,7 +125,7 @@ impl AccountWatch {
         &self.snapshot.list
     }
 
-    /// One of them.
+    /// Returns the mailbox with this id, as of the last `poll_changes`.
     #[must_use]
     pub fn mailbox(&self, id: MailboxId) -> Option<&MailboxInfo> {
         self.snapshot.mailbox(id)

@@ -10,8 +10,8 @@
 //!
 //! Invariants
 //! - The feed starts before the first read, so no change is missed.
-//! - Every change of the account up to `through` is in `snapshot` or in `pending`.
-//! - An update that fails or is cancelled changes neither what was seen nor what is pending.
+//! - Every change of the account up to `synced_modseq` is in `snapshot` or in `pending`.
+//! - An update that fails or is cancelled changes neither `snapshot` nor `pending`.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -24,7 +24,7 @@ use crate::front::{Account, AccountFeed, FeedNotification, Freshness, StoreError
 use crate::query::{ListEntries, MailboxInfo, MailboxList};
 use crate::rejection::Rejection;
 
-/// The entries of each mailbox that has some, with their last changes.
+/// The metadata entries of each mailbox that has any, each with the modseq of its last change.
 type Entries = BTreeMap<MailboxId, BTreeMap<EntryName, ModSeq>>;
 
 /// A snapshot of the account's mailboxes.
@@ -35,7 +35,7 @@ pub(super) struct MailboxesSnapshot {
     pub(super) list: MailboxList,
     /// The index of each mailbox in `list`.
     indexes: HashMap<MailboxId, usize>,
-    /// If metadata is watched.
+    /// The metadata entries, if metadata is watched.
     pub(super) entries: Option<Entries>,
 }
 
@@ -43,7 +43,7 @@ pub(super) struct MailboxesSnapshot {
 #[derive(Default)]
 struct Pending {
     everything: bool,
-    /// Each with the last event that has named it.
+    /// The mailboxes to read again, each with the modseq of the last event that named it.
     mailboxes: BTreeMap<MailboxId, ModSeq>,
     entries: BTreeSet<MailboxId>,
 }
@@ -55,13 +55,14 @@ pub(super) struct Tracker {
     pub(super) snapshot: Arc<MailboxesSnapshot>,
     pub(super) through: ModSeq,
     pending: Pending,
-    /// How `snapshot` differs from the earlier versions that watches have asked about: one at most for each watch.
+    /// How `snapshot` differs from the earlier versions that watches have asked about. There is at most one such version for each
+    /// watch.
     changes: BTreeMap<u64, Vec<Change>>,
 }
 
 impl MailboxesSnapshot {
     async fn read(account: &Account, with_metadata: bool) -> Result<Self, StoreError> {
-        // The entries come first, so the list has the mailbox of each unless that is deleted.
+        // The entries are read first, so the list contains the mailbox of each entry unless that mailbox has been deleted.
         let entries = match with_metadata {
             true => Some(read_entries(account, None).await?),
             false => None,
@@ -118,13 +119,13 @@ impl Tracker {
             .clone()
     }
 
-    /// Reads the changes up to at least modseq `wanted`. `watch_event` is an event that a watch's feed received first.
+    /// Reads the changes up to at least `min_modseq`. `watch_event` is an event that a watch's feed received first.
     pub(super) async fn update(
         &mut self,
         wanted: ModSeq,
         watch_event: Option<&AccountEvent>,
     ) -> Result<(), StoreError> {
-        // Missed events show as a gap in the modseqs, or through `wanted`.
+        // Missed events show as a gap in the modseqs, or through `min_modseq`.
         while let Some(notification) = self.feed.try_next() {
             if let FeedNotification::Changed(event) = notification {
                 self.record_event(&event);
@@ -152,7 +153,8 @@ impl Tracker {
         if event.modseq <= self.through {
             return;
         }
-        // An event that names nothing is about subscriptions. One that names both is about special uses.
+        // An event that names neither mailboxes nor metadata is about subscriptions. An event that names both is about special
+        // uses.
         let names_one_kind = event.mailboxes.is_empty() != event.metadata.is_none();
         self.pending.everything |= !names_one_kind || event.modseq.0 != self.through.0 + 1;
         self.through = event.modseq;

@@ -1,4 +1,4 @@
-//! Golden logs must contain every command, both applied and rejected, and every rejection that the program knows.
+//! Golden logs must contain every command, both applied and rejected, and every rejection that this release knows.
 //!
 //! The known variants are found by probing the decoders with variant numbers. So a new command or rejection is reported as
 //! missing until a log has it.
@@ -12,7 +12,7 @@ use super::log::{Log, Machine};
 use crate::command::AnyCommand;
 use crate::rejection::{LimitKind, Rejection};
 
-/// What cannot occur, with the reason.
+/// Cases that cannot occur, each with the reason.
 const EXCEPTIONS: &[(Occurrence, &str)] = &[
     (
         refused(Machine::Mail, 4),
@@ -42,7 +42,7 @@ const EXCEPTIONS: &[(Occurrence, &str)] = &[
     ),
 ];
 
-/// Something that a log can hold, by the numbers that the log has.
+/// A case that a log can contain, identified by the variant numbers in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Occurrence {
     Done { machine: Machine, command: u32 },
@@ -55,7 +55,7 @@ const fn refused(machine: Machine, command: u32) -> Occurrence {
     Occurrence::Refused { machine, command }
 }
 
-/// Reports what should be in some log but is not, and what is in a log although it is listed as impossible.
+/// Reports cases that no log contains, and cases that a log contains although they are listed as impossible.
 pub(super) fn findings<'l>(logs: impl Iterator<Item = &'l Log>) -> Vec<String> {
     let found: BTreeSet<Occurrence> = logs.flat_map(occurrences).collect();
     let excepted: BTreeSet<Occurrence> = EXCEPTIONS.iter().map(|(occurrence, _)| *occurrence).collect();
@@ -94,9 +94,9 @@ fn wanted() -> BTreeSet<Occurrence> {
     wanted
 }
 
-/// The numbers of the variants that the program can read.
+/// The numbers of the variants that this release can decode.
 fn known<T: for<'b> Decode<'b, ()>>() -> Vec<u32> {
-    // An array of the number and of no fields.
+    // Encodes an enum variant: an array of the variant number and an empty field list.
     let known = (0..=u8::MAX).filter(|number| is_known::<T>(&[0x82, 0x18, *number, 0x80]));
     known.map(u32::from).collect()
 }
@@ -115,7 +115,7 @@ fn occurrences(log: &Log) -> BTreeSet<Occurrence> {
             found.insert(Occurrence::Rejection { machine, rejection });
             found.extend(kind.map(|kind| Occurrence::Limit { kind }));
         }
-        // Bytes that cannot be read are refused whatever their number says.
+        // An undecodable payload is rejected regardless of its command number.
         if let Some(command) = readable(machine, &entry.payload) {
             found.insert(match rejection {
                 None => Occurrence::Done { machine, command },
@@ -126,7 +126,7 @@ fn occurrences(log: &Log) -> BTreeSet<Occurrence> {
     found
 }
 
-/// The number of a command that the program can read.
+/// The command number of a payload, if this release can decode the payload.
 fn readable(machine: Machine, payload: &[u8]) -> Option<u32> {
     let (_, payload) = payload.split_first()?;
     match machine {
@@ -137,7 +137,7 @@ fn readable(machine: Machine, payload: &[u8]) -> Option<u32> {
     variant(&mut Decoder::new(payload))
 }
 
-/// The rejection in a reply, and its kind if it is a limit of mail groups.
+/// The rejection number in a reply, and the limit kind if the rejection is a mail group limit.
 fn rejection(machine: Machine, reply: &[u8]) -> Option<(u32, Option<u32>)> {
     let mut reply = Decoder::new(reply.get(1..)?);
     let (rejected, limit) = match machine {
@@ -154,7 +154,7 @@ fn rejection(machine: Machine, reply: &[u8]) -> Option<(u32, Option<u32>)> {
     Some((rejection, kind))
 }
 
-/// An enum is an array of its number and its fields.
+/// Reads the variant number of an enum, which is encoded as an array of that number and the fields.
 fn variant(from: &mut Decoder<'_>) -> Option<u32> {
     from.array().ok()?;
     from.u32().ok()

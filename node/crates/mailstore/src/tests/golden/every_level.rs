@@ -33,7 +33,7 @@ fn at_level(group: u32, level: u32) -> GroupAtLevel {
     }
 }
 
-/// A mark whose release has a name of so many octets.
+/// A level mark whose release name is `octets` long.
 fn long_mark(level: u32, octets: usize) -> LevelMark {
     LevelMark {
         level: Level(level),

@@ -30,7 +30,7 @@ fn mailbox(text: &str, beside: Option<(u8, u64, bool)>) -> RestoreMailbox {
     }
 }
 
-/// Step `step`, which follows the one with the number before it.
+/// Builds restore step number `step`, which follows step `step - 1`.
 fn messages(mailbox: MailboxId, step: u8, body: u64, count: usize) -> RestoreMessages {
     let one = RestoredItem {
         source: stored(body),

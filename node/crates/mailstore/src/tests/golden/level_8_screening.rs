@@ -22,7 +22,7 @@ pub(super) const SCRIPTS: &[Script] = &[
     ("level-8/directory-lists", Directory, lists),
 ];
 
-/// Where a message for Junk arrives.
+/// Delivers a message marked for Junk, and returns the mailbox in which it arrives.
 fn spam(log: &mut Recorder) -> MailboxId {
     let to = DeliverTo {
         is_junk: true,

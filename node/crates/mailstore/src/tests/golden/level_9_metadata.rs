@@ -1,4 +1,4 @@
-//! The script of level 9 for metadata. `tests/metadata.rs` has the bound for the number of entries of an account.
+//! The script of level 9 for metadata. `tests/metadata.rs` covers the limit on the number of entries per account.
 
 use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
 use mail_model::{EntryName, SpecialUse};
@@ -14,7 +14,7 @@ use crate::testing::{ANN, name};
 
 pub(super) const SCRIPTS: &[Script] = &[("level-9/mail-metadata", Mail, metadata)];
 
-/// Gives the entries `/private/N` values of so many bytes, or removes them. The empty name is the server.
+/// Sets the entries `/private/N` to values of `bytes` bytes, or removes them. An empty mailbox name means the server.
 fn set(mailbox: &str, numbers: std::ops::Range<usize>, bytes: Option<usize>) -> SetMetadata {
     let entry = |number| {
         let name = EntryName::new(format!("/private/{number}").as_bytes()).expect("a name");

@@ -28,7 +28,7 @@ fn between(first: u32, last: u32) -> UidSet {
     span(first, last).into_iter().collect()
 }
 
-/// UID 0 names the mailbox.
+/// Builds the ids of deleted items. UID 0 stands for the mailbox itself.
 fn names(deletion: ModSeq, uids: &[u32]) -> Vec<DeletedItemId> {
     let uids = uids.iter().map(|uid| Uid::new(*uid));
     uids.map(|uid| DeletedItemId { deletion, uid }).collect()

@@ -1,9 +1,9 @@
-//! Golden limits: replicas diverge if two programs apply one log with different limits.
+//! Golden limits: replicas diverge if two releases apply one log with different limits.
 //!
-//! `golden/level-N/limits.txt` has crate, name and value of each limit that came with level N. A limit keeps its value, since the
-//! program still applies entries of that level. Another value takes a new level and a new constant.
+//! `golden/level-N/limits.txt` lists the crate, name and value of each limit introduced with level N. A limit keeps its value,
+//! since later releases still apply entries of that level. A different value requires a new level and a new constant.
 //!
-//! The test searches the sources for the names of limits, so it also notices one that `apply` begins to read.
+//! The test searches the sources for the names of limits, so it also notices when `apply` starts to read another limit.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use mail_model::Level;
 use mail_model::limits::Limit;
 
-/// The sources that `apply` runs: a crate, a file or folder in its `src`, and the names in that folder that it does not run.
+/// The sources that `apply` runs: a crate, a file or folder in its `src`, and the files in that folder that `apply` does not run.
 const SOURCES: &[(&str, &str, &[&str])] = &[
     ("mailstore", "", &["front", "query", "testing", "tests"]),
     (
@@ -31,7 +31,7 @@ const SOURCES: &[(&str, &str, &[&str])] = &[
     ("replication", "raft/sessions.rs", &[]),
 ];
 
-/// The limits of this program, each with its crate.
+/// The limits of this release, each with its crate.
 fn all_limits() -> Vec<(&'static str, Limit)> {
     let tables = [
         ("mail-model", mail_model::limits::table()),
@@ -56,7 +56,7 @@ fn read(path: &Path) -> String {
     fs::read_to_string(path).unwrap_or_else(|error| panic!("read {}: {error}", path.display()))
 }
 
-/// The words in the code at `path`, without comments and unit tests.
+/// The identifiers in the code at `path`, without comments and unit tests.
 fn words(path: &Path, left_out: &[&str]) -> BTreeSet<String> {
     if path.is_dir() {
         let paths = fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path());
@@ -84,7 +84,7 @@ fn read_by_apply() -> BTreeSet<String> {
             let named = limits
                 .iter()
                 .filter(|(_, limit)| limit.name.split('.').next() == Some(&word));
-            // If two crates have a limit of one name, each means its own.
+            // If two crates define a limit of the same name, code refers to the limit of its own crate.
             let (own, others): (Vec<_>, Vec<_>) = named.partition(|(owner, _)| owner == user);
             for (owner, Limit { name, value, .. }) in if own.is_empty() { others } else { own } {
                 // The tables name the crate `cluster-directory` by its short name.

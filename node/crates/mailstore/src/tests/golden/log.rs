@@ -1,6 +1,6 @@
-//! What a golden log holds, and its file: a version byte and CBOR with numbered fields, compressed with zstd.
+//! The contents of a golden log, and its file format: a version byte and CBOR with numbered fields, compressed with zstd.
 //!
-//! Invariant: a file holds bytes and numbers alone, no type of the program. So it can be read whatever becomes of those types.
+//! Invariant: a file holds only bytes and numbers, and no production types. So it stays readable however those types change.
 
 use std::path::PathBuf;
 
@@ -53,15 +53,15 @@ pub(super) struct Entry {
     pub(super) index: u64,
     #[n(1)]
     pub(super) log_time_ms: u64,
-    /// Length of the blob that came with it. Its bytes are not kept: `apply` never reads them.
+    /// Length of the entry's blob. The blob's bytes are not recorded, because `apply` never reads them.
     #[n(2)]
     pub(super) blob_len: Option<u32>,
     #[cbor(n(3), with = "minicbor::bytes")]
     pub(super) payload: Vec<u8>,
-    /// The command's name, for people.
+    /// The command's name, for human readers.
     #[n(4)]
     pub(super) command: String,
-    /// A description of the entries from here on; empty if an earlier one still applies.
+    /// A description of this and the following entries; empty if an earlier description still applies.
     #[n(5)]
     pub(super) about: String,
 }
@@ -73,7 +73,7 @@ pub(super) struct Effects {
     pub(super) reply: Vec<u8>,
     #[n(1)]
     pub(super) events: Vec<Event>,
-    /// The log indexes of the blobs that it freed.
+    /// The log indexes of the blobs that the entry freed.
     #[n(2)]
     pub(super) freed: Vec<u64>,
 }
@@ -87,7 +87,7 @@ pub(super) struct Event {
     pub(super) event: Vec<u8>,
 }
 
-/// How the state differs from the one before.
+/// How the state differs from the state before the step.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(super) struct Changes {
     #[n(0)]
@@ -95,7 +95,7 @@ pub(super) struct Changes {
     /// Blobs that a snapshot carries from now on.
     #[n(1)]
     pub(super) live: Vec<u64>,
-    /// Blobs that it carries no more.
+    /// Blobs that a snapshot no longer carries.
     #[n(2)]
     pub(super) dead: Vec<u64>,
 }
@@ -105,12 +105,12 @@ pub(super) struct Changes {
 pub(super) enum Rows {
     #[n(0)]
     Few(#[n(0)] Vec<Row>),
-    /// More than a file should hold.
+    /// Too many rows to store in the file.
     #[n(1)]
     Many {
         #[n(0)]
         count: u64,
-        /// BLAKE3 of the same rows as [`Rows::Few`] would have them.
+        /// BLAKE3 of the rows, in the form that [`Rows::Few`] would store.
         #[cbor(n(1), with = "minicbor::bytes")]
         digest: [u8; 32],
     },
@@ -121,7 +121,7 @@ pub(super) enum Rows {
 pub(super) struct Row {
     #[cbor(n(0), with = "minicbor::bytes")]
     pub(super) key: Vec<u8>,
-    /// `None` once it is removed.
+    /// `None` if the row was removed.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub(super) value: Option<Vec<u8>>,
 }
@@ -132,7 +132,7 @@ pub(super) fn path(name: &str) -> PathBuf {
     folder.join(format!("{name}.zst"))
 }
 
-/// The beginning of the BLAKE3 of a file, as the list of logs has it.
+/// A prefix of a file's BLAKE3 hash, as recorded in the list of logs.
 pub(super) fn sum(file: &[u8]) -> String {
     blake3::hash(file).to_hex()[..16].to_owned()
 }

@@ -1,8 +1,8 @@
-//! Golden logs: recordings of how the program of each level applied logs. Every later release must apply these entries with the
+//! Golden logs: recordings of how the release of each level applied logs. Every later release must apply these entries with the
 //! same rows, replies, events and blobs, byte for byte (DESIGN D21).
 //!
 //! `golden/level-0/` has one file for each log. The module `log` defines the content: each entry as replication hands it to the
-//! state machine, and all its effects. The scripts in `level_0` recorded them with the released program 66f3db8. The files are
+//! state machine, and all its effects. The scripts in `level_0` recorded the files with release 66f3db8. The files are
 //! authoritative: a script that obstructs a change may be removed, but its file stays.
 //!
 //! `golden/every-level/` has the commands that change levels, which have the same effect at each level.
@@ -141,7 +141,7 @@ const LOGS: &[(&str, &str)] = &[
 /// A script that records a log.
 type Script = (&'static str, Machine, fn(&mut Recorder));
 
-/// Logs that a later level applies differently, each with the last level at which it holds.
+/// Logs that a later level applies differently, each with the last level at which it is valid.
 const OUTDATED: &[(&str, Level)] = &[
     ("level-1/directory-drains", Level(1)),
     ("level-0/mail-mailboxes", Level(2)),
@@ -160,7 +160,7 @@ const OUTDATED: &[(&str, Level)] = &[
     ("level-3/mail-random", Level(3)),
 ];
 
-/// The levels at which a log holds: that of its folder, and all later ones.
+/// The levels at which a log is valid: the level of its folder, and all later levels.
 fn levels_of(name: &str) -> Vec<Level> {
     let number = name.strip_prefix("level-").and_then(|rest| rest.split_once('/'));
     let first = number.map_or(0, |(number, _)| number.parse().expect("the number of a level"));
@@ -221,7 +221,7 @@ fn no_table_of_an_account_is_missing_from_the_list() {
         let ids: BTreeSet<_> = of_table(*prefix).map(|key| key.get(1..9).unwrap_or_default()).collect();
         !ids.is_empty() && ids.is_subset(&accounts)
     };
-    // The mark of an erased account outlives the account.
+    // The marker of an erased account outlives the account.
     let found = (0..u8::MAX)
         .filter(|prefix| *prefix != tables::ERASED)
         .filter(names_accounts);
@@ -229,7 +229,7 @@ fn no_table_of_an_account_is_missing_from_the_list() {
     assert_eq!(Vec::from_iter(found), Vec::from_iter(listed));
 }
 
-/// Other nodes may still run the program of that level, and must be able to decode what is proposed.
+/// Other nodes may still run the release of that level, and must be able to decode what is proposed.
 #[test]
 fn golden_commands_reencode_to_identical_bytes() {
     for (name, log) in logs() {
@@ -262,7 +262,7 @@ fn every_command_and_every_rejection_is_in_a_log() {
 
 #[test]
 fn coverage_reports_cases_missing_from_the_logs() {
-    // No other has a mailbox that is moved below itself, or a name that becomes too long.
+    // No other log has a mailbox that is moved below itself, or a name that becomes too long.
     let others: Vec<Log> = logs()
         .filter(|(name, _)| !name.ends_with("/mail-mailboxes"))
         .map(|(_, log)| log)
@@ -312,7 +312,7 @@ fn every_script_has_its_log() {
     assert!(missing.is_empty(), "{}", missing.join("\n"));
 }
 
-/// Writes a file that is not there yet.
+/// Records a log and writes its file, which must not exist yet.
 fn record(name: &str, machine: Machine, script: fn(&mut Recorder)) {
     let log = Recorder::record(machine, levels_of(name)[0], script);
     assert_eq!(

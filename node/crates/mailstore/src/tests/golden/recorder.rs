@@ -10,10 +10,11 @@ use crate::codec;
 use crate::command::{Answer, AnyCommand, GroupCommand};
 use crate::rejection::Rejection;
 
-/// Entries after which one log index is left out: replication has entries of its own between those of the state machine.
+/// One log index is skipped after this many entries, because replication puts internal entries between those of the state
+/// machine.
 const INTERNAL_ENTRY_INTERVAL: u64 = 10;
 
-/// The suffix in the names of payloads that the program would never write.
+/// The suffix in the names of payloads that production code would never write.
 pub(super) const BY_HAND: &str = "by hand";
 
 pub(super) struct Recorder {
@@ -64,13 +65,13 @@ impl EncodedCommand {
         &self.payload
     }
 
-    /// The same with a blob of some length.
+    /// Attaches a blob of arbitrary length to the command.
     pub(super) fn with_blob(mut self) -> Self {
         self.blob_len = Some(77);
         self
     }
 
-    /// Replaces the single occurrence of `was` with `is`, to build values that the types do not allow.
+    /// Replaces the single occurrence of `original` with `replacement`, to build values that the types do not allow.
     pub(super) fn with(mut self, was: &[u8], is: &[u8]) -> Self {
         let mut places = self.payload.windows(was.len()).enumerate();
         let mut places = places.by_ref().filter(|(_, bytes)| *bytes == was).map(|(at, _)| at);
@@ -101,7 +102,7 @@ impl Recorder {
         recorder.log
     }
 
-    /// The last blobs that are live, the newest first.
+    /// The most recent live blobs, newest first.
     pub(super) fn live_blobs(&self, count: usize) -> Vec<u64> {
         self.replica.live().iter().rev().take(count).copied().collect()
     }
@@ -116,7 +117,7 @@ impl Recorder {
         self.index
     }
 
-    /// The log time of the next entry.
+    /// The timestamp of the next entry.
     pub(super) fn now_ms(&self) -> u64 {
         self.now_ms
     }
@@ -168,7 +169,7 @@ impl Recorder {
         self.answer(EncodedCommand::mail(command)).expect("it is done")
     }
 
-    /// The same for a command with an inline body.
+    /// Like `expect_ok`, for a command with an inline body.
     #[track_caller]
     pub(super) fn done_with_blob<C: GroupCommand>(&mut self, command: C) -> C::Reply {
         self.answer(EncodedCommand::mail(command).with_blob())

@@ -1,4 +1,4 @@
-//! Replays a golden log with the current program, and reports where the effects differ from the recording.
+//! Replays a golden log with the current code, and reports where the effects differ from the recording.
 
 use std::fmt::{Debug, Write as _};
 
@@ -124,7 +124,7 @@ fn of_rows(was: &[Row], is: &[Row]) -> String {
     report
 }
 
-/// Shows two values; for long ones, the part where they begin to differ.
+/// Reports two differing values. For long values, shows only the part where they begin to differ.
 fn bytes(report: &mut String, what: &str, was: Option<&[u8]>, is: Option<&[u8]>) {
     let pairs = was.unwrap_or_default().iter().zip(is.unwrap_or_default());
     let same = pairs.take_while(|(was, is)| was == is).count();

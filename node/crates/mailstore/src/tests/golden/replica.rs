@@ -13,7 +13,7 @@ use super::log::{Changes, Effects, Entry, Event, Machine, Row, Rows};
 use crate::codec;
 use crate::machine::MailMachine;
 
-/// A step with up to this many changed rows is recorded with all of them.
+/// A step with up to this many changed rows is recorded in full.
 const ROWS_SHOWN: usize = 500;
 
 pub(super) struct Replica {
@@ -71,7 +71,7 @@ impl Replica {
             });
         }
         let changes = txn.finish();
-        // A memory shelf copies everything when it is written below a view.
+        // A memory shelf copies all its data if it is written to while a view is open.
         drop(view);
         self.store.write_state(last, &changes.batch)?;
         let freed = freed(&changes.batch);
@@ -155,7 +155,7 @@ fn digest(rows: &BTreeMap<Vec<u8>, Vec<u8>>) -> [u8; 32] {
     hasher.finalize().into()
 }
 
-/// `replication/src/raft/digest.rs` has the same state and the same digest.
+/// A test in `replication/src/raft/digest.rs` uses the same state and expects the same digest.
 #[test]
 fn digest_matches_the_replica_comparison_digest() {
     let rows = [("b", ""), ("a", "one")].map(|(key, value)| (key.into(), value.into()));

@@ -19,7 +19,7 @@ pub(in crate::tests) enum Step {
     Replace {
         mailbox: usize,
     },
-    /// Picks from all messages that were ever retained, so some are gone.
+    /// Picks from all messages that were ever retained, so some of them are no longer retained.
     Undelete {
         which: u16,
         to: usize,
@@ -81,7 +81,7 @@ impl Run {
         }));
     }
 
-    /// Takes some messages out of the model. Returns their names, and those of them that were still kept.
+    /// Takes some messages out of the model. Returns their ids, and the messages that were still retained.
     fn pick(&mut self, which: u16) -> (Vec<DeletedItemId>, Vec<Message>) {
         let picked = (0..)
             .zip(&mut self.deleted)

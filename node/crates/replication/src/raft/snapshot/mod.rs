@@ -1,16 +1,16 @@
 //! Transfers a group snapshot from the leader to a replica that can no longer catch up from the log (DESIGN D7).
 //!
 //! The sender pages through its view: first the rows, then the blobs that the receiver reports missing, then the install request.
-//! The receiver stages them beside its current state. Verified blobs already on its shelf are not sent again. Only the last step
-//! changes its state, by switching a pointer. `docs/developer/replication.md` has the steps.
+//! The receiver stages them alongside its current state. Verified blobs already on the receiver's shelf are not sent again. Only
+//! the last step changes the receiver's state, by switching a pointer. `docs/developer/replication.md` has the steps.
 //!
 //! Invariants
 //! - Nothing is installed until every blob that the state refers to is present and matches its BLAKE3, or is known to be lost.
-//! - The receiver reuses its own blobs only up to its applied index, and a retired replica's only if the checksum matches the
-//!   sender's. An index alone does not identify a blob.
+//! - The receiver reuses its own blobs only up to its applied index, and a retired replica's blobs only if the checksum matches
+//!   the sender's. An index alone does not identify a blob.
 //! - A blob that is damaged at either end is fetched from a third replica or from the sender, and the transfer continues.
-//! - Steps are idempotent. A step for a snapshot other than the one being staged is refused, unless it is a first step. So is a
-//!   step of a transfer that began before the receiver's shelf was opened, because the shelf may have lost the last steps.
+//! - Steps are idempotent. A step for a snapshot other than the one being staged is refused, unless it is a first step. A step of
+//!   a transfer that began before the receiver's shelf was opened is refused too, because the shelf may have lost the last steps.
 //! - The sender holds its view only for the rows, because a view blocks garbage collection for all groups on the shelf. It pins
 //!   its log instead: blobs never change, and only a purge removes them.
 //! - Transfers share a shelf's throttle and yield to user traffic (`pace.rs`).

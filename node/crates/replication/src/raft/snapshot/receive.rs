@@ -1,4 +1,4 @@
-//! The snapshot receiver. It stages rows and blobs beside its current state.
+//! The snapshot receiver. It stages rows and blobs alongside its current state.
 
 use bytes::Bytes;
 use mail_model::LogIndex;
@@ -88,7 +88,7 @@ impl Machine {
         let (applied, shelf) = (self.applied().borrow().0, self.store().shelf().label());
         let mut blobs = Vec::new();
         for index in live.into_iter().filter(|index| !staged.contains(index)) {
-            // An intact local body need not be sent. An unapplied entry may be uncommitted, though: it may then be another
+            // An intact local body need not be sent. An unapplied entry may be uncommitted, though, and may then be another
             // leader's entry with a different body.
             let own = match index.0 <= applied {
                 true => intact_record(shelf, self.store().blob(index))?,
@@ -108,8 +108,8 @@ impl Machine {
         })
     }
 
-    /// Reuses those of these blobs that the group's retired replicas left on this shelf, if they match the checksums in `values`.
-    /// Returns the others.
+    /// Reuses the `blobs` that the group's retired replicas left on this shelf, if they match `checksums`. Returns the blobs that
+    /// are still missing.
     fn reuse_blobs(&self, last: LogId, blobs: Vec<LogIndex>, mut values: Bytes) -> Result<MissingBlobs, SnapshotError> {
         let (staging, left) = (self.staged(last)?, self.store().inactive_replica_views()?);
         let shelf = self.store().shelf().label();
@@ -177,9 +177,9 @@ struct MissingBlobs {
     blobs: Vec<LogIndex>,
     /// The start of the next page.
     next: Option<LogIndex>,
-    /// Retired replicas of the group have left blobs on its shelf.
+    /// Retired replicas of the group have left blobs on the receiver's shelf.
     may_reuse: bool,
-    /// Bytes read of the blobs that it already has.
+    /// Bytes read from the blobs that the receiver already has.
     read_bytes: usize,
 }
 
@@ -215,7 +215,7 @@ pub(crate) enum SnapshotError {
     Record(#[from] crate::record::RecordError),
     #[error("blob {0} arrived damaged: {1}")]
     Damaged(LogIndex, PieceError),
-    /// The blob may be valid, but only a later version can accept it.
+    /// The blob may be valid, but only a later release can accept it.
     #[error("blob {0} was written by a later version: {1}")]
     Newer(LogIndex, PieceError),
     #[error("the snapshot up to {0} is not the one being staged")]
@@ -324,7 +324,8 @@ mod tests {
         machine.receive_rows(last, false, &[], Bytes::new()).unwrap();
         let wanted = machine.missing_blobs(last, LogIndex(0)).unwrap();
         assert!(wanted.may_reuse);
-        // The group was recovered from a replica with a different entry at 3, and has one at 4 that was never here.
+        // The group was recovered from a replica with a different entry at index 3, and has an entry at index 4 that was never on
+        // this shelf.
         let values = ["body 1", "another body", "body 4"].map(|text| *blake3::hash(text.as_bytes()).as_bytes());
         let values = Bytes::from(values.concat());
         assert_eq!(

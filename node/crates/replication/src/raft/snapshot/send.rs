@@ -94,7 +94,7 @@ struct Transfer<'p, C: GroupTypes> {
     step_option: RPCOption,
 }
 
-/// Blobs with their records, as many as one step carries.
+/// Blobs with their records, as many as fit in one step.
 type Records = Vec<(LogIndex, Bytes)>;
 
 impl<C: GroupTypes> Transfer<'_, C> {
@@ -102,11 +102,11 @@ impl<C: GroupTypes> Transfer<'_, C> {
         self.machine.store().shelf()
     }
 
-    /// Sends the page of rows that begins at `start`. Returns where the next one begins.
+    /// Sends the page of rows that begins at `start`. Returns the start of the next page.
     async fn send_rows(&self, view: &StateView, start: Vec<u8>) -> Result<Option<Vec<u8>>, StreamingError<C>> {
         let (view, continues) = (view.clone(), !start.is_empty());
         let read = run_throttled::<C, _>(self.shelf(), move || {
-            // Send the level first, so that no row reaches a node whose version cannot read it.
+            // Send the level first, so that no row reaches a node whose release cannot read it.
             let mark = (!continues).then(|| level_of(&view));
             let page = read_page(&view, start)?;
             let bytes = page.bytes.len();
@@ -170,7 +170,8 @@ impl<C: GroupTypes> Transfer<'_, C> {
         Ok((blobs.into(), next))
     }
 
-    /// Asks the receiver to reuse what retired replicas left there of these blobs. Returns those that must still be sent.
+    /// Asks the receiver to reuse the copies of these blobs that retired replicas left on its shelf. Returns the blobs that must
+    /// still be sent.
     async fn request_reuse(&self, blobs: Vec<LogIndex>) -> Result<Vec<LogIndex>, StreamingError<C>> {
         let (mut values, mut left) = (BytesMut::new(), VecDeque::from(blobs.clone()));
         while !left.is_empty() {
@@ -217,11 +218,11 @@ impl<C: GroupTypes> Transfer<'_, C> {
         Ok(records)
     }
 
-    /// The record of a blob that is damaged or missing here, from another replica.
+    /// Fetches from another replica the record of a blob that is damaged or missing locally.
     async fn fetch(&self, index: LogIndex) -> Result<Bytes, StreamingError<C>> {
         let machine = self.machine.clone();
         let is_live = self.shelf().run_io(move || machine.refers_to(index));
-        // A purge that was running when the transfer began may have removed it. The next snapshot will not need it.
+        // A purge that was running when the transfer began may have removed the blob. The next snapshot will not need it.
         if !is_live.await.map_err(shelf_error)? {
             return Err(storage_error(format!("blob {index} was deleted meanwhile")));
         }
@@ -239,11 +240,11 @@ impl<C: GroupTypes> Transfer<'_, C> {
     }
 }
 
-/// A page of rows: lengths of keys and values, and the bytes of all of them.
+/// A page of rows: the lengths of the keys and values, and their concatenated bytes.
 struct Page {
     lengths: Vec<(u32, u32)>,
     bytes: BytesMut,
-    /// Where the next page begins; `None` after the last.
+    /// Where the next page begins; `None` after the last page.
     next: Option<Vec<u8>>,
 }
 
@@ -283,7 +284,7 @@ fn shelf_error<C: GroupTypes>(error: ShelfError) -> StreamingError<C> {
     ))
 }
 
-/// An error that aborts the transfer. It is restarted later.
+/// An error that aborts the transfer. The transfer is restarted later.
 fn storage_error<C: GroupTypes>(text: impl ToString) -> StreamingError<C> {
     StreamingError::Network(openraft::errors::NetworkError::from_string(text))
 }

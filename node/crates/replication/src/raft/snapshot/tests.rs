@@ -18,7 +18,7 @@ use crate::rpc::{self, ReplyRow, RequestRow, refused};
 use crate::transport::{Class, ReplicaTransport, Transport, TransportError};
 use crate::types::{LogId, ReplicaPlace, StoredMembership, TokioTypes, Vote};
 
-/// The entries that have a body. They fill two steps.
+/// The entries that have a body. The bodies fill two transfer steps.
 const BODIES: &[u64] = &[1, 2, 3, 4, 5, 6, 7];
 const REPLICA: ReplicaId = ReplicaId(1);
 
@@ -92,7 +92,7 @@ fn sender(bodies: &[u64]) -> (MemDisk, ReplicaStore) {
     (disk, store)
 }
 
-/// Runs before each step, and gets its number.
+/// A hook that runs before each step, and gets the step's number.
 type BeforeStep = dyn Fn(&Receiver, usize) + Send + Sync;
 
 /// The network, the receiver at its other end, and a third replica that has every body.

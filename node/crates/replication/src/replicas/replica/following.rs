@@ -25,7 +25,7 @@ impl<C: GroupTypes> Replica<C> {
         self.commit_tracker.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether a leader has sent anything recently.
+    /// Whether this replica has recently received a message from a leader.
     pub(super) fn has_recent_leader_contact(&self) -> bool {
         let missed_after = Duration::from_millis(LEADER_MISSED_MS);
         self.last_leader_contact().is_some_and(|at| at.elapsed() < missed_after)
@@ -57,7 +57,7 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// Starts a task that periodically applies the commits learned meanwhile, until there are none.
+    /// Starts a task that periodically applies the commits learned in the meantime, until none is pending.
     pub(super) fn spawn_batched_apply(self: &Arc<Self>) {
         let replica = Arc::downgrade(self);
         drop(C::spawn(async move {
@@ -73,14 +73,14 @@ impl<C: GroupTypes> Replica<C> {
         }));
     }
 
-    /// Whether its last vote is for this leader, and it has heard from a leader recently.
+    /// Whether this replica's last vote is for `leader`, and it has heard from a leader recently.
     pub(super) fn follows(&self, leader: Vote) -> bool {
         self.has_recent_leader_contact() && self.last_vote() == Some(leader)
     }
 
-    /// Passes a commit index to openraft, unless the leader has changed. The new leader's next request then carries it. openraft
-    /// treats this as a heartbeat, so a leader that answers requests but reaches no follower could otherwise postpone every
-    /// election.
+    /// Passes a commit index to openraft, unless the leader has changed. The new leader's next request then carries the commit
+    /// index. openraft treats this call as a heartbeat, so without the check a leader that answers requests but reaches no
+    /// follower could postpone every election.
     fn notify_committed(&self, update: Option<(Vote, LogId)>) {
         let Some((vote, committed)) = update.filter(|(leader, _)| self.follows(*leader)) else {
             return;

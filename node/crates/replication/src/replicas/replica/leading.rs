@@ -30,8 +30,8 @@ impl<C: GroupTypes> Replica<C> {
         leads.then_some((who, place))
     }
 
-    /// The replica named by the current vote, and whether it leads. It is only a candidate if the election's outcome is still
-    /// unknown here.
+    /// The replica named by the current vote, and whether it leads. That replica is only a candidate if this replica does not
+    /// know the election's outcome yet.
     pub(crate) fn leader_or_candidate(&self) -> Option<(ReplicaId, ReplicaPlace, bool)> {
         // Borrow only briefly, because every group is polled ten times a second.
         let metrics = self.raft.server_metrics();
@@ -42,7 +42,7 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     /// Updates the replica's timers. Call it every [`HEARTBEAT_MS`]. openraft checks the election timeout, ten times a second,
-    /// only while the replica misses a leader. Returns the action that is due if the replica leads others.
+    /// only while the replica has not heard from a leader. Returns the action that is due if the replica leads and has followers.
     pub(crate) fn tick(&self) -> Option<Beat> {
         let followers = self.follower_count();
         let misses_leader = followers.is_none() && !self.has_recent_leader_contact() && !self.awaits_roll_call();

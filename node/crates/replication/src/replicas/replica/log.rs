@@ -17,7 +17,7 @@ use crate::types::{GroupTypes, InstantOf};
 /// The last entry of a group's bootstrap. The bootstrap entries are the initial membership and the first leader's entry.
 const LAST_BOOTSTRAP_INDEX: u64 = 1;
 
-/// When a replica was last checked for bodies to remove, and whether it had any.
+/// When a replica was last checked for bodies to remove, and whether it had any such bodies.
 pub(super) struct FreeCheck<C: GroupTypes> {
     at: InstantOf<C>,
     found_any: bool,
@@ -31,8 +31,8 @@ impl<C: GroupTypes> Default for FreeCheck<C> {
 }
 
 impl<C: GroupTypes> Replica<C> {
-    /// Removes some of the bodies freed by entries up to `upto`, if the last check found any or is `pause_ms` old. If the shelf
-    /// `is_filling`, their disk space is reclaimed immediately.
+    /// Removes some of the bodies freed by entries up to `upto`, if the last check found any or is older than `pause_ms`. If
+    /// `is_filling` says that the shelf is filling up, their disk space is reclaimed immediately.
     pub(crate) async fn free_bodies(&self, upto: LogIndex, pause_ms: u64, is_filling: bool) {
         let pause = Duration::from_millis(pause_ms);
         let is_due = |freed: &FreeCheck<C>| freed.found_any || freed.at.elapsed() >= pause;
@@ -62,7 +62,7 @@ impl<C: GroupTypes> Replica<C> {
             }
             // One purge removes a limited number of bodies.
             Some((index, marker)) if index >= upto => {
-                // The next check finds any that remain.
+                // The next check finds any bodies that remain.
                 let _ = durably(&store, |done| store.purge(index, marker, done)).await;
             }
             _ => self.purge(upto.0).await,
@@ -74,8 +74,8 @@ impl<C: GroupTypes> Replica<C> {
         self.appended_bytes.load(Ordering::Relaxed)
     }
 
-    /// Whether it is sending a snapshot. If so, resets the log growth counter, which gives the receiver as long to catch up as an
-    /// unavailable follower.
+    /// Whether this replica is sending a snapshot. If so, resets the log growth counter, which gives the receiver as much time to
+    /// catch up as an unavailable follower gets.
     pub(crate) fn keeps_log_for_transfer(&self) -> bool {
         let is_sending = self.machine().transfers().is_sending();
         if is_sending {
@@ -101,8 +101,8 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// Purges the group's bootstrap entries if the log still has them. An empty replica then gets a snapshot from any leader.
-    /// Snapshots are throttled and log replication is not.
+    /// Purges the group's bootstrap entries if the log still has them. An empty replica then gets a snapshot from any leader,
+    /// instead of the log. That matters because snapshots are throttled and log replication is not.
     pub(crate) async fn purge_bootstrap_entries(&self) {
         let metrics = self.metrics();
         if metrics.purged.is_none() && index_of(&metrics.last_applied) >= LAST_BOOTSTRAP_INDEX {
@@ -111,8 +111,8 @@ impl<C: GroupTypes> Replica<C> {
     }
 
     async fn snapshot_and_purge(&self, upto: u64) -> bool {
-        // openraft purges only up to its last snapshot. Ours is a view of the applied state and is cheap to build. The trigger
-        // fails on a stopping replica, which needs no purge.
+        // openraft purges only up to its last snapshot. A snapshot here is a view of the applied state and is cheap to build. The
+        // trigger fails on a stopping replica, which needs no purge.
         if self.raft.trigger().snapshot().await.is_err() {
             return false;
         }

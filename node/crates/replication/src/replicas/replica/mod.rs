@@ -5,14 +5,14 @@
 //! | openraft's core and the [`Machine`] | entries, votes, commands | all callers, through openraft's metrics |
 //! | the last contact with the leader, and its commit index (`following.rs`) | requests of the leader, replies to this node | readers that wait; the election timer |
 //! | how far the log has grown, and when bodies were removed (`log.rs`) | appends, purges | `retention.rs` |
-//! | whether the group is quiescent (`quiescence.rs`) | beats, roll calls, writes | the next beat or write |
-//! | the entry at which the members are compared | the leader's comparison | the next one |
+//! | whether the group is quiescent (`quiescence.rs`) | heartbeat ticks, roll calls, writes | the next tick or write |
+//! | the entry at which the members are compared | the leader's comparison | the next comparison |
 //!
 //! Invariants
 //! - A restarted leader has to win an election (`enable_leader_restore` is off): entries may have been committed on two
 //!   followers before its own disk had them.
 //! - A proposal is reported as not accepted only if openraft refused it before appending it.
-//! - Stopping waits for a disk that hangs only until its shelf has failed (DESIGN D11).
+//! - Stopping waits for a hung disk only until its shelf is marked as failed (DESIGN D11).
 
 mod following;
 mod handlers;
@@ -77,27 +77,27 @@ fn config(group: GroupId) -> Config {
 pub struct ReplicaStatus {
     /// The replica.
     pub replica: ReplicaId,
-    /// Its group.
+    /// The replica's group.
     pub group: GroupId,
-    /// Whether it leads its group.
+    /// Whether the replica leads its group.
     pub leads: bool,
-    /// Whether it has a vote.
+    /// Whether the replica is a voter.
     pub votes: bool,
-    /// The leader, as far as it knows.
+    /// The leader, as far as the replica knows.
     pub leader: Option<ReplicaId>,
-    /// Its Raft term.
+    /// The replica's Raft term.
     pub term: u64,
-    /// Its last log entry.
+    /// The index of the replica's last log entry.
     pub last_index: u64,
-    /// The last entry that it knows to be committed.
+    /// The last entry that the replica knows to be committed.
     pub committed_index: u64,
-    /// The last entry that it has applied.
+    /// The last entry that the replica has applied.
     pub applied_index: u64,
-    /// Where every replica of the group is, and whether it votes.
+    /// The location of every replica of the group, and whether it votes.
     pub members: Vec<(ReplicaId, ReplicaPlace, Votes)>,
     /// On the leader: how far each replica's log is known to match.
     pub matched: Vec<(ReplicaId, u64)>,
-    /// Why it has stopped, if it has.
+    /// The error with which the replica stopped, if any.
     pub stopped: Option<String>,
 }
 
@@ -105,11 +105,11 @@ pub struct ReplicaStatus {
 pub(crate) enum ProposalResult {
     /// Applied, with the id of the committed entry.
     Applied(RequestOutcome, LogId),
-    /// Never appended.
+    /// Not appended, because this replica does not lead. Holds the leader's location, if known.
     NotLeader(Option<ReplicaPlace>),
-    /// Never appended.
+    /// Not appended, because the leader is overloaded.
     Busy(String),
-    /// Possibly appended.
+    /// Possibly appended; the outcome is unknown.
     Unsettled(String),
 }
 
@@ -132,7 +132,7 @@ pub(crate) struct Replica<C: GroupTypes> {
     place: ReplicaPlace,
     appended_bytes: Arc<AtomicU64>,
     last_free_check: Mutex<FreeCheck<C>>,
-    /// The entry at which the members of its group are being compared, and which members these are.
+    /// The entry at which the group's members are being compared, and the members in that comparison.
     comparing: Mutex<Option<(LogIndex, Roster)>>,
     /// When a leader's message was last accepted.
     last_leader_contact: Mutex<Option<InstantOf<C>>>,
@@ -188,7 +188,7 @@ impl<C: GroupTypes> Replica<C> {
         &self.machine
     }
 
-    /// The running comparison of the group's members, if this replica leads one.
+    /// The running comparison of the group's members, if this replica has started one as leader.
     pub(crate) fn comparing(&self) -> MutexGuard<'_, Option<(LogIndex, Roster)>> {
         self.comparing.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -215,8 +215,8 @@ impl<C: GroupTypes> Replica<C> {
         self.raft.metrics().borrow_watched().membership_config.clone()
     }
 
-    /// Changes the members, if they are still those that the entry at `based_on` set. A replica that loses its vote
-    /// stays as a learner with `retain`.
+    /// Changes the members, if they are still those set by the entry `base_log_id`. If `retain` is set, a replica that loses its
+    /// vote stays as a learner.
     pub(crate) async fn change_members(
         &self,
         change: ChangeMembers<ReplicaId, ReplicaPlace>,
@@ -245,12 +245,12 @@ impl<C: GroupTypes> Replica<C> {
         self.raft.metrics().borrow_watched().clone()
     }
 
-    /// Members with their places and whether they vote; empty before the group is initialised.
+    /// Members with their locations and whether they vote; empty before the group is initialised.
     pub(crate) fn members(&self) -> Roster {
         members_of(&self.membership())
     }
 
-    /// Whether it has stopped unexpectedly.
+    /// Whether the replica has stopped unexpectedly.
     pub(crate) fn has_stopped(&self) -> bool {
         self.raft.metrics().borrow_watched().running_state.is_err()
     }
@@ -279,7 +279,7 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// Proposes a command here, if this replica leads.
+    /// Proposes a command, if this replica leads.
     pub(crate) async fn propose(&self, command: LogCommand) -> ProposalResult {
         let queued = self.machine.store().shelf().queued_bytes();
         if queued > ADMIT_QUEUED_BYTES_MAX {
@@ -305,15 +305,15 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// Replaces the local blob with another replica's record, in the background. A shelf that cannot write it fails and reports
-    /// that. A blob that is purged concurrently may be left behind, unreferenced.
+    /// Replaces the local blob with another replica's record, in the background. If the write fails, the shelf fails and reports
+    /// the error. A blob that is purged concurrently may be left behind, unreferenced.
     pub(crate) fn repair_blob(&self, index: LogIndex, record: Bytes) {
         let store = self.machine.store().clone();
         let shelf = store.shelf().clone();
         drop(shelf.run_io(move || store.restore_blob(index, record)));
     }
 
-    /// Ends the instance. Its last calls into the shelf may still be running.
+    /// Shuts down the openraft instance. Its last calls into the shelf may still be running.
     pub(crate) async fn stop(&self) {
         // This fails if the core panicked, in which case it is stopped anyway.
         let _ = self.raft.shutdown().await;

@@ -1,16 +1,16 @@
 //! An idle group becomes quiescent: its leader sends no heartbeats, and openraft's timers stop on all its replicas. The leader's
 //! node sends one roll call frame for all such groups instead (`heartbeats.rs`).
 //!
-//! | state of the leader | at each beat | left by |
+//! | state of the leader | at each heartbeat tick | left by |
 //! |---|---|---|
-//! | awake | heartbeats | [`REST_AFTER_BEATS`] beats at which all members had the whole log, if a majority still answers |
-//! | quiescent | roll call | a proposal, a leadership transfer, an unshared read, an absent member, or [`REST_BEATS_MAX`] beats |
+//! | awake | heartbeats | [`QUIESCE_DELAY_HEARTBEATS`] ticks at which all members had the whole log, if a majority still answers |
+//! | quiescent | roll call | a proposal, a leadership transfer, an unshared read, an absent member, or [`QUIESCENT_HEARTBEATS_MAX`] ticks |
 //!
 //! Invariants
 //! - Quiescence affects only timers. It confirms no read and commits nothing.
-//! - A follower is present only if it holds the leader's vote and has applied the whole log. Heartbeats therefore resume as soon
-//!   as any member needs one or might campaign.
-//! - A follower that misses the roll call waits as long as one that misses heartbeats.
+//! - A follower counts as present only if it holds the leader's vote and has applied the whole log. Heartbeats therefore resume
+//!   as soon as any member needs a heartbeat or might campaign.
+//! - A follower that misses the roll call waits as long before campaigning as a follower that misses heartbeats.
 //! - openraft refuses writes when no majority has answered for two seconds, so every write wakes the group first.
 
 use std::sync::{MutexGuard, PoisonError};
@@ -30,11 +30,11 @@ use crate::types::{GroupTypes, LogId, Vote};
 /// The quiescence state of a replica.
 #[derive(Default)]
 pub(super) struct Quiescence {
-    /// On a leader: the end of the log, if all members had it at the last beat.
+    /// On a leader: the end of the log, if all members had the whole log at the last tick.
     settled: Option<LogId>,
-    /// The number of beats for which that has held.
+    /// The number of ticks for which `fully_replicated` has been unchanged.
     beats: u32,
-    /// The number of further beats during which a write must wake the group.
+    /// The number of further ticks during which a write must wake the group.
     wake_beats_left: u8,
     /// On a follower: the leader, if its last message was a roll call.
     pub(super) roll_call_leader: Option<Vote>,
@@ -43,7 +43,7 @@ pub(super) struct Quiescence {
 }
 
 impl Quiescence {
-    /// Counts a leader's beat. Returns the end of the log if the group is quiescent.
+    /// Counts a leader's heartbeat tick. Returns the end of the log if the group is quiescent.
     fn beat(&mut self, settled: Option<LogId>, has_quorum: bool) -> Option<LogId> {
         self.beats += 1;
         let has_changed = std::mem::replace(&mut self.settled, settled) != settled;
@@ -51,7 +51,7 @@ impl Quiescence {
             self.beats = 0;
         }
         let quiescent_at = settled.filter(|_| self.beats >= REST_AFTER_BEATS);
-        // The first heartbeat after quiescence is answered by the time of the second.
+        // The first heartbeat after quiescence is answered by the time that the second is sent.
         self.wake_beats_left = quiescent_at.map_or(self.wake_beats_left.saturating_sub(1), |_| 2);
         quiescent_at
     }
@@ -62,7 +62,7 @@ impl<C: GroupTypes> Replica<C> {
         self.quiescence.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Counts a beat of this leader. Returns its last entry if the group is quiescent.
+    /// Counts a heartbeat tick of this leader. Returns its last entry if the group is quiescent.
     pub(super) fn quiescent_at(&self) -> Option<LogId> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -77,12 +77,12 @@ impl<C: GroupTypes> Replica<C> {
         self.quiescence().beat(settled, has_quorum)
     }
 
-    /// Resumes heartbeats at the next beat.
+    /// Resumes heartbeats at the next tick.
     pub(crate) fn end_quiescence(&self) {
         self.quiescence().beats = 0;
     }
 
-    /// Ends quiescence and waits briefly for a majority to answer. Without one, openraft refuses the following write.
+    /// Ends quiescence and waits briefly for a majority to answer. Without a majority, openraft refuses the following write.
     pub(super) async fn wake(&self) {
         self.end_quiescence();
         if self.quiescence().wake_beats_left == 0 {
@@ -94,7 +94,7 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// Answers the roll call of the leader whose last entry this is.
+    /// Answers the roll call of the leader whose last entry is `last`.
     pub(crate) fn is_present(&self, last: LogId) -> bool {
         let leader = Vote {
             leader_id: last.leader_id,

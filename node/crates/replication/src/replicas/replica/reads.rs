@@ -1,6 +1,6 @@
 //! Linearizable reads (ReadIndex, DESIGN D6). A leader must confirm that no other replica led when the read was requested.
-//! Heartbeats do that by asking a majority. The requesting node usually has replicas of the group, though, and their last votes
-//! prove the same ([`is_confirmed`]) without another round trip.
+//! Heartbeats confirm that by asking a majority. The requesting node usually has replicas of the group, though, and their last
+//! votes prove the same ([`is_confirmed`]) without another round trip.
 
 use mail_model::{ReplicaId, is_majority};
 use openraft::async_runtime::WatchReceiver;
@@ -13,11 +13,11 @@ use crate::record::LogIdRow;
 use crate::rpc::ReplyRow;
 use crate::types::{GroupTypes, LogId, Membership, ReplicaPlace, Vote, votes_of};
 
-/// Whether `votes`, the replicas' last votes at some moment, prove that the leader elected by `vote` knows everything
-/// acknowledged by then to be committed.
+/// Whether `votes`, the replicas' last votes at some moment, prove that the leader elected by `vote` knows of the commit of
+/// everything that was acknowledged by that moment.
 ///
-/// Another leader needs the votes of a majority. That would include one of these replicas or this leader, which would then have a
-/// later vote. Entries acknowledged by earlier leaders precede this leader's first entry, which is `committed`.
+/// Another leader would need the votes of a majority. That majority would include one of these replicas or this leader, which
+/// would then have a later vote. Entries acknowledged by earlier leaders precede this leader's first entry, which is `committed`.
 fn is_confirmed(vote: &Vote, committed: &LogId, membership: &Membership, votes: &[(ReplicaId, Vote)]) -> bool {
     let leader = vote.leader_id.node_id;
     let follows = |voter: &ReplicaId| *voter == leader || votes.contains(&(*voter, *vote));
@@ -27,9 +27,9 @@ fn is_confirmed(vote: &Vote, committed: &LogId, membership: &Membership, votes: 
     vote.committed && committed.leader_id == vote.leader_id && is_majority(members)
 }
 
-/// Whether the leader elected by `vote` has applied everything that its group has acknowledged. That holds if it is the only
-/// voter, and so alone acknowledges entries after applying them, and it has applied an entry of its own, which follows those of
-/// earlier leaders.
+/// Whether the leader elected by `vote` has applied everything that its group has acknowledged. That holds under two conditions.
+/// The leader is the only voter, so only the leader acknowledges entries, after applying them. And the leader has applied an
+/// entry of its own term, which follows the entries of earlier leaders.
 ///
 /// The inputs may be slightly stale. Voters added since then need this replica's vote to lead, which `last_vote` would show.
 fn is_sole_voter(vote: &Vote, last_vote: Option<Vote>, applied: Option<&LogId>, membership: &Membership) -> bool {
@@ -40,8 +40,8 @@ fn is_sole_voter(vote: &Vote, last_vote: Option<Vote>, applied: Option<&LogId>, 
 }
 
 impl<C: GroupTypes> Replica<C> {
-    /// ReadIndex. `votes` are replicas' last votes, read after the read was requested. `Err` has the leader to ask instead, if
-    /// one is known.
+    /// Handles ReadIndex. `votes` are replicas' last votes, collected after the read was requested. `Err` has the leader to ask
+    /// instead, if a leader is known.
     pub(crate) async fn read_index(
         &self,
         votes: Vec<(ReplicaId, Vote)>,
@@ -57,7 +57,7 @@ impl<C: GroupTypes> Replica<C> {
         match self.raft.get_read_linearizer(ReadPolicy::ReadIndex).await {
             Ok(linearizer) => Ok(ReplyRow::At {
                 index: linearizer.read_log_id().index(),
-                // It may be the leader's first entry, which is not yet known to be committed.
+                // The read log id may be the leader's first entry, which is not yet known to be committed.
                 committed: None,
             }),
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => Err(Ok(forward.leader_node)),

@@ -42,7 +42,7 @@ pub(crate) fn node_id(number: u8) -> NodeId {
     NodeId([number; 16])
 }
 
-/// Waits until `holds` returns true.
+/// Waits until `condition` returns true.
 pub(crate) async fn eventually(what: &str, holds: impl Fn() -> bool) {
     let start = Instant::now();
     while !holds() {
@@ -133,7 +133,7 @@ impl Authority {
     }
 }
 
-/// Does what the first byte of the request says.
+/// A handler whose behavior is selected by the first byte of the request.
 struct ScriptedHandler {
     seen: Seen,
     arrived: watch::Sender<usize>,
@@ -201,7 +201,7 @@ impl Node {
         Self::at(ANY_PORT, number, &ca.credentials(&[number]), (ca, ca), waits).expect("a free port")
     }
 
-    /// A node that trusts servers signed by `calls` and accepts clients signed by `lets_in`.
+    /// A node that trusts servers signed by `server_ca` and accepts clients signed by `client_ca`.
     pub(crate) fn with(number: u8, credentials: Credentials, calls: &Authority, lets_in: &Authority) -> Self {
         Self::at(ANY_PORT, number, &credentials, (calls, lets_in), LONG_TIMEOUTS).expect("a free port")
     }
@@ -253,7 +253,7 @@ impl Node {
         tokio::spawn(async move { transport.call(node_id(to), class, request, LONG_TIMEOUT).await })
     }
 
-    /// Requests that the handler has seen.
+    /// The number of requests that have reached the handler.
     pub(crate) fn arrived(&self) -> usize {
         *self.handler.arrived.borrow()
     }

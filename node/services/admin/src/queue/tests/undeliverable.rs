@@ -237,7 +237,7 @@ async fn a_flood_or_a_large_message_does_not_remove_the_mail_of_another_address(
     let mut large = of_bob.clone();
     store_undeliverable_mail(context, 1, of_bob).await;
     for number in 2..=5 {
-        // At a catch-all each message has another originator.
+        // At a catch-all address, each message has a different originator.
         let mut spam = forwarded(&["x@a.org"]);
         spam.envelope.originator = Originator::Forwarding(format!("guess{number}@test.example"));
         store_undeliverable_mail(context, number, spam).await;

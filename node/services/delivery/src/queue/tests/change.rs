@@ -16,7 +16,7 @@ impl World {
     }
 }
 
-/// Delivered, removed, waiting.
+/// Returns the numbers of delivered, removed and waiting deliveries.
 fn counts(changed: Result<QueueChanged, StoreError>) -> [usize; 3] {
     let changed = changed.unwrap();
     [changed.delivered, changed.removed, changed.waiting]

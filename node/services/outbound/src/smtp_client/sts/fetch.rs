@@ -18,7 +18,7 @@ use crate::smtp_client::connection::connect;
 use crate::smtp_client::limits::POLICY_BYTES_MAX;
 use crate::smtp_client::tls::{Tls, TlsRequirement};
 
-/// The policy at `host`, from the first of its addresses that takes a connection.
+/// Fetches the policy from `host`, using the first of its addresses that accepts a connection.
 pub(super) async fn fetch(tls: &Tls, host: &str, addresses: &[IpAddr]) -> anyhow::Result<String> {
     let mut failure = anyhow!("{host} has no address");
     for address in addresses {
@@ -55,7 +55,7 @@ async fn get(stream: impl AsyncRead + AsyncWrite + Unpin, host: &str) -> anyhow:
             .and_then(|kind| kind.to_str().ok()?.split(';').next());
         ensure!(
             kind.is_some_and(|kind| kind.trim().eq_ignore_ascii_case("text/plain")),
-            "it is not text/plain"
+            "the policy is not text/plain"
         );
         let has_length = [CONTENT_LENGTH, TRANSFER_ENCODING]
             .iter()
@@ -65,18 +65,18 @@ async fn get(stream: impl AsyncRead + AsyncWrite + Unpin, host: &str) -> anyhow:
             match piece {
                 Ok(piece) => text.extend_from_slice(&piece),
                 // Simple servers close the connection without a TLS shutdown. Having no policy would allow clear text, so accept
-                // complete lines: a policy truncated between lines is no weaker.
+                // the complete lines received: a policy truncated between lines is no weaker than the full one.
                 Err(_) if !has_length && text.ends_with(b"\n") => break,
                 Err(error) => return Err(error.into()),
             }
             ensure!(
                 text.len() <= POLICY_BYTES_MAX,
-                "it has more than {POLICY_BYTES_MAX} bytes"
+                "the policy has more than {POLICY_BYTES_MAX} bytes"
             );
         }
-        String::from_utf8(text).context("it is not UTF-8")
+        String::from_utf8(text).context("the policy is not UTF-8")
     };
-    // The exchange learns how the connection has ended.
+    // Ignore the result of the connection: `exchange` sees any error itself.
     let driven = async {
         let _ = connection.await;
         std::future::pending().await
@@ -96,13 +96,13 @@ mod tests {
 
     use super::*;
 
-    /// The server closes the connection without ending TLS.
+    /// Fetches from a server that sends `response`, and then closes the connection without a TLS shutdown.
     async fn got(response: String) -> Result<String, String> {
         let (ours, mut theirs) = duplex(1 << 20);
         tokio::spawn(async move {
             let mut request = [0; 512];
             let len = theirs.read(&mut request).await.unwrap();
-            // As a web firewall does.
+            // Refuse a request without a User-Agent, as a web firewall does.
             if !String::from_utf8_lossy(&request[..len]).contains("\r\nuser-agent: holdfast/") {
                 return theirs.write_all(b"HTTP/1.1 403 Forbidden\r\n\r\n").await.unwrap();
             }

@@ -1,7 +1,7 @@
 //! MTA-STS (RFC 8461): fetches the policies of domains, and caches them in the node's state directory.
 //!
-//! Invariant: a policy stays valid until its `max_age` expires or a newer one is fetched. It survives DNS failures, fetch
-//! failures and restarts.
+//! Invariant: a policy stays valid until its `max_age` expires or a newer policy is fetched. A cached policy survives DNS
+//! failures, fetch failures and restarts.
 
 mod fetch;
 mod policy;
@@ -29,7 +29,7 @@ use super::ttl_cache::TtlCache;
 
 const FILE: &str = "mta-sts.json";
 
-/// By domain.
+/// The policies, by domain.
 type PolicyMap = BTreeMap<String, Policy>;
 
 /// The persistent cache of MTA-STS policies.
@@ -45,7 +45,7 @@ pub(super) struct Policies {
 }
 
 impl Policies {
-    /// A file that cannot be read counts as empty. Blocks.
+    /// Loads the cache. A file that cannot be read counts as empty. Blocks.
     pub(super) fn open(state_dir: PathBuf, resolver: Resolver, tls: Tls) -> Self {
         let path = state_dir.join(FILE);
         let read = fs::read(&path).and_then(|text| Ok(serde_json::from_slice(&text)?));
@@ -66,8 +66,8 @@ impl Policies {
         }
     }
 
-    /// Returns the policy of `domain`, if it has one in mode `enforce`. If none is cached and the fetch fails for any reason, the
-    /// domain counts as having none (RFC 8461 3.3).
+    /// Returns the policy of `domain`, if it has a policy in mode `enforce`. If no policy is cached and the fetch fails for any
+    /// reason, the domain counts as having no policy (RFC 8461 3.3).
     pub(super) async fn enforced_by(&self, domain: &Domain) -> Option<Arc<Policy>> {
         let cached = self
             .cache()
@@ -128,8 +128,8 @@ impl Policies {
         addresses.retain(|address| is_remote_address(*address));
         let _permit = self.fetches.acquire().await;
         let text = timeout(POLICY_WITHIN, fetch::fetch(&self.tls, &host, &addresses)).await;
-        let text = text.context("it takes too long").flatten();
-        match text.and_then(|text| Policy::parse(&text, id, now_ms()).context("it is no policy")) {
+        let text = text.context("the request timed out").flatten();
+        match text.and_then(|text| Policy::parse(&text, id, now_ms()).context("the response is not a valid policy")) {
             Ok(policy) => {
                 self.insert(domain, policy.clone());
                 Ok(Some(policy))

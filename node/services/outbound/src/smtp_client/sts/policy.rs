@@ -1,4 +1,4 @@
-//! Reads the record and the policy of MTA-STS (RFC 8461 sections 3.1 and 3.2). Pure.
+//! Parses the TXT record and the policy of MTA-STS (RFC 8461 sections 3.1 and 3.2). Does no I/O.
 
 use std::time::Duration;
 
@@ -14,13 +14,13 @@ pub(crate) struct Policy {
     pub(super) id: String,
     pub(super) fetched_ms: u64,
     max_age_s: u64,
-    /// False for the modes `testing` and `none`, which hold no mail back.
+    /// False for the modes `testing` and `none`, which never block mail.
     pub(super) is_enforced: bool,
-    /// Names of MX hosts. `*.` stands for one label.
+    /// The patterns of the allowed MX hosts. `*.` matches one label.
     hosts: Vec<String>,
 }
 
-/// The id in the TXT records at `_mta-sts`. None unless exactly one record is of MTA-STS.
+/// Returns the policy id from the TXT records at `_mta-sts`, or `None` unless exactly one record is an MTA-STS record.
 pub(super) fn id_in(texts: impl Iterator<Item = String>) -> Option<String> {
     let is_ours = |text: &String| {
         text.split(';')
@@ -34,7 +34,7 @@ pub(super) fn id_in(texts: impl Iterator<Item = String>) -> Option<String> {
 }
 
 impl Policy {
-    /// None if `text` is no policy.
+    /// Returns `None` if `text` is not a valid policy.
     pub(super) fn parse(text: &str, id: &str, now_ms: u64) -> Option<Self> {
         let fields = text.lines().filter_map(|line| line.split_once(':'));
         let all = |key: &'static str| {

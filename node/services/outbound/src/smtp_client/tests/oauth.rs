@@ -1,4 +1,4 @@
-//! A smarthost that takes XOAUTH2, and its token endpoint.
+//! Tests against a smarthost that accepts XOAUTH2, and its token endpoint.
 
 use std::collections::VecDeque;
 
@@ -10,7 +10,7 @@ use base64::engine::general_purpose::STANDARD;
 
 use super::*;
 
-/// The command with which `site` shows a token.
+/// Returns the AUTH command with which the user `site` presents a token.
 pub(super) fn command(token: &str) -> String {
     let response = STANDARD.encode(format!("user=site\x01auth=Bearer {token}\x01\x01"));
     format!("AUTH XOAUTH2 {response}")
@@ -18,15 +18,15 @@ pub(super) fn command(token: &str) -> String {
 
 struct Provider {
     site: Site,
-    /// It takes one message on a connection, so each message needs a log-in.
+    /// Accepts one message per connection, so each message needs a login.
     server: Server,
-    /// The forms that the endpoint has got.
+    /// The forms that the token endpoint has received.
     asked: Arc<Mutex<Vec<String>>>,
     client: SmtpClient,
 }
 
 impl Provider {
-    /// The endpoint gives the `answers` in their order, with status 400 if one has an error.
+    /// The endpoint returns `answers` in order, with status 400 for an answer that contains an error.
     async fn new(keys: &str, answers: &[&'static str]) -> Self {
         let (site, asked) = (Site::new(), Arc::new(Mutex::new(Vec::new())));
         site.write("secret", "s&cr=t ~\n");
@@ -65,7 +65,7 @@ impl Provider {
         }
     }
 
-    /// Sends a message while the smarthost takes only this token.
+    /// Sends a message while the smarthost accepts only this token.
     async fn send_with(&self, token: &str) -> String {
         *self.server.tokens.lock().unwrap() = vec![token.to_owned()];
         send_one(&self.client).await

@@ -1,11 +1,12 @@
-//! DMARC: the tree walk, and what becomes of mail that fails.
+//! Tests of DMARC: the tree walk, and the handling of mail that fails.
 
 use super::super::limits::{CLIENT_CHECKED_WITHIN, RECORDS_FOUND_WITHIN};
 use super::*;
 
 const REJECT: &str = "_dmarc.bank.test TXT v=DMARC1; p=reject\n";
 
-/// A message of `author` from a client that SPF confirms for `sender`. Each record is a domain and tags.
+/// Checks a message from `author`, sent by a client that SPF confirms for `sender`. Each entry of `records` is a domain followed
+/// by DMARC tags.
 async fn judged(records: &str, author: &str, sender: &str) -> Judged {
     let record = |line: &str| format!("_dmarc.{}\n", line.replacen(' ', " TXT v=DMARC1; ", 1));
     let records = String::from_iter(records.split('|').map(record));
@@ -171,7 +172,7 @@ async fn a_failure_above_a_record_leaves_that_record_in_force() {
         (REJECT, "a.bank.test", "b.bank.test", "pass", Action::Pass),
         (REJECT, "a.bank.test", "thief.test", "fail", Action::Junk),
         (own, "a.bank.test", "thief.test", "fail", Action::Junk),
-        // The record that is out of reach decides whether these two belong together.
+        // The record whose lookup fails would decide whether these two domains belong to one organization.
         (own, "a.bank.test", "b.bank.test", "temperror", Action::Defer),
         (
             cut.as_str(),

@@ -1,4 +1,4 @@
-//! Results that bear our name are removed, and nothing else.
+//! Tests that Authentication-Results fields with our name are removed, and that nothing else is.
 
 use super::super::ForgedResultsFilter;
 use super::super::limits::RESULTS_NAMED_WITHIN_BYTES;

@@ -1,4 +1,4 @@
-//! The name of a client, block lists, and how their errors are reported.
+//! Tests of the client's name, of block lists, and of how their errors are reported.
 
 use cluster_config::{BlockAction, BlockList, Networks};
 use node_base::worker::Worker;

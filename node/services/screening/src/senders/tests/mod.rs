@@ -1,4 +1,5 @@
-//! Messages meet the checks, with a zone in place of the DNS. `chaos-tests` has those that other programs have signed.
+//! Tests of the sender checks, with a test zone in place of the DNS. `chaos-tests` covers messages that other programs have
+//! signed.
 
 mod dmarc;
 mod forgeries;
@@ -21,7 +22,7 @@ fn domain(name: &str) -> Domain {
     Domain::new(name).unwrap()
 }
 
-/// From `192.0.2.1`, which calls itself `out.far.test`.
+/// Returns an envelope from `192.0.2.1`, whose HELO name is `out.far.test`.
 fn envelope(sender: &str) -> Envelope {
     let mailbox = |(local, host): (&str, &str)| Mailbox::new(local.to_owned(), Host::Domain(domain(host)));
     let sender = sender.split_once('@').and_then(mailbox);
@@ -42,7 +43,7 @@ fn senders(zone: &Zone, config: &InboundConfig) -> Senders {
     Senders::with(Box::new(zone.clone()), config, domain("mail.here.test"))
 }
 
-/// What the checks have said of a message.
+/// The results of the sender checks for one message.
 #[derive(Debug)]
 struct Judged {
     identity: Identity,
@@ -65,7 +66,7 @@ impl Judged {
         self.findings.iter().map(|finding| finding.action).max().unwrap()
     }
 
-    /// What Authentication-Results says behind the first `method=`.
+    /// Returns the text of Authentication-Results after the first `method=`.
     fn result(&self, method: &str) -> &str {
         let behind = self.findings[0].fields.split_once(&format!("\t{method}="));
         behind.map_or("", |(_, rest)| rest.split([';', '\r']).next().unwrap())

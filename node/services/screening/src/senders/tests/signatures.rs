@@ -1,4 +1,4 @@
-//! DKIM and ARC: the requirements for a signature, and which forwarders are trusted.
+//! Tests of DKIM and ARC: the requirements for a signature, and which forwarders are trusted.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::signature::{Ed25519KeyPair, KeyPair};
@@ -19,13 +19,14 @@ fn pair() -> Ed25519KeyPair {
     Ed25519KeyPair::from_seed_unchecked(&[7; 32]).unwrap()
 }
 
-/// The record of the key of `domain`. `tags` stand before the usual ones.
+/// Returns the DNS record for the key of `domain`. `tags` are inserted before the default tags.
 fn key(domain: &str, tags: &str) -> String {
     let public = STANDARD.encode(pair().public_key());
     format!("s._domainkey.{domain} TXT {tags}k=ed25519; p={public}\n")
 }
 
-/// `field`, which ends with `b=`, as a signature of the fields `covered`.
+/// Signs the header fields `covered`. `field` is the signature field up to and including `b=`; the result is that field with the
+/// signature appended.
 fn sign(covered: &str, field: &str) -> String {
     let all = format!("{covered}{field}");
     let canonical = Vec::from_iter(fields(all.as_bytes()).iter().map(|it| it.canonical(Form::Relaxed))).concat();
@@ -33,7 +34,8 @@ fn sign(covered: &str, field: &str) -> String {
     format!("{field}{}\r\n", STANDARD.encode(signature))
 }
 
-/// A signature of [`MESSAGE`]. `start` is the name of the field, and tags that stand before the usual ones.
+/// Returns a signature field for [`MESSAGE`]. `start` is the name of the field, followed by any tags to insert before the default
+/// tags.
 fn signature(start: &str) -> String {
     let hash = STANDARD.encode(digest(&SHA256, b"some text\r\n"));
     let usual = format!("v=1; a=ed25519-sha256; c=relaxed/relaxed; d=bank.test; s=s; h=From:Subject; bh={hash}");
@@ -119,14 +121,14 @@ async fn a_second_subject_above_a_signed_one_counts_as_a_second_from() {
             "permerror",
             Action::Junk,
         ),
-        // The signer has left this field open.
+        // The signature does not cover this field.
         (
             format!("Reply-To: a@list.test\r\n{signed}"),
             "pass",
             "pass",
             Action::Pass,
         ),
-        // No signature lends it any credit.
+        // Without a signature, a second Subject gains no trust, so it is harmless.
         (format!("Subject: again\r\n{MESSAGE}"), "none", "pass", Action::Pass),
     ] {
         let judged = Judged::of(&zone, "ann@bank.test", &message).await;
@@ -147,7 +149,7 @@ async fn many_signatures_cost_few_queries_and_the_results_field_fits() {
     let mut envelope = envelope("");
     envelope.is_direct = false;
     let judged = Judged::by(&senders(&zone, &InboundConfig::default()), &envelope, &message).await;
-    // The walk takes two.
+    // The DMARC tree walk makes two DNS queries.
     assert_eq!((judged.outcome("dkim"), zone.queries() - 2), ("pass", SIGNATURES_MAX));
     assert!(judged.findings[0].fields.len() <= RESULTS_BYTES_MAX);
 }
@@ -181,7 +183,7 @@ async fn keys_are_looked_up_while_the_name_of_the_client_is_still_unknown() {
     assert!(checked.unwrap().0.is_sender_confirmed);
 }
 
-/// [`MESSAGE`] after these forwarders, each with what it says of the message.
+/// Returns [`MESSAGE`] as sealed by these forwarders. Each hop is a domain and the authentication results that it reports.
 fn sealed(hops: &[(&str, &str)]) -> String {
     let mut sets = String::new();
     for (instance, (domain, results)) in (1..).zip(hops) {

@@ -1,4 +1,4 @@
-//! SPF among the other checks. The crate `spf` tests its grammar and rules.
+//! Tests of SPF together with the other checks. The crate `spf` tests the grammar and the rules.
 
 use super::*;
 

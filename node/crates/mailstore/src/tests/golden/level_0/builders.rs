@@ -1,6 +1,6 @@
 //! Shorthand constructors for the scripts: messages, flags and commands.
 //!
-//! Invariant: nothing is random. Ids are made of numbers that the scripts give.
+//! Invariant: nothing is random. Ids are derived from numbers that the scripts supply.
 
 use mail_model::{AccountId, LogIndex, MailboxId, SystemFlags, UidValidity};
 
@@ -193,7 +193,7 @@ pub(crate) fn subscribe(text: &str, subscribed: bool) -> SetSubscription {
 }
 
 impl Recorder {
-    /// Appends one message that comes with the command, and returns its body.
+    /// Appends one message with an inline body, and returns the id of the body.
     pub(crate) fn message(&mut self, mailbox: MailboxId, text: &str) -> u64 {
         let seed = self.index;
         self.done_with_blob(append(mailbox, seed, vec![item(inline(text))]));

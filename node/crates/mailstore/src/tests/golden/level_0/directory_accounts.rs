@@ -34,7 +34,7 @@ fn add(name: &str, credentials: Vec<Credential>, quota_bytes: Option<u64>) -> Ad
     }
 }
 
-/// Every command about an account that exists.
+/// Every command that applies to an existing account.
 fn of(account: AccountId) -> [DirectoryCommand; 7] {
     let credentials = Vec::new();
     [

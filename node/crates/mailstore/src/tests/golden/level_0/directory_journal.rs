@@ -1,4 +1,4 @@
-//! The directory: the journal of what happens to the cluster.
+//! The directory: the journal of cluster events.
 
 use cluster_directory::limits::{
     EVENT_EVIDENCE_MAX, EVENT_KIND_BYTES_MAX, EVENT_LINE_BYTES_MAX, EVENTS_AT_ONCE_MAX, EVENTS_KEPT, EVENTS_LOOKED_BACK,

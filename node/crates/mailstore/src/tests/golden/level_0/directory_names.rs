@@ -295,7 +295,7 @@ fn bounds(log: &mut Recorder) {
     log.unchanged(alias("too.many@a.org", &["most@a.org"]));
     log.about("the way from an alias to its accounts is so long and no longer");
     for number in 0..4 {
-        // Each names the same people, by aliases of its own.
+        // Each alias reaches the same people, through a separate set of intermediate aliases.
         let own: Vec<_> = (0..ALIAS_TARGETS_MAX)
             .map(|person| format!("q{number}.{person}@a.org"))
             .collect();

@@ -62,7 +62,7 @@ fn retire(replicas: &[u64], accept_data_loss: bool) -> DirectoryCommand {
     .into()
 }
 
-/// Four shelves, and a replica without a vote.
+/// A bootstrap command with four shelves and a non-voting replica.
 fn larger() -> BootstrapCluster {
     let mut found = bootstrap_command();
     found.shelves.push(NewShelf {

@@ -25,7 +25,7 @@ pub(super) fn script(log: &mut Recorder) {
     last_uids(log);
 }
 
-/// Ann has a row in every table, and a message in common with Bob.
+/// Gives Ann a row in every table, and a message shared with Bob.
 fn with_everything(log: &mut Recorder) {
     log.about("an account with something of everything");
     log.done(ensure(ANN, None));

@@ -192,7 +192,7 @@ fn subscriptions(log: &mut Recorder) {
     }
 }
 
-/// Log time is in the next century, so UIDVALIDITY, which starts from the time, runs out.
+/// The log's clock is in the next century, so UIDVALIDITY, which starts from the time, runs out.
 fn last_numbers(log: &mut Recorder) {
     log.about("the last UIDVALIDITYs are given, and then none");
     let last_ms = u64::from(u32::MAX) * 1_000;

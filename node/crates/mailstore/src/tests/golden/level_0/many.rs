@@ -98,7 +98,7 @@ pub(super) fn names(log: &mut Recorder) {
 
 fn subscriptions(log: &mut Recorder) {
     log.about("subscriptions have a bound");
-    // Those of a new account are there.
+    // A new account already has six subscriptions.
     let names: Vec<_> = (6..SUBSCRIPTIONS_MAX).map(|name| format!("s{name}")).collect();
     let commands: Vec<_> = names
         .iter()
@@ -115,7 +115,7 @@ fn subscriptions(log: &mut Recorder) {
 fn mailboxes(log: &mut Recorder) {
     log.about("mailboxes have a bound");
     let deep = |number: usize| format!("m{number}{}", "/x".repeat(31));
-    // Six are there, and each command makes 32.
+    // Six mailboxes exist already, and each command creates 32.
     let left = MAILBOXES_MAX - 6;
     let commands: Vec<_> = (0..left / 32)
         .map(|number| EncodedCommand::mail(create(&deep(number))))

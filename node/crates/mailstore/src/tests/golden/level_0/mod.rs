@@ -1,4 +1,4 @@
-//! The scripts of level 0: one per log, by topic, so that the name of a failing log shows where the program has changed.
+//! The scripts of level 0: one per log, by topic, so that the name of a failing log shows which part of the code has changed.
 
 pub(crate) mod builders;
 mod deliveries;
@@ -46,7 +46,7 @@ pub(super) const SCRIPTS: &[Script] = &[
     ("level-0/directory-random", Directory, random_directory::script),
 ];
 
-/// These come out differently at level 3, which has logs of its own for them.
+/// These scripts have different effects at level 3, which has separate logs for them.
 pub(super) const AT_LEVEL_3: &[Script] = &[
     ("level-3/mail-mailboxes", Mail, mailboxes::script),
     ("level-3/mail-queue", Mail, queue::script),
@@ -57,7 +57,7 @@ pub(super) const AT_LEVEL_3: &[Script] = &[
     ("level-3/mail-messages", Mail, messages::script),
 ];
 
-/// The same for level 4.
+/// These scripts have different effects at level 4, which has separate logs for them.
 pub(super) const AT_LEVEL_4: &[Script] = &[
     ("level-4/mail-deliveries", Mail, deliveries::script),
     ("level-4/mail-erasing", Mail, erasing::script),

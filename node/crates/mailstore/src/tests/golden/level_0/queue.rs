@@ -1,4 +1,4 @@
-//! The queue: deliveries for other groups, their attempts, and when they leave.
+//! The queue of deliveries for other groups: enqueueing, retries and removal.
 
 use mail_model::{AccountId, GroupId};
 

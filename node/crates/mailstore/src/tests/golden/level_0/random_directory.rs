@@ -63,7 +63,7 @@ impl CommandGenerator {
         address(&format!("{local}@{domain}"))
     }
 
-    /// One of the last, or one that is not there yet.
+    /// One of the newest accounts, or an account that does not exist yet.
     fn account(&mut self) -> AccountId {
         AccountId((self.last_account + 1).saturating_sub(self.dice.below(7)))
     }

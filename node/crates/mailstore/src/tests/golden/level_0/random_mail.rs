@@ -18,7 +18,7 @@ use crate::uid_set::UidSet;
 use crate::{BodySource, DeliveryId, DeliveryKey, LockId, UploadId};
 
 const ENTRIES: usize = 3_000;
-/// Log index from which on an account is being erased.
+/// The log index at which the erasure of an account begins.
 const LAST_THIRD: u64 = 2_200;
 
 const NAMES: [&str; 10] = [
@@ -79,7 +79,7 @@ fn key(dice: &mut SplitMix64) -> u64 {
     dice.below(8)
 }
 
-/// A body that comes with the command, or an older one, or one that is an upload.
+/// A random body source: inline, already stored, or an upload.
 fn source(log: &Recorder, dice: &mut SplitMix64) -> BodySource {
     match dice.below(6) {
         0 | 1 => {
@@ -200,7 +200,7 @@ fn of_maildrops(dice: &mut SplitMix64) -> EncodedCommand {
             EncodedCommand::mail(LockMaildrop { account, holder, renew })
         }
         2 => EncodedCommand::mail(UnlockMaildrop { account, holder }),
-        // What the first mailbox of an account made at the beginning has.
+        // Uses the values of the first mailbox of an account that was created at the start of the log.
         _ => EncodedCommand::mail(Pop3Quit {
             account,
             mailbox: MailboxId(1),
@@ -274,7 +274,7 @@ fn of_queue(log: &Recorder, dice: &mut SplitMix64) -> EncodedCommand {
     }
 }
 
-/// Erases only the last account, so that the others survive.
+/// Erases only the last account, so that the other accounts survive.
 fn erase() -> EncodedCommand {
     EncodedCommand::mail(EraseAccount {
         account: AccountId(3),

@@ -1,4 +1,4 @@
-//! Payloads that no program of level 0 sends: truncated, of other versions, from newer programs, or not commands at all.
+//! Payloads that no level 0 release sends: truncated, of other versions, from newer releases, or not commands at all.
 
 use cluster_directory::testing::{bootstrap_command, domain};
 use cluster_directory::{AddDomain, DirectoryCommand};
@@ -23,7 +23,7 @@ fn broken(sealed: &[u8]) -> Vec<Vec<u8>> {
         &[0x82, 0x18, 27, 0x80],
         &[0x82, 0x18, 0xFF, 0x80],
         &[0x82, 0x1B, 0, 0, 0, 1, 0, 0, 0, 0, 0x80],
-        // Command 1 without the fields that it must have, and with nothing that has fields.
+        // Command 1 without its required fields, and without any field list.
         &[0x82, 1, 0x80],
         &[0x82, 1, 0x81, 0x80],
         &[0x82, 1, 5],

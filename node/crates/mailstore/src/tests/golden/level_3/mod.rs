@@ -1,4 +1,4 @@
-//! The scripts of level 3. Those of level 0 that have other effects now are recorded again.
+//! The scripts of level 3. The level 0 scripts whose effects differ at this level are recorded again.
 
 pub(super) mod accounts;
 mod downgrades;

@@ -1,4 +1,4 @@
-//! The scripts for what level 3 adds to the directory: the first policy, the time zone, and the rules for senders.
+//! The scripts for what level 3 adds to the directory: the initial policy, the time zone, and the rules for senders.
 
 use cluster_directory::limits::{
     FOREIGN_FROM_BYTES_MAX, FOREIGN_FROM_RENEWED_MS, FOREIGN_FROMS_MAX, POLICY_TEXT_BYTES_MAX, SEND_AS_HOSTS_MAX,

@@ -1,4 +1,4 @@
-//! The scripts of level 4. Older ones that have other effects now are recorded again.
+//! The scripts of level 4. Older scripts whose effects differ at this level are recorded again.
 
 mod deletion_limits;
 mod machines;

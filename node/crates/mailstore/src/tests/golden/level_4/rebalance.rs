@@ -1,4 +1,4 @@
-//! The script of level 4 for the row of the rebalance.
+//! The script of level 4 for the rebalance row.
 
 use cluster_directory::testing::bootstrap_command;
 use cluster_directory::{AdvanceReplica, ChangeReply, ReplaceReplica, RetireReplicas, SteerRebalance};
