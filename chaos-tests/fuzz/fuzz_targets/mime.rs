@@ -3,7 +3,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use mail_message::{Completion, FieldReader, SearchScope, SentDate, StructureRow, TextSearch, decode_text, fold, unfold};
+use mail_message::{MessageRewriter, FieldReader, SearchScope, SentDate, StructureRow, TextSearch, decode_text, fold, unfold};
 
 // The invariants for any message, shared with the crate's own tests.
 #[path = "../../../node/crates/mail-message/tests/suite/support/mod.rs"]
@@ -39,7 +39,7 @@ fuzz_target!(|message: &[u8]| {
         reader.finish()
     };
     assert_eq!(fields(3), fields(usize::MAX));
-    for new in [Completion::for_short_lines, Completion::for_seven_bits] {
+    for new in [MessageRewriter::for_short_lines, MessageRewriter::for_seven_bits] {
         let rewrite = |cut: usize| {
             let (mut completion, mut out) = (new(), Vec::new());
             message.chunks(cut).for_each(|chunk| completion.push(chunk, &mut out));

@@ -12,23 +12,23 @@ use super::record::{
 };
 
 const READERS: &[fn(&[u8])] = &[
-    twice::<Account>,
-    twice::<AddressOwner>,
-    twice::<Alias>,
-    twice::<AuthorityKey>,
-    twice::<Cluster>,
-    twice::<DomainRecord>,
-    twice::<Group>,
-    twice::<Node>,
-    twice::<Policy>,
-    twice::<RemovedAccount>,
-    twice::<Replica>,
-    twice::<Shelf>,
-    twice::<DirectoryCommand>,
-    twice::<ChangeReply>,
-    twice::<Request>,
-    twice::<Reply>,
-    twice::<Event>,
+    check_round_trip::<Account>,
+    check_round_trip::<AddressOwner>,
+    check_round_trip::<Alias>,
+    check_round_trip::<AuthorityKey>,
+    check_round_trip::<Cluster>,
+    check_round_trip::<DomainRecord>,
+    check_round_trip::<Group>,
+    check_round_trip::<Node>,
+    check_round_trip::<Policy>,
+    check_round_trip::<RemovedAccount>,
+    check_round_trip::<Replica>,
+    check_round_trip::<Shelf>,
+    check_round_trip::<DirectoryCommand>,
+    check_round_trip::<ChangeReply>,
+    check_round_trip::<Request>,
+    check_round_trip::<Reply>,
+    check_round_trip::<Event>,
 ];
 
 /// Decodes `bytes` as the record type that `kind` selects, modulo the number of types.
@@ -40,9 +40,9 @@ pub fn record(kind: u8, bytes: &[u8]) {
 }
 
 fn check_round_trip<T: Encode<()> + for<'b> Decode<'b, ()>>(bytes: &[u8]) {
-    if let Ok(value) = record::open::<T>(bytes) {
-        let once = record::seal(&value);
-        let again: T = record::open(&once).expect("what was written can be read");
-        assert_eq!(record::seal(&again), once);
+    if let Ok(value) = record::decode::<T>(bytes) {
+        let once = record::encode(&value);
+        let again: T = record::decode(&once).expect("what was written can be read");
+        assert_eq!(record::encode(&again), once);
     }
 }

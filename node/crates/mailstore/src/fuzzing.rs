@@ -11,25 +11,25 @@ use crate::event::AccountEvent;
 use crate::key;
 use crate::query::AnyQuery;
 use crate::record::{
-    AccountRow, AllowanceRow, BareRow, BodyRow, ColdRow, DeletedTotal, DeletionRow, DeliveryRow, Due, EntryRow,
-    EntryValue, ErasedRow, HotRow, KeptRow, KeptRows, KeywordsRow, MailboxRow, MaildropRow, MetadataRow,
-    OutboundMessage, OutboundRow, OutboundSummary, QueuedRow, RemainsRow, ReplyRow, StoredSenderRow, StructureRow,
-    TakenRow, TombstoneRow, Undeliverable, UnsweptRow, UploadPieceRow, UploadRow,
+    AccountRow, AllowanceRow, BareTombstoneRow, BodyRow, ColdRow, DeletedTotal, DeletionRow, DeliveryRow, Due, EntryRow,
+    EntryValue, ErasedRow, HotRow, RetainedRow, RetainedMessage, KeywordsRow, MailboxRow, MaildropRow, MetadataRow,
+    OutboundMessage, OutboundRow, OutboundSummary, QueuedRow, DeletionCountersRow, ReplyRow, StoredSenderRow, StructureRow,
+    OutboundDedupRow, TombstoneRow, Undeliverable, UnsweptRow, UploadPieceRow, UploadRow,
 };
 use crate::rejection::Rejection;
 use crate::uid_set::UidSet;
 
 macro_rules! kinds {
     ($($name:ty),* $(,)?) => {
-        const READERS: &[fn(&[u8])] = &[$(twice::<$name>),*, hot, keys];
+        const READERS: &[fn(&[u8])] = &[$(round_trip::<$name>),*, hot, keys];
     };
 }
 
 kinds! {
-    AccountRow, BodyRow, ColdRow, DeliveryRow, Due, KeptRows, KeywordsRow, MailboxRow, MaildropRow, QueuedRow,
+    AccountRow, BodyRow, ColdRow, DeliveryRow, Due, RetainedMessage, KeywordsRow, MailboxRow, MaildropRow, QueuedRow,
     StructureRow, TombstoneRow, UploadPieceRow, UploadRow, AnyCommand, AnyQuery, AccountEvent, Rejection, UidSet,
-    Appended, Copied, Delivered, Expunged, Stored, Swept, ErasedRow, KeptRow, BareRow, RemainsRow, ReplyRow, UnsweptRow,
-    OutboundMessage, OutboundRow, OutboundSummary, TakenRow, AllowanceRow, EntryRow, EntryValue, MetadataRow,
+    Appended, Copied, Delivered, Expunged, Stored, Swept, ErasedRow, RetainedRow, BareTombstoneRow, DeletionCountersRow, ReplyRow, UnsweptRow,
+    OutboundMessage, OutboundRow, OutboundSummary, OutboundDedupRow, AllowanceRow, EntryRow, EntryValue, MetadataRow,
     DeletionRow, DeletedTotal, Undeliverable, StoredSenderRow,
 }
 
@@ -42,10 +42,10 @@ pub fn record(kind: u8, bytes: &[u8]) {
 }
 
 fn round_trip<T: Encode<()> + for<'b> Decode<'b, ()>>(bytes: &[u8]) {
-    if let Ok(value) = codec::open::<T>("fuzzed", bytes) {
-        let once = codec::seal(&value);
-        let again: T = codec::open("fuzzed", &once).expect("what was written can be read");
-        assert_eq!(codec::seal(&again), once);
+    if let Ok(value) = codec::decode::<T>("fuzzed", bytes) {
+        let once = codec::encode(&value);
+        let again: T = codec::decode("fuzzed", &once).expect("what was written can be read");
+        assert_eq!(codec::encode(&again), once);
     }
 }
 
@@ -64,10 +64,10 @@ fn keys(bytes: &[u8]) {
         key::stored_sender_of(bytes),
     );
     let _ = (
-        key::outbound_name_of(bytes),
-        key::lane_entry_of(bytes),
+        key::outbound_id_of(bytes),
+        key::sub_queue_entry_of(bytes),
         key::entry_of(bytes),
     );
     let _ = (key::deletion_of(bytes), key::deletion_age_of(bytes));
-    let _ = (key::due_of(bytes), key::after_account(bytes), key::kept_of(bytes));
+    let _ = (key::due_of(bytes), key::after_account(bytes), key::retained_of(bytes));
 }
